@@ -9,6 +9,8 @@ import io.cartwheel.cluster.message.TransactionMessages.Granted;
 import io.cartwheel.cluster.message.TransactionMessages.Inquire;
 import io.cartwheel.cluster.message.TransactionMessages.Lock;
 import io.cartwheel.cluster.message.TransactionMessages.LockWithoutValue;
+import io.cartwheel.cluster.message.TransactionMessages.MergeRequest;
+import io.cartwheel.cluster.message.TransactionMessages.OwnedShare;
 import io.cartwheel.cluster.message.TransactionMessages.Slice;
 import io.cartwheel.cluster.message.TransactionMessages.StoreRecord;
 import io.cartwheel.cluster.message.TransactionMessages.Verdict;
@@ -104,24 +106,13 @@ public final class TransactionFormats {
               (out, m) -> writeAttempt(out.writeLong(m.id()), m.attempt()).writeBoolean(m.fences()),
               in -> new Inquire(in.readLong(), readAttempt(in), in.readBoolean())),
           new Format<>(
-              148,
-              StoreRecord.class,
-              (out, m) ->
-                  writeAttempt(out.writeLong(m.id()), m.attempt())
-                      .writeVarint(m.index())
-                      .writeVarint(m.count())
-                      .writeBytes(m.chunk())
-                      .writeLong(m.sentTime())
-                      .writeBoolean(m.toDisk()),
-              in ->
-                  new StoreRecord(
-                      in.readLong(),
-                      readAttempt(in),
-                      count(in),
-                      count(in),
-                      in.readBytes(),
-                      in.readLong(),
-                      in.readBoolean())),
+              148, StoreRecord.class, TransactionFormats::store, in -> readStore(in, false)),
+          new Format<>(
+                  152,
+                  StoreRecord.class,
+                  TransactionFormats::storeAndMerge,
+                  in -> readStore(in, true))
+              .since(MergeRequest.SINCE),
           new Format<>(
               149,
               ForgetRecord.class,
@@ -203,6 +194,44 @@ public final class TransactionFormats {
         readAttempt(in),
         count(in),
         in.readBoolean());
+  }
+
+  private static void store(ByteWriter out, StoreRecord m) {
+    writeAttempt(out.writeLong(m.id()), m.attempt())
+        .writeVarint(m.index())
+        .writeVarint(m.count())
+        .writeBytes(m.chunk())
+        .writeLong(m.sentTime())
+        .writeBoolean(m.toDisk());
+  }
+
+  private static void storeAndMerge(ByteWriter out, StoreRecord m) {
+    store(out, m);
+    MergeRequest merge = m.merge();
+    out.writeBoolean(merge != null);
+    if (merge != null) {
+      out.writeLong(merge.id())
+          .writeList(
+              merge.shares(),
+              (to, share) -> to.writeVarint(share.index()).writeVarint(share.epoch()));
+    }
+  }
+
+  private static StoreRecord readStore(ByteReader in, boolean mayMerge) {
+    return new StoreRecord(
+        in.readLong(),
+        readAttempt(in),
+        count(in),
+        count(in),
+        in.readBytes(),
+        in.readLong(),
+        in.readBoolean(),
+        mayMerge && in.readBoolean() ? readMerge(in) : null);
+  }
+
+  private static MergeRequest readMerge(ByteReader in) {
+    return new MergeRequest(
+        in.readLong(), in.readList(share -> new OwnedShare(count(share), share.readVarint())));
   }
 
   private static void granted(ByteWriter out, Granted m) {

@@ -173,9 +173,17 @@ public final class TransactionMessages {
    * @param count of the chunks; 0 to ask for consent to an attempt that has changed nothing
    * @param sentTime hybrid time
    * @param toDisk whether to answer only once the chunk is on the disk
+   * @param merge only for a record of one chunk
    */
   public record StoreRecord(
-      long id, Attempt attempt, int index, int count, byte[] chunk, long sentTime, boolean toDisk)
+      long id,
+      Attempt attempt,
+      int index,
+      int count,
+      byte[] chunk,
+      long sentTime,
+      boolean toDisk,
+      @Nullable MergeRequest merge)
       implements AboutAttempt {
     @Override
     public RequestId attemptId() {
@@ -184,9 +192,28 @@ public final class TransactionMessages {
 
     @Override
     public long batchedBytes() {
-      return HEADER_BYTES + attempt.sizeBytes() + chunk.length;
+      return HEADER_BYTES
+          + attempt.sizeBytes()
+          + chunk.length
+          + (merge == null ? 0 : (long) Long.BYTES * merge.shares.size());
     }
   }
+
+  /**
+   * Asks a witness to merge the shares that it owns, once it has stored their record. It has a
+   * reply of its own, so that the commit does not wait for the merge: that to a {@link
+   * BulkMessages.ApplyAll} of these shares, or a negative {@link Verdict} if the record is refused.
+   */
+  public record MergeRequest(long id, List<OwnedShare> shares) {
+    /** The first cluster version that has it. */
+    public static final int SINCE = 3;
+  }
+
+  /**
+   * @param index of the share in its commit record
+   * @param epoch of its partition's entry at the executor
+   */
+  public record OwnedShare(int index, long epoch) {}
 
   /** Tells a witness that a record has been delivered. There is no answer. */
   public record ForgetRecord(long id, RequestId attemptId) implements AboutAttempt {}

@@ -99,6 +99,18 @@ public final class Calls {
     if (!sender.send(shard, to, question.apply(id))) {
       return 0;
     }
+    open(to, answer);
+    return id;
+  }
+
+  /** Opens a call whose question travels within another message; returns the id for its reply. */
+  public long expect(NodeName from, Answer answer) {
+    long id = nextId();
+    open(from, answer);
+    return id;
+  }
+
+  private void open(NodeName to, Answer answer) {
     int place = placeOf(sequence);
     if (numbers[place] != NONE) {
       lasting.put(numbers[place], callAt(place));
@@ -109,7 +121,6 @@ public final class Calls {
     answers[place] = answer;
     openedNanos[place] = nanos.getAsLong();
     recent++;
-    return id;
   }
 
   /** Tells a peer something; if there is a reply, nobody awaits it. */

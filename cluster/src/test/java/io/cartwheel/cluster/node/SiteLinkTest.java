@@ -78,6 +78,7 @@ class SiteLinkTest extends TwoSites {
     sites.isLostLocally =
         message ->
             message instanceof TransactionMessages.Apply
+                || message instanceof TransactionMessages.Verdict
                 || message instanceof BulkMessages.ApplyAll;
     List<String> keys = List.of("a", "b", "c", "d");
     sites.begin(east.machine(0), keys, SimulatedSites.increment(1), result -> {});

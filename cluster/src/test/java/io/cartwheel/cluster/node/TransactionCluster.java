@@ -4,10 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.cartwheel.cluster.collection.Draft;
+import io.cartwheel.cluster.format.VersionRange;
 import io.cartwheel.cluster.kit.TestLists;
 import io.cartwheel.cluster.kit.TestLists.Step;
 import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.kit.TestUpdates;
+import io.cartwheel.cluster.kit.VirtualNetwork;
+import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.node.SimulatedCluster.Machine;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.request.Coordinator;
@@ -36,6 +39,14 @@ abstract class TransactionCluster {
 
   void start(int size) {
     start(new SimulatedCluster(directory, 1, size, 2));
+  }
+
+  void startAtVersion(int size, int clusterVersion) {
+    SimulatedCluster unstarted = new SimulatedCluster(directory, 1, size, 2);
+    for (int i = 0; i < size; i++) {
+      unstarted.machine(i).build = new VersionRange(1, clusterVersion);
+    }
+    start(unstarted);
   }
 
   void start(SimulatedCluster unstarted) {
@@ -197,6 +208,34 @@ abstract class TransactionCluster {
           }
         });
     return updates.get(number);
+  }
+
+  interface Loss {
+    boolean loses(Machine from, Machine to, Message message);
+  }
+
+  /** From now on such messages are lost, with those that travel in one batch with them. */
+  void lose(Loss loss) {
+    cluster.network.setWeather(
+        (from, to, message, delayNanos) -> {
+          List<Message> all =
+              message instanceof Message.Batch batch ? batch.messages() : List.of(message);
+          boolean isLost =
+              all.stream().anyMatch(one -> loss.loses(machineAt(from), machineAt(to), one));
+          return new VirtualNetwork.Passage(isLost ? List.of() : List.of(delayNanos), false);
+        });
+  }
+
+  private Machine machineAt(String address) {
+    return IntStream.range(0, cluster.size())
+        .mapToObj(cluster::machine)
+        .filter(machine -> machine.address().equals(address))
+        .findAny()
+        .orElseThrow();
+  }
+
+  Machine owner(String key, int place) {
+    return cluster.preferenceList(key).get(place);
   }
 
   List<Machine> running() {

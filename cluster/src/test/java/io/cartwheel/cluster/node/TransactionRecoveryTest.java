@@ -8,11 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.cluster.kit.TestLists;
 import io.cartwheel.cluster.kit.TestLists.Step;
 import io.cartwheel.cluster.kit.TestUpdates;
-import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.message.BulkMessages;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.TransactionMessages.Apply;
 import io.cartwheel.cluster.message.TransactionMessages.Lock;
+import io.cartwheel.cluster.message.TransactionMessages.MergeRequest;
 import io.cartwheel.cluster.message.TransactionMessages.StoreRecord;
 import io.cartwheel.cluster.message.TransactionMessages.Verdict;
 import io.cartwheel.cluster.message.TransactionMessages.Wound;
@@ -36,32 +36,9 @@ import org.junit.jupiter.api.Test;
 class TransactionRecoveryTest extends TransactionCluster {
   private final List<TransactionRun<List<String>>> runs = new ArrayList<>();
 
-  private interface Loss {
-    boolean loses(Machine from, Machine to, Message message);
-  }
-
-  /** From now on such messages are lost, with those that travel in one batch with them. */
-  private void lose(Loss loss) {
-    cluster.network.setWeather(
-        (from, to, message, delayNanos) -> {
-          List<Message> all =
-              message instanceof Message.Batch batch ? batch.messages() : List.of(message);
-          boolean isLost =
-              all.stream().anyMatch(one -> loss.loses(machineAt(from), machineAt(to), one));
-          return new VirtualNetwork.Passage(isLost ? List.of() : List.of(delayNanos), false);
-        });
-  }
-
-  private Machine machineAt(String address) {
-    return IntStream.range(0, cluster.size())
-        .mapToObj(cluster::machine)
-        .filter(machine -> machine.address().equals(address))
-        .findAny()
-        .orElseThrow();
-  }
-
-  private Machine owner(String key, int place) {
-    return cluster.preferenceList(key).get(place);
+  /** Three owners that wait for the delivery, as they do for a large record or among more nodes. */
+  private void startWithoutEarlyMerges() {
+    startAtVersion(3, MergeRequest.SINCE - 1);
   }
 
   private static int partitionOf(String key) {
@@ -93,7 +70,7 @@ class TransactionRecoveryTest extends TransactionCluster {
 
   @Test
   void onlyWitnessesHaveTheRows_theClientWaitsForTheOwners() {
-    start(3);
+    startWithoutEarlyMerges();
     List<Result<List<String>>> answer = beginAndHold(0, runs, push("a", "t"));
     lose((from, to, message) -> isDelivery(message));
 
@@ -109,7 +86,7 @@ class TransactionRecoveryTest extends TransactionCluster {
 
   @Test
   void executorDiesWhenOneWitnessHasTheRecord_theOtherWitnessesFenceEndsNoLock() {
-    start(3);
+    startWithoutEarlyMerges();
     Machine executor = owner("a", 2);
     Machine witness = owner("a", 1);
     Machine coordinator = owner("a", 0);
@@ -224,7 +201,7 @@ class TransactionRecoveryTest extends TransactionCluster {
 
   @Test
   void executorInDoubt_neitherUnlocksNorRunsAgain_andTheRecordHoldsOffPurges() {
-    start(3);
+    startWithoutEarlyMerges();
     Machine executor = owner("a", 2);
     List<Result<List<String>>> answer = beginAndHold(executor.index, runs, push("a", "t"));
     List<Message> unlocks = new ArrayList<>();
@@ -369,7 +346,7 @@ class TransactionRecoveryTest extends TransactionCluster {
 
   @Test
   void ownerIsSlow_theRecordIsKeptUntilItHasTheRows() {
-    start(3);
+    startWithoutEarlyMerges();
     Machine slow = owner("a", 0);
     lose((from, to, message) -> isDelivery(message) && to == slow);
 
@@ -402,7 +379,7 @@ class TransactionRecoveryTest extends TransactionCluster {
 
   @Test
   void ownersThatAreOnlyBusy_areWaitedFor() {
-    start(3);
+    startWithoutEarlyMerges();
     long busyUntil = cluster.time.monotonicNanos() + 3_500_000_000L;
     lose((from, to, message) -> isDelivery(message) && cluster.time.monotonicNanos() < busyUntil);
 

@@ -76,7 +76,7 @@ class CostBudgetTest {
   private static Map<Cost, Double> perOperation(Simulation simulation, CostLoad load) {
     load.warmUp();
     Map<Cost, Double> counts = new EnumMap<>(Cost.class);
-    for (int run = 0; run < CostLoad.RUNS; run++) {
+    for (int run = 0; run < load.runs(); run++) {
       AtomicInteger operations = new AtomicInteger();
       simulation
           .meter

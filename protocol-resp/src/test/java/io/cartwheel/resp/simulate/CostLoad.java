@@ -3,7 +3,9 @@ package io.cartwheel.resp.simulate;
 /** One row of the table of budgets: clients at one node that check each reply. */
 interface CostLoad {
   /** So often a load is run. The lowest count is taken, which leaves out periodic work. */
-  int RUNS = 3;
+  default int runs() {
+    return 3;
+  }
 
   /** The clients share the first node's loops, and are equally far away. */
   static Connection connect(Simulation simulation, int client) {

@@ -99,7 +99,7 @@ final class JobQueueLoad implements CostLoad {
             "ZADD",
             "q:done",
             IntStream.rangeClosed(1, KEPT).boxed().flatMap(id -> Stream.of(id, id)).toList()));
-    for (int id = 1; id <= RUNS * JOBS + WORKERS; id++) {
+    for (int id = 1; id <= runs() * JOBS + WORKERS; id++) {
       history.add(new Call("HSET", "q:" + id, "data", DATA));
     }
     simulation.query(history);
@@ -108,6 +108,15 @@ final class JobQueueLoad implements CostLoad {
     IntStream.range(0, 2 * WORKERS).forEach(job -> addJob());
     simulation.await("first jobs", () -> lastAdded == KEPT + 2 * WORKERS);
     work(2 * WORKERS);
+  }
+
+  /**
+   * A false positive of a Bloom filter costs a read at each replica, and about every other run has
+   * one. Which runs do depends on the times in the names of elements.
+   */
+  @Override
+  public int runs() {
+    return 6;
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.coordinate.transaction;
 
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.coordinate.transaction.commit.Witness;
 import io.cartwheel.cluster.coordinate.transaction.lock.LockManager;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.message.BulkMessages.AppliedAll;
@@ -11,6 +12,7 @@ import io.cartwheel.cluster.message.BulkMessages.LockAll;
 import io.cartwheel.cluster.message.BulkMessages.LockedAll;
 import io.cartwheel.cluster.message.BulkMessages.Part;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.TransactionMessages.StoreRecord;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.shard.ShardService;
@@ -24,12 +26,15 @@ import java.util.function.ObjIntConsumer;
 import java.util.function.ToIntFunction;
 
 /**
- * Scatters the parts of {@link BulkMessages} over the node's shards, and gathers one reply.
+ * Scatters the parts of {@link BulkMessages}, or of a witness's own record, over the node's shards,
+ * and gathers one reply.
  *
  * @param home the shard that receives and replies; called on its loop
+ * @param witness that shard's
  * @param shards all, in order of their indices
  */
-record BulkRequests(RequestShard home, List<TransactionShard> shards) implements ShardService {
+record BulkRequests(RequestShard home, Witness witness, List<TransactionShard> shards)
+    implements ShardService {
   private interface PartHandler<P, R> {
     void handle(LockManager locks, P part, Consumer<R> done);
   }
@@ -43,15 +48,21 @@ record BulkRequests(RequestShard home, List<TransactionShard> shards) implements
           (locks, claim, done) -> locks.onClaim(from, all, claim, done),
           results -> home.send(from, new LockedAll(all.id(), results)));
     } else if (message instanceof ApplyAll all) {
-      this.<Part, Boolean>scatter(
-          all.parts(),
-          Part::partition,
-          (locks, part, done) -> locks.onPart(from, all, part, done),
-          stored -> onApplied(from, all, stored));
+      apply(from, all);
+    } else if (message instanceof StoreRecord asked) {
+      witness.onStore(from, asked, all -> apply(from, all));
     } else {
       return false;
     }
     return true;
+  }
+
+  private void apply(NodeName from, ApplyAll all) {
+    this.<Part, Boolean>scatter(
+        all.parts(),
+        Part::partition,
+        (locks, part, done) -> locks.onPart(from, all, part, done),
+        stored -> onApplied(from, all, stored));
   }
 
   private void onApplied(NodeName from, ApplyAll all, List<Boolean> stored) {

@@ -7,7 +7,6 @@ import io.cartwheel.cluster.coordinate.transaction.lock.LockManager;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.TransactionMessages.ForgetRecord;
 import io.cartwheel.cluster.message.TransactionMessages.Inquire;
-import io.cartwheel.cluster.message.TransactionMessages.StoreRecord;
 import io.cartwheel.cluster.message.TransactionMessages.Verdict;
 import io.cartwheel.cluster.message.TransactionMessages.Wound;
 import io.cartwheel.cluster.message.VoteMessages;
@@ -24,8 +23,6 @@ record TransactionShard(ExecutorShard executor, LockManager locks, Witness witne
   public boolean onMessage(NodeName from, Message message) {
     if (message instanceof Message.TransactionRequest request) {
       locks.onRequest(from, request);
-    } else if (message instanceof StoreRecord asked) {
-      witness.onStore(from, asked);
     } else if (message instanceof ForgetRecord told) {
       witness.onForget(told.attemptId());
     } else if (message instanceof Inquire asked && asked.fences()) {

@@ -196,7 +196,7 @@ public final class Transactions implements TransactionRoute {
   /** The service for a shard's messages of transactions. */
   public ShardService service(int shard) {
     TransactionShard own = shards.get(shard);
-    BulkRequests bulk = new BulkRequests(own.executor().shard(), shards);
+    BulkRequests bulk = new BulkRequests(own.executor().shard(), own.witness(), shards);
     return (from, message) -> own.onMessage(from, message) || bulk.onMessage(from, message);
   }
 

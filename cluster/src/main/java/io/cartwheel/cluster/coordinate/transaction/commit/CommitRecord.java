@@ -1,8 +1,10 @@
 package io.cartwheel.cluster.coordinate.transaction.commit;
 
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
+import io.cartwheel.cluster.message.BulkMessages;
 import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.message.TransactionFormats;
+import io.cartwheel.cluster.message.TransactionMessages.OwnedShare;
 import io.cartwheel.cluster.message.TransactionMessages.Slice;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Keyspaces;
@@ -115,10 +117,14 @@ public final class CommitRecord {
 
   private final List<Share> shares;
   private final List<List<Part>> chunks = new ArrayList<>();
+  private int sharesWithRows;
 
   private CommitRecord(List<Share> shares) {
     this.shares = shares;
-    if (shares.stream().noneMatch(Share::hasRows)) {
+    for (Share share : shares) {
+      sharesWithRows += share.hasRows() ? 1 : 0;
+    }
+    if (sharesWithRows == 0) {
       return;
     }
     long bytes = CHUNK_BYTES;
@@ -153,8 +159,38 @@ public final class CommitRecord {
     return new CommitRecord(shares);
   }
 
+  /**
+   * Reads some shares of a record that is one chunk, and has one slice for each share.
+   *
+   * @param wanted in the record's order
+   * @return nothing if the record lacks one of them
+   */
+  static List<BulkMessages.Part> readParts(byte[] chunk, List<OwnedShare> wanted) {
+    List<BulkMessages.Part> parts = new ArrayList<>(wanted.size());
+    ByteReader in = new ByteReader(chunk);
+    for (int index = 0; in.remaining() > 0 && parts.size() < wanted.size(); index++) {
+      int partition = in.readVarint(Position.SLOTS - 1);
+      in.readVarint(Integer.MAX_VALUE);
+      Slice slice = TransactionFormats.readSlice(in);
+      OwnedShare next = wanted.get(parts.size());
+      if (index == next.index()) {
+        parts.add(new BulkMessages.Part(partition, next.epoch(), slice));
+      }
+    }
+    return parts.size() == wanted.size() ? parts : List.of();
+  }
+
+  /** Whether {@link #readParts} can read it. */
+  boolean isSmall() {
+    return chunks.size() == 1 && chunks.get(0).size() == shares.size();
+  }
+
   List<Share> shares() {
     return shares;
+  }
+
+  int sharesWithRows() {
+    return sharesWithRows;
   }
 
   public boolean hasRows() {

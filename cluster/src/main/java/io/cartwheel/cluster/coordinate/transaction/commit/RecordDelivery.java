@@ -22,7 +22,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Brings the rows of a committed record to their owners, which ends its locks. Each owner gets the
@@ -58,18 +60,32 @@ public final class RecordDelivery extends Operation {
   private final ArrayDeque<CommitRecord.Share> waiting = new ArrayDeque<>();
   private final Set<ShareDelivery> running = new LinkedHashSet<>();
   private final ApplyOutbox outbox;
+  private final WitnessMerges merges;
   private long runningBytes;
   private int belowQuorum;
   private int fewestOwners = Integer.MAX_VALUE;
 
   public RecordDelivery(
       RequestShard shard, RequestId attemptId, CommitRecord record, Listener listener) {
+    this(shard, attemptId, record, new WitnessMerges(shard), listener);
+  }
+
+  /**
+   * @param merges the shares that witnesses merge from their own copies of the record
+   */
+  public RecordDelivery(
+      RequestShard shard,
+      RequestId attemptId,
+      CommitRecord record,
+      WitnessMerges merges,
+      Listener listener) {
     super(shard);
+    this.merges = merges;
     this.attemptId = attemptId;
     this.listener = listener;
     this.outbox = new ApplyOutbox(shard, attemptId, this::call);
     waiting.addAll(record.shares());
-    belowQuorum = (int) waiting.stream().filter(CommitRecord.Share::hasRows).count();
+    belowQuorum = record.sharesWithRows();
   }
 
   /** Ends the locks of an attempt that has no rows. A lock that this misses is left to recovery. */
@@ -77,22 +93,30 @@ public final class RecordDelivery extends Operation {
     ApplyOutbox outbox =
         new ApplyOutbox(
             shard, attemptId, (to, answer, message) -> shard.calls().ask(to, message, answer));
-    record.shares().forEach(share -> unlock(shard, outbox, share));
+    record
+        .shares()
+        .forEach(share -> unlock(shard, share, (to, part) -> outbox.add(to, part, null)));
     outbox.flush();
   }
 
-  private static void unlock(RequestShard shard, ApplyOutbox outbox, CommitRecord.Share share) {
+  private static void unlock(
+      RequestShard shard, CommitRecord.Share share, BiConsumer<NodeName, BulkMessages.Part> send) {
     Owners owners = shard.ring().owners(share.partition(), share.copies());
     BulkMessages.Part part =
         new BulkMessages.Part(share.partition(), owners.epoch(), share.slices().get(0));
-    Consumer<NodeName> tell = to -> outbox.add(to, part, null);
+    Consumer<NodeName> tell = to -> send.accept(to, part);
     owners.committed().forEach(tell);
     owners.fallbacksInUse(shard.ring()::isReachable).forEach(tell);
   }
 
   public void start() {
-
     advance();
+  }
+
+  private void deliver(NodeName to, BulkMessages.Part part, ApplyOutbox.@Nullable Waiter waiter) {
+    if (!merges.tryAwait(to, part, waiter)) {
+      outbox.add(to, part, waiter);
+    }
   }
 
   private void advance() {
@@ -105,7 +129,7 @@ public final class RecordDelivery extends Operation {
         delivery.start();
         delivery.onProgress();
       } else {
-        unlock(shard, outbox, share);
+        unlock(shard, share, (to, part) -> deliver(to, part, null));
       }
     }
     outbox.flush();
@@ -239,7 +263,7 @@ public final class RecordDelivery extends Operation {
 
       void sendFirst() {
         if (target.equals(owner)) {
-          outbox.add(
+          deliver(
               target,
               new BulkMessages.Part(owners.partition(), owners.epoch(), share.slices().get(index)),
               this);

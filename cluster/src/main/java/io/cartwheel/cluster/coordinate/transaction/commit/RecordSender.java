@@ -48,7 +48,8 @@ public final class RecordSender extends Operation {
                       record.chunkCount(),
                       chunk,
                       shard.hybrid().tick(),
-                      toDisk));
+                      toDisk,
+                      merges.requestTo(witness)));
       long now = shard.time().nanos();
       long waitNanos = shard.settings().resendNanos(chunk.length, timesSent);
       if (timesSent == 0 && id != 0) {
@@ -83,6 +84,7 @@ public final class RecordSender extends Operation {
 
   private final Attempt attempt;
   private final CommitRecord record;
+  private final WitnessMerges merges;
   private final boolean toDisk;
   private final Consumer<Boolean> done;
   private final List<Copy> copies = new ArrayList<>(2);
@@ -98,11 +100,13 @@ public final class RecordSender extends Operation {
       RequestShard shard,
       Attempt attempt,
       CommitRecord record,
+      WitnessMerges merges,
       boolean toDisk,
       Consumer<Boolean> done) {
     super(shard);
     this.attempt = attempt;
     this.record = record;
+    this.merges = merges;
     this.toDisk = toDisk;
     this.done = done;
     this.deadline = shard.time().deadlineIn(PATIENCE * shard.settings().requestTimeoutNanos());

@@ -4,8 +4,11 @@ import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.memory.OverdraftBudget;
 import io.cartwheel.cluster.message.Attempt;
+import io.cartwheel.cluster.message.BulkMessages.ApplyAll;
+import io.cartwheel.cluster.message.BulkMessages.Part;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.TransactionMessages.Inquire;
+import io.cartwheel.cluster.message.TransactionMessages.MergeRequest;
 import io.cartwheel.cluster.message.TransactionMessages.StoreRecord;
 import io.cartwheel.cluster.message.TransactionMessages.Verdict;
 import io.cartwheel.cluster.message.TransactionMessages.Wound;
@@ -15,9 +18,11 @@ import io.cartwheel.cluster.shard.TransactionStorage;
 import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.storage.Durability;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,7 +69,10 @@ public final class Witness {
     kept.takeOver();
   }
 
-  public void onStore(NodeName from, StoreRecord asked) {
+  /**
+   * @param merger merges this node's own shares of a committed record, and answers the executor
+   */
+  public void onStore(NodeName from, StoreRecord asked, Consumer<ApplyAll> merger) {
     Kept kept = records.get(asked.attemptId());
     int have = kept == null ? 0 : kept.record.chunks().size();
     OverdraftBudget<RequestId>.Account memory =
@@ -72,6 +80,7 @@ public final class Witness {
     if (asked.index() > have
         || (kept == null && (isFenced(asked.attempt()) || !shard.isRecent(asked.sentTime())))) {
       shard.send(from, new Verdict(asked.id(), false));
+      refuseMerge(from, asked);
     } else if (asked.count() == 0) {
       shard.send(from, new Verdict(asked.id(), true));
     } else if (asked.index() == have
@@ -79,6 +88,7 @@ public final class Witness {
             || (kept == null && leavesToOthers(asked.attempt()))
             || !memory.take(asked.chunk().length))) {
       shard.send(from, new Message.Overloaded(asked.id()));
+      refuseMerge(from, asked);
     } else {
       Kept taken = asked.index() == have ? add(kept, asked, memory) : Objects.requireNonNull(kept);
       shard
@@ -88,7 +98,28 @@ public final class Witness {
               () -> {
                 taken.isStored |= asked.index() == asked.count() - 1;
                 shard.send(from, new Verdict(asked.id(), true));
+                mergeOwnShares(from, asked, merger);
               });
+    }
+  }
+
+  /** Only once the chunk is stored: before that, the attempt has not committed. */
+  private void mergeOwnShares(NodeName from, StoreRecord asked, Consumer<ApplyAll> merger) {
+    MergeRequest merge = asked.merge();
+    List<Part> parts =
+        merge == null || asked.count() > 1
+            ? List.of()
+            : CommitRecord.readParts(asked.chunk(), merge.shares());
+    if (merge == null || parts.isEmpty()) {
+      refuseMerge(from, asked);
+    } else {
+      merger.accept(new ApplyAll(merge.id(), asked.attemptId(), asked.sentTime(), parts));
+    }
+  }
+
+  private void refuseMerge(NodeName from, StoreRecord asked) {
+    if (asked.merge() != null) {
+      shard.send(from, new Verdict(asked.merge().id(), false));
     }
   }
 

@@ -6,6 +6,7 @@ import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.transaction.commit.CommitRecord;
 import io.cartwheel.cluster.coordinate.transaction.commit.RecordDelivery;
 import io.cartwheel.cluster.coordinate.transaction.commit.RecordSender;
+import io.cartwheel.cluster.coordinate.transaction.commit.WitnessMerges;
 import io.cartwheel.cluster.message.Attempt;
 import io.cartwheel.cluster.message.ForwardMessages.Forwarded.Outcome;
 import io.cartwheel.cluster.message.TransactionMessages.ForgetRecord;
@@ -48,6 +49,7 @@ final class BatchAttempt implements Run.Host {
   private final Workspace workspace;
   private final WorkspaceLoader loader;
   private final Plan plan;
+  private final WitnessMerges merges;
 
   /** All keys whose locks have been asked for; without rows. */
   private final CommitRecord.Builder asked = new CommitRecord.Builder();
@@ -92,6 +94,7 @@ final class BatchAttempt implements Run.Host {
                     plan.age,
                     peers.isEmpty() ? List.of(shard.self()) : peers));
     this.plan = plan;
+    this.merges = new WitnessMerges(shard);
     KeySources sources = new KeySources(executor, attempt, plan.isOptimistic, plan.suspects);
     this.workspace =
         new Workspace(sources, memory, new AttemptClock(shard.hybrid(), plan.lateAttempts));
@@ -188,6 +191,7 @@ final class BatchAttempt implements Run.Host {
   private void close() {
     executor.active().remove(attempt.id());
     memory.close();
+    merges.close();
   }
 
   /** Sends the record, or aborts the workspace. */
@@ -220,7 +224,9 @@ final class BatchAttempt implements Run.Host {
     CommitRecord record = builder.build();
     isRecordSent = true;
     boolean toDisk = KeyReplicas.durability(replicas) == Durability.SYNCED;
-    new RecordSender(shard, attempt, record, toDisk, isCommitted -> onSent(record, isCommitted))
+    merges.plan(attempt, record);
+    new RecordSender(
+            shard, attempt, record, merges, toDisk, isCommitted -> onSent(record, isCommitted))
         .start();
   }
 
@@ -296,7 +302,7 @@ final class BatchAttempt implements Run.Host {
             }
           }
         };
-    new RecordDelivery(shard, attempt.id(), record, onDelivery).start();
+    new RecordDelivery(shard, attempt.id(), record, merges, onDelivery).start();
   }
 
   private void failInDoubt() {

@@ -1,0 +1,179 @@
+package io.cartwheel.cluster.coordinate.transaction.commit;
+
+import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.message.Attempt;
+import io.cartwheel.cluster.message.BulkMessages.AppliedAll;
+import io.cartwheel.cluster.message.BulkMessages.Part;
+import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.TransactionMessages.Apply;
+import io.cartwheel.cluster.message.TransactionMessages.MergeRequest;
+import io.cartwheel.cluster.message.TransactionMessages.OwnedShare;
+import io.cartwheel.cluster.message.TransactionMessages.Slice;
+import io.cartwheel.cluster.message.TransactionMessages.Verdict;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.Owners;
+import io.cartwheel.cluster.shard.Calls;
+import io.cartwheel.cluster.version.RequestId;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Asks each witness of an attempt to merge the shares that it owns as soon as it has stored the
+ * record, which saves the round trip of their delivery. After the commit, {@link RecordDelivery}
+ * awaits these requests instead of sending the same slices. In every other case it sends them as
+ * usual: if a witness refuses, stays silent, or has answered before the commit was known.
+ *
+ * <p>On the shard's loop only.
+ */
+public final class WitnessMerges {
+  /**
+   * A slice that the delivery has not sent.
+   *
+   * @param place of its share in the request
+   * @param waiter null for a slice without rows
+   */
+  private record Withheld(int place, Part part, ApplyOutbox.@Nullable Waiter waiter) {}
+
+  private final RequestShard shard;
+
+  /** The requests that are unanswered. */
+  private final Map<NodeName, Request> open = new LinkedHashMap<>(4);
+
+  public WitnessMerges(RequestShard shard) {
+    this.shard = shard;
+  }
+
+  /** Prepares the requests that {@link RecordSender} sends with the record. */
+  public void plan(Attempt attempt, CommitRecord record) {
+    if (shard.ring().clusterVersion() < MergeRequest.SINCE
+        || !record.isSmall()
+        || !savesRoundTrip(attempt.witnesses(), record)) {
+      return;
+    }
+    for (NodeName witness : attempt.witnesses()) {
+      Request request = new Request(witness, attempt.id(), record);
+      if (request.hasRows) {
+        request.id = shard.calls().expect(witness, request);
+        open.put(witness, request);
+      }
+    }
+  }
+
+  /** Whether this node and the witnesses make up the write quorum of every share. */
+  private boolean savesRoundTrip(List<NodeName> witnesses, CommitRecord record) {
+    for (CommitRecord.Share share : record.shares()) {
+      Owners owners = shard.ring().owners(share.partition(), share.copies());
+      int reached = owners.include(shard.self()) ? 1 : 0;
+      for (NodeName witness : witnesses) {
+        reached += owners.include(witness) ? 1 : 0;
+      }
+      if (share.hasRows() && reached < Math.min(share.w(), owners.copies())) {
+        return false;
+      }
+    }
+    return !witnesses.contains(shard.self());
+  }
+
+  /** Null if the witness is not asked, or has answered. */
+  @Nullable MergeRequest requestTo(NodeName witness) {
+    Request request = open.get(witness);
+    return request == null ? null : new MergeRequest(request.id, request.shares);
+  }
+
+  /**
+   * Returns false unless this node is being asked to merge the slice, under the same epoch.
+   *
+   * @param part the shares come in the record's order
+   */
+  boolean tryAwait(NodeName to, Part part, ApplyOutbox.@Nullable Waiter waiter) {
+    Request request = open.get(to);
+    return request != null && request.tryWithhold(part, waiter);
+  }
+
+  /** The attempt has ended, and awaits no more replies. */
+  public void close() {
+    while (!open.isEmpty()) {
+      open.values().iterator().next().giveUp();
+    }
+  }
+
+  private final class Request implements Calls.Answer {
+    private final NodeName witness;
+    private final RequestId attemptId;
+    private final List<OwnedShare> shares = new ArrayList<>(2);
+
+    private final List<Slice> slices = new ArrayList<>(2);
+    private final List<Withheld> withheld = new ArrayList<>(2);
+    private boolean hasRows;
+    private long id;
+
+    Request(NodeName witness, RequestId attemptId, CommitRecord record) {
+      this.attemptId = attemptId;
+      this.witness = witness;
+      for (int i = 0; i < record.shares().size(); i++) {
+        CommitRecord.Share share = record.shares().get(i);
+        Owners owners = shard.ring().owners(share.partition(), share.copies());
+        if (owners.include(witness)) {
+          slices.add(share.slices().get(0));
+          shares.add(new OwnedShare(i, owners.epoch()));
+          hasRows |= share.hasRows();
+        }
+      }
+    }
+
+    boolean tryWithhold(Part part, ApplyOutbox.@Nullable Waiter waiter) {
+      int place = withheld.size();
+      return place < slices.size()
+          && slices.get(place) == part.slice()
+          && shares.get(place).epoch() == part.epoch()
+          && withheld.add(new Withheld(place, part, waiter));
+    }
+
+    @Override
+    public void onReply(NodeName from, Message.Reply reply) {
+      open.remove(witness);
+      for (Withheld one : withheld) {
+        if (one.waiter == null) {
+          if (!(reply instanceof AppliedAll)) {
+            unlock(one.part);
+          }
+        } else if (reply instanceof AppliedAll all && !all.refused().contains(one.place)) {
+          one.waiter.onReply(witness, new Verdict(reply.id(), true));
+        } else {
+          one.waiter.sendAlone();
+        }
+      }
+    }
+
+    @Override
+    public void onDisconnected(long call, NodeName peer) {
+      giveUp();
+      for (Withheld one : withheld) {
+        if (one.waiter != null) {
+          one.waiter.onDisconnected(call, peer);
+        }
+      }
+    }
+
+    /** The delivery repeats only slices with rows, so the locks of the others are ended here. */
+    void giveUp() {
+      shard.calls().close(id);
+      open.remove(witness);
+      withheld.stream().filter(one -> one.waiter == null).forEach(one -> unlock(one.part));
+    }
+
+    private void unlock(Part part) {
+      long now = shard.hybrid().now();
+      shard
+          .calls()
+          .tell(
+              witness,
+              call ->
+                  new Apply(
+                      call, part.partition(), part.epoch(), attemptId, part.slice(), now, null));
+    }
+  }
+}
