@@ -76,7 +76,8 @@ final class CommandReference {
       return "from Valkey " + command.docs().since();
     }
     String since = command.docs().since();
-    return since.startsWith("0.") ? "Cartwheel only" : "from Redis " + since;
+    // Redis 1 has no command that is missing from the list of Redis's own.
+    return since.matches("[01]\\..*") ? "Cartwheel only" : "from Redis " + since;
   }
 
   private String missing() {

@@ -50,11 +50,12 @@ class ManualLinksTest {
   }
 
   @Test
-  void readme_linksToEveryPage() throws IOException {
-    ManualPage readme = ManualPage.read("README.md");
+  void index_linksToEveryPage() throws IOException {
+    ManualPage index = ManualPage.read("docs/README.md");
     List<String> unlinked = new ArrayList<>();
     ManualPage.all().stream().skip(1).forEach(page -> unlinked.add(page.name()));
-    links(readme).forEach(link -> unlinked.remove(link.getPath()));
+    unlinked.remove(index.name());
+    links(index).forEach(link -> unlinked.remove("docs/" + link.getPath()));
     assertEquals(List.of(), unlinked);
   }
 
