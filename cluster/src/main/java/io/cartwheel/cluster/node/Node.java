@@ -106,7 +106,6 @@ public final class Node {
         keeper -> keeper.restore(promises, services.maintenance.votes.size()));
     boolean needsWarmUp = admin.warmUp.isNeeded();
     control.space.start();
-    data.replica.start();
     admin.load.start();
     PeerEvents events = new PeerEvents(control.membership, shards);
     Network.Links opened =
@@ -125,6 +124,7 @@ public final class Node {
               events.start();
             });
     shards.start();
+    data.replica.start();
   }
 
   /** For tests that inject a message. */

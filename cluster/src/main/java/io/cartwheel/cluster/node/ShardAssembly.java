@@ -251,16 +251,20 @@ record ShardAssembly(
   List<ReapShard> reapers(IntPredicate isAnyHandingOn) {
     ReapMetrics reapMetrics = new ReapMetrics(metrics);
     return each(
-        shard ->
-            new ReapShard(
-                deadRows(),
-                new ReapPorts(
-                    shard,
-                    replica.rows(shard.index()),
-                    replica.walk(shard.index()),
-                    replica.elements(shard.index()),
-                    isAnyHandingOn),
-                reapMetrics));
+        shard -> {
+          int i = shard.index();
+          ReapPorts ports =
+              new ReapPorts(
+                  shard,
+                  replica.rows(i),
+                  replica.walk(i),
+                  replica.survey(i).walker(),
+                  replica.elements(i),
+                  isAnyHandingOn);
+          ReapShard reaper = new ReapShard(deadRows(), ports, settings.partitions(), reapMetrics);
+          replica.enlist(i, reaper.surveyor());
+          return reaper;
+        });
   }
 
   List<ShardPorts> sitePorts(

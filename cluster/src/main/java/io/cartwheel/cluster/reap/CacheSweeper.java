@@ -134,7 +134,8 @@ final class CacheSweeper {
   }
 
   private void visit(Batch batch) {
-    if (sweeper.hasWalkedAllSince(shard.nanos() - FLOORS_UNTIL_DUE * floorNanos)) {
+    // An earlier pass would have skipped the partition, since nothing was due yet.
+    if (sweeper.hasWalkedAllSince(shard.nanos() - floorNanos)) {
       // Its passes are that short, and a walk costs less for each row than a seek.
       shard.loop().execute(this::step);
     } else {

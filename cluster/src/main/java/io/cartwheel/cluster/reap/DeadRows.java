@@ -31,7 +31,10 @@ public record DeadRows(long toleranceMillis, long graceMillis, long floorMillis)
     REAP
   }
 
-  /** The least time from a node's start to its first pass over all rows, and between two passes. */
+  /**
+   * The least time from a node's start to its first pass over the partitions, and between two
+   * passes.
+   */
   public long passMillis() {
     return Math.max(1, Math.min(MAX_PASS_MILLIS, floorMillis / PASSES_PER_FLOOR));
   }
@@ -124,11 +127,17 @@ public record DeadRows(long toleranceMillis, long graceMillis, long floorMillis)
         && HybridClock.millisOf(row.latestTime()) <= nowMillis - toleranceMillis;
   }
 
+  /** No row without values has anything but {@link Fate#KEEP} for its fate before this time. */
+  long dueMillis(Row bare) {
+    return hasOnlyExpired(bare) && hidesNothing(bare) ? 0 : reapableFromMillis(bare);
+  }
+
   /** The time from which a dead row that hides something may be reaped. */
   private long reapableFromMillis(Row row) {
     long writtenMillis = HybridClock.millisOf(row.latestTime());
     long from = writtenMillis + (hasOnlyExpired(row) ? floorMillis : graceMillis);
-    for (Sibling sibling : row.siblings()) {
+    for (int i = 0; i < row.count(); i++) {
+      Sibling sibling = row.sibling(i);
       if (sibling.form() != Sibling.Form.TOMBSTONE) {
         from = Math.max(from, sibling.expiryMillis() + floorMillis);
       }
@@ -137,7 +146,11 @@ public record DeadRows(long toleranceMillis, long graceMillis, long floorMillis)
   }
 
   private static boolean hasOnlyExpired(Row row) {
-    return !row.siblings().isEmpty()
-        && row.siblings().stream().allMatch(s -> s.form() != Sibling.Form.TOMBSTONE);
+    for (int i = 0; i < row.count(); i++) {
+      if (row.sibling(i).form() == Sibling.Form.TOMBSTONE) {
+        return false;
+      }
+    }
+    return row.count() > 0;
   }
 }

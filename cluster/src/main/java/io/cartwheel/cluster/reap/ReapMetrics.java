@@ -14,9 +14,7 @@ public final class ReapMetrics {
 
   public static final List<Metric> ALL =
       List.of(
-          gauge(
-              "tombstones",
-              "rows in which nothing lives, as counted by the last walk over all rows"),
+          gauge("tombstones", "rows without a value, which wait to be purged"),
           counter(EXPIRED, "keys that have expired, each counted by its first owner"),
           counter("stripped", "expired rows whose values have been removed from the disk"),
           counter("dropped", "expired rows removed because they hid nothing"),

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.reap;
 
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.replica.rows.RowSurvey;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.ShardService;
@@ -9,14 +10,23 @@ import io.cartwheel.cluster.shard.ShardService;
  * Clears dead rows away in one shard: a {@link Sweeper} finds them, a {@link Reaper} removes them.
  */
 public final class ReapShard implements ShardService {
+  private final SweepSchedule schedule;
   private final Sweeper sweeper;
   private final CacheSweeper cacheSweeper;
   private final Reaper reaper;
 
-  public ReapShard(DeadRows deadRows, ReapPorts ports, ReapMetrics metrics) {
+  /** Registers with the rows. The caller has the {@link #surveyor} take part in the first scan. */
+  public ReapShard(DeadRows deadRows, ReapPorts ports, int partitions, ReapMetrics metrics) {
+    this.schedule = new SweepSchedule(deadRows, ports.shard(), ports.walk(), partitions);
+    ports.rows().listen(schedule);
     this.reaper = new Reaper(deadRows, ports, metrics);
-    this.sweeper = new Sweeper(deadRows, ports, reaper, metrics);
+    this.sweeper = new Sweeper(deadRows, ports, schedule, reaper, metrics);
     this.cacheSweeper = new CacheSweeper(deadRows, ports, reaper, sweeper);
+  }
+
+  /** Finds out which partitions have something due. */
+  public RowSurvey.Surveyor surveyor() {
+    return schedule;
   }
 
   /** A key of a cache has a row without a value. On the shard's loop. */

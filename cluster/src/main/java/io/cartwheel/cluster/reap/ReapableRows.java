@@ -3,7 +3,6 @@ package io.cartwheel.cluster.reap;
 import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.version.Row;
-import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -26,7 +25,12 @@ final class ReapableRows {
 
   /** Whether nothing can ever live in the row. */
   static boolean isBare(Row row) {
-    return row.siblings().stream().noneMatch(Sibling::hasValue);
+    for (int i = 0; i < row.count(); i++) {
+      if (row.sibling(i).hasValue()) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /**

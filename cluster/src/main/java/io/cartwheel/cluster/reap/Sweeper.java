@@ -3,6 +3,7 @@ package io.cartwheel.cluster.reap;
 import io.cartwheel.cluster.replica.elements.ElementShard;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.replica.rows.RowWalk;
+import io.cartwheel.cluster.replica.rows.Walker;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Owners;
@@ -10,32 +11,24 @@ import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.version.Row;
-import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.Durability;
-import java.util.BitSet;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks all rows of one shard again and again, and hands dead rows to the {@link Reaper}. It also
- * catches what the prompt paths have missed: expired values, and elements of deleted collections.
+ * Walks those partitions of a shard in which {@linkplain SweepSchedule something is due}, and hands
+ * dead rows to the {@link Reaper}. It also catches what the prompt paths have missed: expired
+ * values, and elements of deleted collections.
  *
- * <p>While it finds little, slices are short and the pauses between them long, the longer the more
- * time a slice has taken: so it costs little, and a pass over very many rows takes hours. While it
- * finds much garbage it does not pause, so that garbage stays a bounded share of the rows however
- * fast it is made. A partition in which all rows were found {@linkplain RowWalk#isLasting lasting}
- * is left out until another kind is stored there, and so is the rest of a collection without dead
- * elements. On the shard's loop only.
+ * <p>While it finds little it walks slowly, so it costs little, and a pass over very many rows
+ * takes hours. While it finds much garbage it does not pause, so that garbage stays a bounded share
+ * of the rows however fast it is made. It skips the rest of a collection without dead elements. On
+ * the shard's loop only.
  */
-final class Sweeper implements RowStore.Listener {
-  /**
-   * The most that a slice reads; the pause after it is in proportion to how much of this it has
-   * read.
-   */
-  private static final RowWalk.Limits SLICE = new RowWalk.Limits(512, 512 << 10);
-
+final class Sweeper {
+  /** The least time between two passes. */
   private static final long PAUSE_MILLIS = 50;
 
   /** The sweeper hurries after a slice in which at least one row in this many was garbage. */
@@ -45,17 +38,6 @@ final class Sweeper implements RowStore.Listener {
 
   /** How soon it looks again whether the reaper and the sweeps of elements take more work. */
   private static final long BUSY_MILLIS = 5;
-
-  /** A pause lasts at least this many times what the slice before it has taken, up to a bound. */
-  private static final int YIELD = 50;
-
-  private static final long MAX_PAUSE_MILLIS = 500;
-
-  /**
-   * An idle node makes no garbage. While it finds none, all its shards together walk this many
-   * times more slowly than one busy shard.
-   */
-  private static final int IDLE_SLOWDOWN = 5;
 
   /**
    * The first owner reaps a row; each further owner tries this many floors later, in case the first
@@ -67,6 +49,8 @@ final class Sweeper implements RowStore.Listener {
   private final DeadRows deadRows;
   private final RowStore rows;
   private final RowWalk walk;
+  private final Walker.Pass pass;
+  private final SweepSchedule schedule;
   private final ElementShard elements;
   private final Reaper reaper;
   private final ValueRemover remover;
@@ -78,20 +62,14 @@ final class Sweeper implements RowStore.Listener {
    */
   private final TreeMap<Integer, Long> reapedNanos = new TreeMap<>();
 
-  /** The partitions that have had only lasting rows since their last walks began. */
-  private final BitSet lasting = new BitSet();
-
   private boolean reapsPartition;
   private long passBegunNanos;
   private long endedPassBegunNanos;
-  private long sliceBegunNanos;
   private int partition;
   private @Nullable StorageKey from;
-  private long deadThisPass;
-  private long deadLastPass;
+  private long reportedDeadRows;
 
   private boolean isHurrying;
-  private boolean wasWrittenSinceSlice;
   private boolean hasPassFoundGarbage;
 
   /** How many rows the current slice has set on their way out. */
@@ -103,11 +81,18 @@ final class Sweeper implements RowStore.Listener {
   /** How many changes of the current slice are not stored yet. */
   private int changing;
 
-  Sweeper(DeadRows deadRows, ReapPorts ports, Reaper reaper, ReapMetrics metrics) {
+  Sweeper(
+      DeadRows deadRows,
+      ReapPorts ports,
+      SweepSchedule schedule,
+      Reaper reaper,
+      ReapMetrics metrics) {
     this.shard = ports.shard();
     this.deadRows = deadRows;
     this.rows = ports.rows();
     this.walk = ports.walk();
+    this.pass = ports.walker().newPass();
+    this.schedule = schedule;
     this.elements = ports.elements();
     this.reaper = reaper;
     this.remover = new ValueRemover(deadRows, shard.ring(), metrics);
@@ -116,77 +101,76 @@ final class Sweeper implements RowStore.Listener {
 
   /** Starts the walks; called once. */
   void start() {
-    rows.listen(this);
     passBegunNanos = shard.clock().monotonicNanos();
     endedPassBegunNanos = passBegunNanos;
     shard.loop().schedule(deadRows.passMillis(), this::beginPass);
-  }
-
-  @Override
-  public void onStaged(EntryId id, StoredRow before, StoredRow after) {
-    wasWrittenSinceSlice = true;
-    if (!RowWalk.isLasting(id, after.row()) && !lasting.isEmpty()) {
-      lasting.clear(shard.ring().requireTable().partitionOf(id));
-    }
   }
 
   private void beginPass() {
     passBegunNanos = shard.clock().monotonicNanos();
     partition = shard.index();
     from = null;
-    deadThisPass = 0;
+    schedule.followCaches();
     hasPassFoundGarbage = false;
     step();
   }
 
   private void step() {
+    metrics.tombstones.inc(schedule.deadRows() - reportedDeadRows);
+    reportedDeadRows = schedule.deadRows();
     PartitionTable table = shard.ring().table();
-    while (from == null && lasting.get(partition)) {
-      partition += shard.share().shards();
-    }
     // Peers refuse a node whose clock is far ahead; alone, it would take live values for expired.
     boolean isClockChecked =
         shard.hybrid().expiry().isCompared() || !shard.ring().reachable().isEmpty();
     if (table == null || !isClockChecked) {
       shard.loop().schedule(deadRows.passMillis(), this::beginPass);
-    } else if (partition >= table.partitions()) {
+      return;
+    }
+    long nowMillis = shard.hybrid().expiry().nowMillis();
+    while (from == null
+        && partition < table.partitions()
+        && !schedule.isDue(partition, nowMillis)) {
+      partition += shard.share().shards();
+    }
+    if (partition >= table.partitions()) {
       endPass();
     } else if (reaper.isBusy() || elements.hasSweepBacklog()) {
       shard.loop().schedule(BUSY_MILLIS, this::step);
     } else {
-      long nowMillis = shard.hybrid().expiry().nowMillis();
-      if (from == null) {
-        lasting.set(partition);
-        Long before = reapedNanos.get(partition);
-        long floorNanos = deadRows.floorMillis() * 1_000_000;
-        reapsPartition =
-            (before == null || shard.clock().monotonicNanos() - before >= floorNanos)
-                && !reaper.isReaping(partition);
-      }
-      sliceBegunNanos = shard.clock().monotonicNanos();
-      walk.slice(
-          partition,
-          table.partitions(),
-          from,
-          isHurrying ? HURRIED_SLICE : SLICE,
-          stored -> isToBeSeen(stored.row(), nowMillis),
-          this::onSlice);
+      pass.awaitTurn(() -> readSlice(table.partitions()));
     }
   }
 
-  private boolean isToBeSeen(Row row, long nowMillis) {
-    return deadRows.isDead(row, nowMillis) || deadRows.of(row, nowMillis) != DeadRows.Fate.KEEP;
+  private void readSlice(int partitions) {
+    if (from == null) {
+      schedule.onWalkBegun(partition);
+      Long before = reapedNanos.get(partition);
+      long floorNanos = deadRows.floorMillis() * 1_000_000;
+      reapsPartition =
+          (before == null || shard.clock().monotonicNanos() - before >= floorNanos)
+              && !reaper.isReaping(partition);
+    }
+    long nowMillis = shard.hybrid().expiry().nowMillis();
+    walk.slice(
+        partition,
+        partitions,
+        from,
+        isHurrying ? HURRIED_SLICE : Walker.SLOW_SLICE,
+        stored -> isToBeSeen(stored.row(), nowMillis),
+        this::onSlice);
   }
 
-  /** Whether a whole pass has begun and ended after this time. */
+  private boolean isToBeSeen(Row row, long nowMillis) {
+    return ReapableRows.isBare(row) || deadRows.of(row, nowMillis) != DeadRows.Fate.KEEP;
+  }
+
+  /** Whether a pass over all that was due has begun and ended after this time. */
   boolean hasWalkedAllSince(long nanos) {
     return endedPassBegunNanos - nanos > 0;
   }
 
   private void endPass() {
     endedPassBegunNanos = passBegunNanos;
-    metrics.tombstones.inc(deadThisPass - deadLastPass);
-    deadLastPass = deadThisPass;
     long tookMillis =
         TimeUnit.NANOSECONDS.toMillis(shard.clock().monotonicNanos() - passBegunNanos);
     shard
@@ -195,15 +179,14 @@ final class Sweeper implements RowStore.Listener {
   }
 
   private void onSlice(RowWalk.Slice slice) {
-    long tookNanos = shard.clock().monotonicNanos() - sliceBegunNanos;
+    pass.onRead(slice.rows(), slice.bytes());
     long nowMillis = shard.hybrid().expiry().nowMillis();
     TreeMap<Integer, ReapableRows> toReap = new TreeMap<>();
     // One for the slice itself: a change may be stored before the next one is counted.
     changing = 1 + slice.collections().size();
     garbage = 0;
     int sliceRows = slice.rows();
-    long pauseMillis = pauseMillis(slice, tookNanos);
-    afterSlice = () -> pause(sliceRows, pauseMillis);
+    afterSlice = () -> pause(sliceRows);
     slice.collections().forEach((key, head) -> elements.tend(key, head, this::onTended));
     for (RowWalk.Found found : slice.found()) {
       look(found, nowMillis, toReap);
@@ -211,9 +194,6 @@ final class Sweeper implements RowStore.Listener {
     if (reapsPartition && !toReap.isEmpty()) {
       reapedNanos.put(partition, shard.clock().monotonicNanos());
       toReap.forEach(this::reap);
-    }
-    if (!slice.isAllLasting() || !slice.collections().isEmpty()) {
-      lasting.clear(partition);
     }
     int sliceOf = partition;
     from = slice.next();
@@ -224,22 +204,17 @@ final class Sweeper implements RowStore.Listener {
     onChanged();
   }
 
-  private long pauseMillis(RowWalk.Slice slice, long tookNanos) {
-    long byRows = PAUSE_MILLIS * Math.min(slice.rows(), SLICE.rows()) / SLICE.rows();
-    long byBytes = PAUSE_MILLIS * Math.min(slice.bytes(), SLICE.bytes()) / SLICE.bytes();
-    long byTime = Math.min(MAX_PAUSE_MILLIS, TimeUnit.NANOSECONDS.toMillis(YIELD * tookNanos));
-    int slowdown =
-        wasWrittenSinceSlice || hasPassFoundGarbage ? 1 : IDLE_SLOWDOWN * shard.share().shards();
-    return Math.max(1 + slowdown * Math.max(byRows, byBytes), byTime);
-  }
-
-  private void pause(int sliceRows, long usualMillis) {
-    wasWrittenSinceSlice = false;
+  private void pause(int sliceRows) {
+    if (from == null) {
+      schedule.onWalkEnded();
+    }
     hasPassFoundGarbage |= garbage > 0;
     isHurrying = garbage > 0 && garbage * ROWS_PER_GARBAGE >= sliceRows;
-    shard
-        .loop()
-        .schedule(isHurrying ? 0 : shard.admission().pauseMillis() + usualMillis, this::step);
+    // An idle node makes no garbage.
+    boolean isIdle = !schedule.takeWasWritten() && !hasPassFoundGarbage;
+    pass.rest(
+        isHurrying ? Walker.Pace.HURRIED : isIdle ? Walker.Pace.IDLE : Walker.Pace.SLOW,
+        this::step);
   }
 
   private void reap(int copies, ReapableRows reapable) {
@@ -247,7 +222,8 @@ final class Sweeper implements RowStore.Listener {
     garbage += reaper.reap(partition, copies, reapable, false) ? count : 0;
   }
 
-  private void onTended(long leaving) {
+  private void onTended(long leaving, long dueMillis) {
+    schedule.onTended(dueMillis);
     garbage += leaving;
     onChanged();
   }
@@ -267,7 +243,7 @@ final class Sweeper implements RowStore.Listener {
     Owners owners = shard.ring().ownersOf(found.id());
     int copies = owners.copies();
     int place = owners.ownPlace();
-    deadThisPass += deadRows.isDead(row, nowMillis) ? 1 : 0;
+    schedule.onSeen(found.id(), row);
     DeadRows rules = shard.ring().isCached(found.id()) ? deadRows.inCache() : deadRows;
     switch (rules.of(row, nowMillis)) {
       case KEEP -> {}

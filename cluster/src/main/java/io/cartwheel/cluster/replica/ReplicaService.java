@@ -23,6 +23,7 @@ import io.cartwheel.cluster.replica.rows.ShortRows;
 import io.cartwheel.cluster.replica.rows.StoredIds;
 import io.cartwheel.cluster.replica.rows.StoredIndexes;
 import io.cartwheel.cluster.replica.rows.VersionReader;
+import io.cartwheel.cluster.replica.rows.Walker;
 import io.cartwheel.cluster.replica.rows.cache.RowCache;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.replica.rows.disk.Syncer;
@@ -55,9 +56,9 @@ public final class ReplicaService {
       RowStore rows,
       ReplicaShard replica,
       RowSurvey survey,
+      List<RowSurvey.Surveyor> surveyors,
       StoredIds ids,
       StoredIndexes indexes,
-      ShortRows shortRows,
       LiveCounts counts,
       RowWalk walk,
       Hints hints,
@@ -113,8 +114,10 @@ public final class ReplicaService {
       EventLoop loop = shard.loop();
       RowStore rows =
           new RowStore(loop, disk, settings.keyspaces(), contextLimit, settings.limitsPerShard());
+      Walker walker = new Walker(loop, disk, shard.admission(), of.size());
+      walker.hold();
       RowSurvey survey =
-          new RowSurvey(shard.share(), settings.partitions(), rows, disk, loop, shard.admission());
+          new RowSurvey(shard.share(), settings.partitions(), rows, disk, loop, walker);
       StoredIds ids =
           new StoredIds(
               shard.share(), settings.partitions(), survey, settings.limitsPerShard().idBytes());
@@ -134,7 +137,7 @@ public final class ReplicaService {
       RowLimits limits = settings.limitsPerShard();
       StoredIndexes indexes =
           new StoredIndexes(
-              shard.share(), settings.partitions(), disk, loop, limits.indexFilterBytes());
+              shard.share(), settings.partitions(), disk, loop, walker, limits.indexFilterBytes());
       ElementShard elements =
           new ElementShard(
               new ElementPorts(
@@ -160,6 +163,7 @@ public final class ReplicaService {
       ConflictIndex conflicts =
           new ConflictIndex(shard, settings.partitions(), survey, disk, limits.conflictBytes());
       rows.listen(conflicts);
+      ExpiryIndex expiries = new ExpiryIndex(shard, settings.partitions(), disk, rows, survey);
       shards.add(
           new ShardRows(
               loop,
@@ -167,16 +171,16 @@ public final class ReplicaService {
               new ReplicaShard(
                   shard, disk, rows, hints, counts, inSync, settings.oldestMergeMillis()),
               survey,
+              new ArrayList<>(List.of(counts, ids, shortRows, trees, expiries, conflicts)),
               ids,
               indexes,
-              shortRows,
               counts,
               new RowWalk(rows, disk, loop),
               hints,
               trees,
               new RowRanges(rows, disk, loop),
               elements,
-              new ExpiryIndex(shard, settings.partitions(), disk, rows, survey),
+              expiries,
               conflicts,
               versions,
               transactions));
@@ -196,21 +200,27 @@ public final class ReplicaService {
     caches.addShard(loop, () -> elements.shrink() || rows.records().shrink());
   }
 
-  /** Starts to sync once a second, and to survey the stored rows. From any thread; call once. */
+  /** Has one more take part in the scan of a shard's rows; before the start. */
+  public void enlist(int shard, RowSurvey.Surveyor surveyor) {
+    shards.get(shard).surveyors.add(surveyor);
+  }
+
+  /**
+   * Starts to sync once a second, and to scan the stored rows. Surveys that the first shard's
+   * services have asked for by now, at any shard, share that scan. From any thread; call once.
+   */
   public void start() {
     syncer.start();
-    for (ShardRows shard : shards) {
-      List<RowSurvey.Surveyor> surveyors =
-          List.of(
-              shard.counts,
-              shard.ids,
-              shard.shortRows,
-              shard.trees,
-              shard.expiries,
-              shard.conflicts);
-      shard.loop.execute(shard.indexes::scan);
-      shard.loop.execute(() -> shard.survey.start(surveyors));
-    }
+    shards
+        .get(0)
+        .loop
+        .execute(() -> shards.forEach(shard -> shard.loop.execute(() -> scan(shard))));
+  }
+
+  private static void scan(ShardRows shard) {
+    shard.indexes.scan();
+    shard.survey.start(shard.surveyors);
+    shard.survey.walker().release();
   }
 
   /**

@@ -9,6 +9,7 @@ import io.cartwheel.cluster.replica.rows.RowLimits;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.replica.rows.RowSurvey;
 import io.cartwheel.cluster.replica.rows.RowWalk;
+import io.cartwheel.cluster.replica.rows.Walker;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.replica.rows.disk.StorageMetrics;
@@ -60,6 +61,7 @@ public final class OneShard {
   public final Disk disk;
   public final RowStore rows;
   public final BackgroundThrottle surveyThrottle;
+  public final Walker walker;
 
   /** How many tasks the threads for short rows have got. */
   public int readerTasks;
@@ -105,6 +107,7 @@ public final class OneShard {
     this.clock = new HybridClock(time);
     this.dots = new DotAllocator(time.newRandom(), time.newRandom().nextLong());
     this.disk = newDisk(engine, io == null ? time.newExecutor(1, 5) : io);
+    this.walker = new Walker(loop, disk, surveyThrottle, 1);
     this.rows =
         new RowStore(loop, disk, KEYSPACES, (keyspace, row) -> vectorLimit.apply(row), limits);
   }
@@ -141,7 +144,7 @@ public final class OneShard {
   }
 
   public RowSurvey survey(int partitions) {
-    return new RowSurvey(new Share(0, 1), partitions, rows, disk, loop, surveyThrottle);
+    return new RowSurvey(new Share(0, 1), partitions, rows, disk, loop, walker);
   }
 
   private Disk newDisk(StorageEngine storage, Executor io) {

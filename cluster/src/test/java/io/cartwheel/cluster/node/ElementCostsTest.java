@@ -165,13 +165,14 @@ class ElementCostsTest extends OneCollection {
   void thePassOverAllRows_leavesOutACollectionInWhichAllLives() {
     start(1);
     fill(0, FIELDS);
-    cluster.time.advanceMillis(20_000);
     int walks = nodes.get(0).disk.walks.get();
 
-    cluster.time.advanceMillis(15_000);
-
+    cluster.time.advanceMillis(20_000);
     int more = nodes.get(0).disk.walks.get() - walks;
     assertTrue(more > 0 && more <= 4, more + " walks");
+
+    cluster.time.advanceMillis(60_000);
+    assertEquals(walks + more, nodes.get(0).disk.walks.get());
   }
 
   @Test

@@ -88,6 +88,26 @@ class ReapClusterTest {
   }
 
   @Test
+  void rowsWithNothingDue_areNotWalked_andATombstoneCostsOnlyItsPartition() {
+    cluster.time.advanceMillis(1_000);
+    long expiry = cluster.machine(0).node.coordinator().nowMillis() + 3_600_000;
+    for (int i = 0; i < 320; i++) {
+      set(0, "k" + i, expiry);
+    }
+    delete(0, "k7");
+    cluster.time.advanceMillis(GRACE_MILLIS - 1_000);
+    assertEquals(0, total("storage.walked.rows"));
+
+    cluster.time.advanceMillis(SOON_MILLIS);
+    assertEquals(0, holders("k7"));
+    long walked = total("storage.walked.rows");
+    assertTrue(walked > 0 && walked < 3 * 320, walked + " rows");
+
+    cluster.time.advanceMillis(SOON_MILLIS);
+    assertEquals(walked, total("storage.walked.rows"));
+  }
+
+  @Test
   void aTombstoneStaysWhileANodeIsDown_andWhatThatHoldsDoesNotComeBack() {
     cluster.set(0, "k", "old");
     cluster.time.advanceMillis(1_000);

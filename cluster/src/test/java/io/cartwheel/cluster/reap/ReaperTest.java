@@ -72,12 +72,14 @@ class ReaperTest {
                 part,
                 shard.rows,
                 shard.walk(),
+                shard.walker,
                 new ElementShard(
                     new ElementPorts(
                         part,
                         shard.rows,
                         shard.disk,
-                        new StoredIndexes(new Share(0, 1), 1, shard.disk, shard.loop, 0),
+                        new StoredIndexes(
+                            new Share(0, 1), 1, shard.disk, shard.loop, shard.walker, 0),
                         (ids, task) -> task.run(),
                         ByteBudget.unlimited(),
                         0,
@@ -86,8 +88,11 @@ class ReaperTest {
                     0,
                     NodeMemory.unlimited().caches()),
                 partition -> handingOn),
+            ring.table().partitions(),
             new ReapMetrics(metrics));
     shard.loop.execute(reaper::start);
+    shard.loop.execute(
+        () -> shard.survey(ring.table().partitions()).start(List.of(reaper.surveyor())));
   }
 
   @Test

@@ -219,12 +219,17 @@ public final class ElementShard implements LocalElements, RowStore.ElementIndexe
     return sweeps.hasBacklog();
   }
 
-  /**
-   * Takes up what is left to do for a key; for the pass over all rows.
-   *
-   * @param done told how many dead rows and expired fields it has set on their way out
-   */
-  public void tend(Key key, Row head, LongConsumer done) {
+  /** What {@link #tend} has found. */
+  public interface Tended {
+    /**
+     * @param leaving how many dead rows and expired fields it has set on their way out
+     * @param dueMillis from when on the key needs tending again, unless it changes
+     */
+    void accept(long leaving, long dueMillis);
+  }
+
+  /** Takes up what is left to do for a key; for the pass over all rows. */
+  public void tend(Key key, Row head, Tended done) {
     PinnedKey held = open(key);
     held.open.layout.bypassCache();
     long nowMillis = ports.shard().hybrid().expiry().nowMillis();
@@ -233,11 +238,20 @@ public final class ElementShard implements LocalElements, RowStore.ElementIndexe
         expired -> {
           ElementIndex index = held.open.index();
           long queued = look(held, index, true);
-          if (!CollectionMetadata.agrees(head, index, nowMillis)) {
+          boolean agrees = CollectionMetadata.agrees(head, index, nowMillis);
+          if (!agrees) {
             onDue.accept(key, 0);
           }
+          boolean isAtRest =
+              agrees
+                  && held.sifter.isSifted(index)
+                  && !index.needsSweep()
+                  && !held.open.pages.hasJournal();
           Ring ring = ports.shard().ring();
-          done.accept(queued + (expired > 0 && ring.isWhole() && ring.heads(key) ? expired : 0));
+          long leaving = queued + (expired > 0 && ring.isWhole() && ring.heads(key) ? expired : 0);
+          held.open.read(
+              ElementIndex::nextExpiryMillis,
+              millis -> done.accept(leaving, isAtRest ? millis : 0));
         });
   }
 

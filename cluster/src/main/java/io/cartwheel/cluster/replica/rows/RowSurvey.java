@@ -5,18 +5,22 @@ import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.ring.StorageKey;
-import io.cartwheel.cluster.shard.BackgroundThrottle;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.storage.StorageIterator;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
 
 /**
- * Shows all stored rows of a shard to those who keep something in memory about them: after a start,
- * one partition after the other. A snapshot of the partition is taken between two commits and
- * walked on an I/O thread; later changes reach them as {@linkplain RowStore.Listener usual}. On the
- * shard's loop only.
+ * Shows the stored rows of a shard's partitions to those who keep something in memory about them. A
+ * snapshot of the partition is taken between two commits and read in the {@link Walker}'s turns;
+ * later changes reach them as {@linkplain RowStore.Listener usual}. One partition is surveyed at a
+ * time, and all who have asked for it by then share the reading. On the shard's loop only.
  */
 public final class RowSurvey {
   /** Keeps something in memory about the rows of a shard. */
@@ -34,6 +38,9 @@ public final class RowSurvey {
     /** The next row; on one I/O thread after the other, never on two at once. */
     void add(EntryId id, Row row);
 
+    /** There are no more rows; still on the I/O thread, and again if the engine was unreachable. */
+    default void afterLastRow() {}
+
     /**
      * On the loop after some rows, also after the last; the survey waits until {@code next} runs.
      */
@@ -45,103 +52,168 @@ public final class RowSurvey {
     void complete();
   }
 
+  // A slice ends after so many rows, bytes, or bytes of keys, which summaries may be collecting.
+  private static final int SLICE_ROWS = 4_096;
+  private static final int SLICE_BYTES = 8 << 20;
+  private static final int SLICE_KEY_BYTES = 1 << 20;
+
+  /** Those who wait for one partition. */
+  private record Wanted(Set<Surveyor> surveyors, List<Runnable> then) {}
+
+  private record Read(int rows, long bytes, boolean isLast) {}
+
   private final Share share;
   private final int partitions;
   private final RowStore rows;
   private final Disk disk;
   private final EventLoop loop;
-  private final BackgroundThrottle throttle;
+  private final Walker walker;
+  private final Walker.Pass pass;
+  private final NavigableMap<Integer, Wanted> wanted = new TreeMap<>();
+
+  /** Partitions are taken in a circle, so that none starves. */
+  private int lastPartition = -1;
+
+  private boolean isRunning;
 
   public RowSurvey(
-      Share share,
-      int partitions,
-      RowStore rows,
-      Disk disk,
-      EventLoop loop,
-      BackgroundThrottle throttle) {
+      Share share, int partitions, RowStore rows, Disk disk, EventLoop loop, Walker walker) {
     this.share = share;
     this.partitions = partitions;
     this.rows = rows;
     this.disk = disk;
     this.loop = loop;
-    this.throttle = throttle;
+    this.walker = walker;
+    this.pass = walker.newPass();
   }
 
-  /**
-   * Shows all partitions to each of these, with pauses while the loop is busy. They hear of every
-   * change already.
-   */
+  /** Paces it, and the shard's other passes. */
+  public Walker walker() {
+    return walker;
+  }
+
+  /** Shows all partitions to each of these, in order. They hear of every change already. */
   public void start(List<? extends Surveyor> surveyors) {
-    next(0, surveyors);
+    showFrom(0, surveyors);
   }
 
-  private void next(int place, List<? extends Surveyor> surveyors) {
+  private void showFrom(int place, List<? extends Surveyor> surveyors) {
     if (place < share.size(partitions)) {
-      show(
-          share.partitionAt(place),
-          surveyors,
-          new Pace()::afterPause,
-          () -> next(place + 1, surveyors));
+      show(share.partitionAt(place), surveyors, () -> showFrom(place + 1, surveyors));
     }
   }
 
-  /**
-   * Shows one partition, and then runs {@code then}; never if the disk breaks. It does not pause,
-   * because eviction waits for it.
-   */
+  /** Shows one partition, and then runs {@code then}; never if the disk breaks. */
   public void show(int partition, List<? extends Surveyor> surveyors, Runnable then) {
-    show(partition, surveyors, Runnable::run, then);
+    Wanted waiting =
+        wanted.computeIfAbsent(
+            partition, any -> new Wanted(new LinkedHashSet<>(), new ArrayList<>()));
+    waiting.surveyors.addAll(surveyors);
+    waiting.then.add(then);
+    if (!isRunning) {
+      isRunning = true;
+      // Not at once: the caller may be in the midst of staging a row.
+      loop.execute(this::surveyNext);
+    }
   }
 
-  private void show(
-      int partition,
-      List<? extends Surveyor> surveyors,
-      Consumer<Runnable> afterPause,
-      Runnable then) {
-    rows.atBoundary(
+  private void surveyNext() {
+    isRunning = !wanted.isEmpty();
+    if (isRunning) {
+      pass.awaitTurn(() -> rows.atBoundary(this::beginNext));
+    }
+  }
+
+  private void beginNext() {
+    Integer later = wanted.higherKey(lastPartition);
+    lastPartition = later != null ? later : wanted.firstKey();
+    Wanted next = Objects.requireNonNull(wanted.remove(lastPartition));
+    Runnable then =
         () -> {
-          List<Summary> summaries = new ArrayList<>(surveyors.size());
-          surveyors.forEach(surveyor -> summaries.add(surveyor.begin(partition)));
-          StorageIterator snapshot =
-              disk.snapshot(
-                  StorageKey.startOf(partition, partitions),
-                  StorageKey.endOf(partition, partitions));
-          disk.walkAll(
-              snapshot,
-              (id, row) -> summaries.forEach(summary -> summary.add(id, row)),
-              loop,
-              next -> afterSlice(summaries, () -> afterPause.accept(next)),
-              () -> {
-                summaries.forEach(Summary::complete);
-                then.run();
-              });
-        });
+          next.then.forEach(Runnable::run);
+          surveyNext();
+        };
+    new Reading(lastPartition, next.surveyors, pass, Walker.Pace.PROMPT, then).readSlice();
   }
 
-  /** The pauses between the slices of one walk. */
-  private final class Pace {
-    private long sliceBegunNanos = disk.nanos();
+  /** One snapshot on its way to its summaries. */
+  private final class Reading {
+    private final List<Summary> summaries = new ArrayList<>();
+    private final StorageIterator snapshot;
+    private final Walker.Pass reader;
+    private final Walker.Pace pace;
+    private final Runnable then;
+    private boolean isExhausted;
 
-    void afterPause(Runnable next) {
-      long millis = throttle.pauseMillisAfter(disk.nanos() - sliceBegunNanos);
-      if (millis == 0) {
-        resume(next);
+    /** Between two commits. */
+    Reading(
+        int partition,
+        Collection<? extends Surveyor> surveyors,
+        Walker.Pass reader,
+        Walker.Pace pace,
+        Runnable then) {
+      surveyors.forEach(surveyor -> summaries.add(surveyor.begin(partition)));
+      this.snapshot =
+          disk.snapshot(
+              StorageKey.startOf(partition, partitions), StorageKey.endOf(partition, partitions));
+      this.reader = reader;
+      this.pace = pace;
+      this.then = then;
+    }
+
+    /** In the reader's turn. */
+    void readSlice() {
+      disk.onIo(this::read, loop, this::onRead);
+    }
+
+    /** On an I/O thread. */
+    private Read read() {
+      int count = 0;
+      long keyBytes = 0;
+      long bytes = 0;
+      while (!isExhausted
+          && count < SLICE_ROWS
+          && bytes < SLICE_BYTES
+          && keyBytes < SLICE_KEY_BYTES) {
+        isExhausted = !snapshot.next();
+        if (isExhausted) {
+          snapshot.close();
+          break;
+        }
+        byte[] key = snapshot.key();
+        byte[] value = snapshot.value();
+        count++;
+        keyBytes += key.length;
+        bytes += key.length + value.length;
+        EntryId id = Disk.entryAt(key);
+        Row row = Disk.decode(value).row();
+        for (int i = 0; i < summaries.size(); i++) {
+          summaries.get(i).add(id, row);
+        }
+      }
+      if (isExhausted) {
+        summaries.forEach(Summary::afterLastRow);
+      }
+      return new Read(count, bytes, isExhausted);
+    }
+
+    private void onRead(Read read) {
+      reader.onRead(read.rows, read.bytes);
+      Runnable next = read.isLast ? this::complete : () -> reader.awaitTurn(this::readSlice);
+      afterSlice(0, () -> reader.rest(pace, next));
+    }
+
+    private void afterSlice(int index, Runnable next) {
+      if (index == summaries.size()) {
+        next.run();
       } else {
-        loop.schedule(millis, () -> resume(next));
+        summaries.get(index).afterSlice(() -> afterSlice(index + 1, next));
       }
     }
 
-    private void resume(Runnable next) {
-      sliceBegunNanos = disk.nanos();
-      next.run();
-    }
-  }
-
-  private static void afterSlice(List<Summary> summaries, Runnable next) {
-    if (summaries.isEmpty()) {
-      next.run();
-    } else {
-      summaries.get(0).afterSlice(() -> afterSlice(summaries.subList(1, summaries.size()), next));
+    private void complete() {
+      summaries.forEach(Summary::complete);
+      then.run();
     }
   }
 }

@@ -38,15 +38,6 @@ public final class RowWalk {
     this.loop = loop;
   }
 
-  /** Whether a row is a key's own, and has only strings that do not expire. */
-  public static boolean isLasting(EntryId id, Row row) {
-    return id instanceof Key
-        && row.elements().isEmpty()
-        && row.count() > 0
-        && !row.mayExpire()
-        && row.liveCount(0) == row.count();
-  }
-
   /** A row that was picked. */
   public record Found(EntryId id, StoredRow row) {}
 
@@ -63,7 +54,6 @@ public final class RowWalk {
    *
    * @param collections the keys that have or had elements and begin in it, with their own rows; in
    *     the first slice also {@link Orphans}
-   * @param isAllLasting whether each row that was looked at {@link #isLasting}
    * @param next where the next slice of the partition begins, null if there is none
    * @param unfinished the key among whose elements that is, if any
    * @param rows how many were looked at
@@ -72,7 +62,6 @@ public final class RowWalk {
   public record Slice(
       List<Found> found,
       Map<Key, Row> collections,
-      boolean isAllLasting,
       @Nullable StorageKey next,
       @Nullable Key unfinished,
       int rows,
@@ -106,7 +95,13 @@ public final class RowWalk {
     rows.atBoundary(() -> disk.walk(begin, end, walker, loop, then));
   }
 
-  /** The same for the beginning of any range within a partition, without {@link Orphans}. */
+  /** Whether a partition has {@link Orphans}; on an I/O thread. */
+  public boolean hasOrphans(int partition, int partitions) {
+    StorageKey begin = StorageKey.startOf(partition, partitions);
+    return !Orphans.between(disk, begin, StorageKey.endOf(partition, partitions), 1).isEmpty();
+  }
+
+  /** A slice at the beginning of any range within a partition, without {@link Orphans}. */
   public void slice(
       StorageKey from,
       StorageKey to,
@@ -156,7 +151,6 @@ public final class RowWalk {
     Map<Key, Row> collections = new LinkedHashMap<>();
     int rows = 0;
     long bytes = 0;
-    boolean isAllLasting = true;
     while (range.next()) {
       byte[] key = range.key();
       byte[] value = range.value();
@@ -164,7 +158,6 @@ public final class RowWalk {
       rows++;
       bytes += key.length + value.length;
       EntryId id = Disk.entryAt(key);
-      isAllLasting &= isLasting(id, row.row());
       if (wanted.test(row)) {
         found.add(new Found(id, row));
       }
@@ -176,13 +169,12 @@ public final class RowWalk {
         return new Slice(
             List.copyOf(found),
             collections,
-            isAllLasting,
             afterThis,
             id instanceof Key ? null : Key.of(id),
             rows,
             bytes);
       }
     }
-    return new Slice(List.copyOf(found), collections, isAllLasting, null, null, rows, bytes);
+    return new Slice(List.copyOf(found), collections, null, null, rows, bytes);
   }
 }

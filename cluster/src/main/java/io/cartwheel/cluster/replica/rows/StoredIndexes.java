@@ -37,6 +37,7 @@ public final class StoredIndexes {
   private final int partitions;
   private final Disk disk;
   private final EventLoop loop;
+  private final Walker.Pass pass;
   private final long maxBytes;
 
   /** Null until the first scan has ended. */
@@ -49,11 +50,13 @@ public final class StoredIndexes {
   private long found;
   private long deleted;
 
-  public StoredIndexes(Share share, int partitions, Disk disk, EventLoop loop, long maxBytes) {
+  public StoredIndexes(
+      Share share, int partitions, Disk disk, EventLoop loop, Walker walker, long maxBytes) {
     this.share = share;
     this.partitions = partitions;
     this.disk = disk;
     this.loop = loop;
+    this.pass = walker.newPass();
     this.maxBytes = maxBytes;
   }
 
@@ -104,18 +107,18 @@ public final class StoredIndexes {
 
   private void scanFrom(IdFilter into, int place, StorageKey from) {
     StorageKey to = StorageKey.endOf(share.partitionAt(place), partitions);
-    disk.onIo(
-        () -> read(from, to),
-        loop,
-        slice -> {
-          slice.positions.forEach(into::add);
-          found += slice.positions.size();
-          if (slice.next == null) {
-            scanPartition(into, place + 1);
-          } else {
-            scanFrom(into, place, slice.next);
-          }
-        });
+    pass.awaitTurn(
+        () -> disk.onIo(() -> read(from, to), loop, slice -> onSlice(into, place, slice)));
+  }
+
+  private void onSlice(IdFilter into, int place, Slice slice) {
+    pass.onRead(slice.positions.size(), 0);
+    slice.positions.forEach(into::add);
+    found += slice.positions.size();
+    StorageKey next = slice.next;
+    pass.rest(
+        Walker.Pace.PROMPT,
+        next == null ? () -> scanPartition(into, place + 1) : () -> scanFrom(into, place, next));
   }
 
   /** On an I/O thread. */

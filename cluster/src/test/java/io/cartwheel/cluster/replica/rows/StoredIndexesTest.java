@@ -21,7 +21,7 @@ class StoredIndexesTest {
 
   private final OneShard shard = new OneShard(1);
   private final StoredIndexes indexes =
-      new StoredIndexes(new Share(0, 1), 4, shard.disk, shard.loop, 1 << 20);
+      new StoredIndexes(new Share(0, 1), 4, shard.disk, shard.loop, shard.walker, 1 << 20);
 
   @Test
   void scan_findsEveryIndex_andSkipsMostPagesOfALargeOne() {

@@ -10,7 +10,6 @@ import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.version.MalformedException;
-import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.RowCodec;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.Durability;
@@ -25,7 +24,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
@@ -38,12 +36,6 @@ import org.jspecify.annotations.Nullable;
  * for use by all threads.
  */
 public final class Disk {
-  /** After this many rows a walk lets other work have its thread. */
-  private static final int ROWS_PER_SLICE = 4_096;
-
-  /** Or after keys of this many bytes, which the caller may be collecting. */
-  private static final int KEY_BYTES_PER_SLICE = 1 << 20;
-
   /** An engine that could not be reached is not asked for the same again any sooner. */
   private static final long AGAIN_MILLIS = 200;
 
@@ -349,41 +341,6 @@ public final class Disk {
           }
         };
     onIo(work, loop, Runnable::run);
-  }
-
-  /**
-   * Hands all rows of a snapshot to {@code each} on I/O threads, and closes it. Lets other work
-   * have the threads between slices.
-   *
-   * @param afterSlice called on the loop after each slice; the walk goes on when it runs its
-   *     argument
-   * @param then runs on the loop
-   */
-  public void walkAll(
-      StorageIterator snapshot,
-      BiConsumer<EntryId, Row> each,
-      EventLoop loop,
-      Consumer<Runnable> afterSlice,
-      Runnable then) {
-    Consumer<Boolean> onSlice =
-        more ->
-            afterSlice.accept(more ? () -> walkAll(snapshot, each, loop, afterSlice, then) : then);
-    onIo(() -> walkSlice(snapshot, each), loop, onSlice);
-  }
-
-  /** Returns whether there is more; closes the snapshot at its end. */
-  private static boolean walkSlice(StorageIterator snapshot, BiConsumer<EntryId, Row> each) {
-    long keyBytes = 0;
-    for (int i = 0; i < ROWS_PER_SLICE && keyBytes < KEY_BYTES_PER_SLICE; i++) {
-      if (!snapshot.next()) {
-        snapshot.close();
-        return false;
-      }
-      byte[] key = snapshot.key();
-      keyBytes += key.length;
-      each.accept(entryAt(key), decode(snapshot.value()).row());
-    }
-    return true;
   }
 
   public WriteBatch newBatch() {

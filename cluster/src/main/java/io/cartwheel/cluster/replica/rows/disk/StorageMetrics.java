@@ -38,6 +38,7 @@ public final class StorageMetrics {
               .in(MICROSECONDS),
           histogram("storage.commit.rows", "rows in a batch"),
           histogram("storage.sync", "time to sync everything written").in(MICROSECONDS),
+          counter("storage.walked.rows", "rows read by scans and sweeps, without the scrub"),
           counter(
               "storage.stalls",
               "times that a shard began to refuse writes because its engine took none"),
@@ -87,6 +88,7 @@ public final class StorageMetrics {
   public final Counter stalls;
   public final Counter stalled;
   public final Gauge<Long> unreachable;
+  public final Counter walked;
   public final Counter overloads;
   public final Counter noSpace;
   public final Counter oldMerges;
@@ -105,6 +107,7 @@ public final class StorageMetrics {
     syncMicros = registry.histogram("storage.sync");
     stalls = registry.counter("storage.stalls");
     stalled = registry.counter("storage.stalled");
+    walked = registry.counter("storage.walked.rows");
     overloads = registry.counter("storage.overloads");
     noSpace = registry.counter("storage.disk.refused");
     oldMerges = registry.counter("storage.merges.old");

@@ -1,0 +1,214 @@
+package io.cartwheel.cluster.reap;
+
+import io.cartwheel.cluster.replica.rows.RowStore;
+import io.cartwheel.cluster.replica.rows.RowSurvey;
+import io.cartwheel.cluster.replica.rows.RowWalk;
+import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.Keyspace;
+import io.cartwheel.cluster.ring.Keyspaces;
+import io.cartwheel.cluster.ring.PrefixMap;
+import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.version.Lifetimes;
+import io.cartwheel.cluster.version.Row;
+import io.cartwheel.cluster.version.StoredRow;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Knows for each partition of a shard from when on a walk would find something to do, and how many
+ * dead rows it has. Staged rows bring that time forward, and each walk finds it anew.
+ *
+ * <p>A dead row is due when it may be purged. A collection is due once after it has changed, since
+ * only its index tells whether it needs care, and again when a field expires. Strings that expire
+ * are left to the expiry index. On the shard's loop only.
+ */
+final class SweepSchedule implements RowStore.Listener, RowSurvey.Surveyor {
+  private static final long NOW = 0;
+
+  private static final class OfPartition {
+    boolean isCounted;
+    long deadRows;
+
+    /** No dead row is due earlier; without meaning while there is none. */
+    long purgeMillis = Lifetimes.NEVER;
+
+    /** Nothing else is due earlier. */
+    long tendMillis = Lifetimes.NEVER;
+  }
+
+  /** What decides which tombstones are those of a cache. */
+  private record CacheRules(long keyspaces, PrefixMap<Boolean> evictable) {}
+
+  private final Shard shard;
+  private final RowWalk walk;
+  private final int partitions;
+  private final DeadRows rules;
+  private final DeadRows rulesInCache;
+
+  /** By place in the share. */
+  private final OfPartition[] all;
+
+  /** The partition whose walk has begun and not ended. */
+  private @Nullable OfPartition walked;
+
+  private @Nullable CacheRules cacheRules;
+  private long deadRows;
+  private boolean wasWritten;
+
+  SweepSchedule(DeadRows rules, Shard shard, RowWalk walk, int partitions) {
+    this.shard = shard;
+    this.walk = walk;
+    this.partitions = partitions;
+    this.rules = rules;
+    this.rulesInCache = rules.inCache();
+    this.all = new OfPartition[shard.share().size(partitions)];
+    Arrays.setAll(all, place -> new OfPartition());
+  }
+
+  private OfPartition of(int partition) {
+    return all[shard.share().placeOf(partition)];
+  }
+
+  private static boolean isDead(Row row) {
+    return ReapableRows.isBare(row) && !row.isEmpty();
+  }
+
+  private static boolean isOfCollection(EntryId id, Row row) {
+    return !(id instanceof Key) || !row.elements().isEmpty();
+  }
+
+  private long purgeMillis(EntryId id, Row dead) {
+    return (shard.ring().isCached(id) ? rulesInCache : rules).dueMillis(dead);
+  }
+
+  @Override
+  public void onStaged(EntryId id, StoredRow before, StoredRow after) {
+    wasWritten = true;
+    boolean isDead = isDead(after.row());
+    int moreDead = Boolean.compare(isDead, isDead(before.row()));
+    boolean isOfCollection = isOfCollection(id, after.row()) || isOfCollection(id, before.row());
+    if (!isDead && moreDead == 0 && !isOfCollection) {
+      return;
+    }
+    OfPartition of = of(id.partition(partitions));
+    count(of, moreDead);
+    if (isDead) {
+      of.purgeMillis = Math.min(of.purgeMillis, purgeMillis(id, after.row()));
+    }
+    if (isOfCollection) {
+      of.tendMillis = NOW;
+    }
+  }
+
+  private void count(OfPartition of, long moreDead) {
+    of.deadRows += moreDead;
+    deadRows += of.isCounted ? moreDead : 0;
+  }
+
+  /** Those of the partitions that have been counted. */
+  long deadRows() {
+    return deadRows;
+  }
+
+  /** Whether a row has been staged since the last call. */
+  boolean takeWasWritten() {
+    boolean was = wasWritten;
+    wasWritten = false;
+    return was;
+  }
+
+  /** Tombstones that have come to lie in a cache are due sooner than was noted. */
+  void followCaches() {
+    Keyspaces keyspaces = shard.ring().keyspaces();
+    CacheRules now =
+        new CacheRules(keyspaces.clusterWideFingerprint(), shard.ring().sites().evictable());
+    if (!now.equals(cacheRules)
+        && cacheRules != null
+        && keyspaces.all().stream().anyMatch(Keyspace::isCache)) {
+      Arrays.stream(all).forEach(of -> of.purgeMillis = NOW);
+    }
+    cacheRules = now;
+  }
+
+  /** False until the partition has been surveyed, so that it is not read twice at once. */
+  boolean isDue(int partition, long nowMillis) {
+    OfPartition of = of(partition);
+    return of.isCounted
+        && (of == walked
+            || of.tendMillis <= nowMillis
+            || (of.deadRows > 0 && of.purgeMillis <= nowMillis));
+  }
+
+  /** The walk is going to report all that remains due. */
+  void onWalkBegun(int partition) {
+    if (walked != null) {
+      walked.tendMillis = NOW;
+    }
+    walked = of(partition);
+    walked.purgeMillis = Lifetimes.NEVER;
+    walked.tendMillis = Lifetimes.NEVER;
+  }
+
+  /** The walk has met this row. */
+  void onSeen(EntryId id, Row row) {
+    if (walked != null && isDead(row)) {
+      walked.purgeMillis = Math.min(walked.purgeMillis, purgeMillis(id, row));
+    }
+  }
+
+  /** The walk has met a collection that needs it again from this time on. */
+  void onTended(long dueMillis) {
+    if (walked != null) {
+      walked.tendMillis = Math.min(walked.tendMillis, dueMillis);
+    }
+  }
+
+  void onWalkEnded() {
+    walked = null;
+  }
+
+  @Override
+  public RowSurvey.Summary begin(int partition) {
+    followCaches();
+    OfPartition of = of(partition);
+    count(of, -of.deadRows);
+    of.isCounted = false;
+    return new Found(partition) {
+      @Override
+      public void complete() {
+        of.deadRows += dead;
+        of.isCounted = true;
+        deadRows += of.deadRows;
+        of.purgeMillis = Math.min(of.purgeMillis, earliestPurgeMillis);
+        of.tendMillis = hasCollections ? NOW : of.tendMillis;
+      }
+    };
+  }
+
+  /** What a snapshot of a partition holds. */
+  private abstract class Found implements RowSurvey.Summary {
+    private final int partition;
+    long dead;
+    long earliestPurgeMillis = Lifetimes.NEVER;
+    boolean hasCollections;
+
+    Found(int partition) {
+      this.partition = partition;
+    }
+
+    @Override
+    public void add(EntryId id, Row row) {
+      hasCollections |= isOfCollection(id, row);
+      if (isDead(row)) {
+        dead++;
+        earliestPurgeMillis = Math.min(earliestPurgeMillis, purgeMillis(id, row));
+      }
+    }
+
+    @Override
+    public void afterLastRow() {
+      hasCollections = hasCollections || walk.hasOrphans(partition, partitions);
+    }
+  }
+}
