@@ -4,12 +4,14 @@ import com.codahale.metrics.Counter;
 import io.cartwheel.cluster.replica.eviction.SegmentStore;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.version.HybridClock;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One cache keyspace at this node, for as long as the same keys belong to it. On the home shard's
- * loop, except for the final fields other than the queue, and where noted.
+ * loop, except for the final fields other than the queues, and where noted.
  */
 final class Cache {
   /** Eviction frees one part in this many of the limit at a time, so that it works in batches. */
@@ -17,15 +19,31 @@ final class Cache {
 
   private static final long MAX_BATCH_BYTES = 4 << 20;
 
-  /** The queue is compacted once it has so many entries per key, and this many besides. */
+  /** A queue is compacted once it has so many entries per key, and this many besides. */
   private static final int MAX_ENTRIES_PER_KEY = 3;
 
   private static final int MIN_OBSOLETE_ENTRIES = 4_096;
 
   final String path;
-  final CacheSize size = new CacheSize();
-  final ReferenceBits references;
-  final KeyQueue queue;
+  final CacheSize size;
+  final UseCounts counts;
+  final Ghosts ghosts = new Ghosts();
+
+  /** Every write of a key, the oldest first. */
+  final KeyQueue probation;
+
+  /** The keys that have been used during their probation. */
+  final KeyQueue main;
+
+  /** The collections that have expired. */
+  final KeyQueue expired;
+
+  /** The victims that have not been found gone yet. */
+  final KeyQueue requested;
+
+  /** For each shard. */
+  final List<DeletedCollections> deleted;
+
   final Counter hits = new Counter();
   final Counter misses = new Counter();
 
@@ -40,6 +58,7 @@ final class Cache {
 
   private int shardsToSurvey;
   private volatile long limitBytes;
+  private int copies = 1;
   private volatile boolean isRetired;
 
   /** The limit or, until the cache has first come down to it, the least size so far. */
@@ -57,11 +76,23 @@ final class Cache {
   /** No pass begins before this time. */
   long restsUntilNanos = Long.MIN_VALUE;
 
-  Cache(String path, Shard home, SegmentStore store, ReferenceBits references) {
+  /** Whether it waits for the sweeps of deleted collections. */
+  boolean isSweeping;
+
+  /** How often it has waited for sweeps since the last pass, without getting below its limit. */
+  int sweepRounds;
+
+  Cache(String path, List<EvictionPorts> shards, SegmentStore store, UseCounts counts) {
+    Shard home = shards.get(0).shard();
     this.path = path;
     this.store = store;
-    this.references = references;
-    this.queue = new KeyQueue(store);
+    this.counts = counts;
+    this.size = new CacheSize(shards.size());
+    this.probation = new KeyQueue(store);
+    this.main = new KeyQueue(store);
+    this.expired = new KeyQueue(store);
+    this.requested = new KeyQueue(store);
+    this.deleted = shards.stream().map(DeletedCollections::new).toList();
     this.shardsToSurvey = home.share().shards();
     this.countedBelow = new int[shardsToSurvey];
     this.createdMillis = home.hybrid().nowMillis();
@@ -72,11 +103,13 @@ final class Cache {
     return limitBytes;
   }
 
-  void limitTo(long bytes) {
-    limitBytes = bytes;
+  void configure(long maxBytes, int n) {
+    limitBytes = maxBytes;
+    copies = n;
   }
 
-  void addWritten(QueuedKey key) {
+  /** Adds an entry to one of its queues. */
+  void add(KeyQueue queue, QueuedKey key) {
     if (!isRetired) {
       queue.add(key);
     }
@@ -94,7 +127,7 @@ final class Cache {
     if (--shardsToSurvey == 0) {
       for (KeyQueue older : byAge.values()) {
         older.spill();
-        queue.prepend(older);
+        probation.prepend(older);
       }
       byAge.clear();
     }
@@ -109,13 +142,42 @@ final class Cache {
     return size.bytes() > limitBytes;
   }
 
-  /** How much a pass is to free. */
-  long excessBytes() {
-    return size.bytes() - limitBytes + Math.min(MAX_BATCH_BYTES, limitBytes / BATCH_PARTS);
+  /** How far below the limit eviction goes. */
+  long headroomBytes() {
+    return Math.min(MAX_BATCH_BYTES, limitBytes / BATCH_PARTS);
   }
 
-  boolean isMostlyObsolete() {
-    return queue.size() > MAX_ENTRIES_PER_KEY * size.keys() + MIN_OBSOLETE_ENTRIES;
+  /**
+   * How much one pass may free. Each replica takes only its part of the excess, because the others
+   * may be choosing other victims at the same time.
+   */
+  long quotaBytes(int nodes) {
+    long excessBytes = Math.max(0, size.bytes() - limitBytes);
+    return 1 + excessBytes / Math.min(copies, nodes) + limitBytes / BATCH_PARTS;
+  }
+
+  boolean isMainOverItsShare() {
+    return main.bytes() > (1 - ghosts.probationShare()) * limitBytes;
+  }
+
+  private List<KeyQueue> queues() {
+    return List.of(probation, main, expired, requested);
+  }
+
+  /** A queue that is due for compaction, if any. */
+  @Nullable KeyQueue mostlyObsoleteQueue() {
+    long maxEntries = MAX_ENTRIES_PER_KEY * size.keys() + MIN_OBSOLETE_ENTRIES;
+    for (KeyQueue queue : queues()) {
+      if (queue.size() > maxEntries) {
+        return queue;
+      }
+    }
+    return null;
+  }
+
+  /** Once it is retired and has no pass. */
+  void clearQueues() {
+    queues().forEach(KeyQueue::clear);
   }
 
   /**

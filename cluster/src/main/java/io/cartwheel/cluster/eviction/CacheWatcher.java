@@ -1,16 +1,21 @@
 package io.cartwheel.cluster.eviction;
 
 import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.replica.elements.ElementShard;
 import io.cartwheel.cluster.replica.eviction.SegmentStore;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.replica.rows.RowSurvey;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.version.Frontier;
+import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /**
@@ -18,7 +23,13 @@ import java.util.function.Consumer;
  * queues. A survey finds the rows that were stored before a cache began. On the shard's loop only.
  */
 final class CacheWatcher implements RowStore.Listener {
-  private record Found(Cache cache, QueuedKey key) {}
+  /**
+   * Writes of a key that follow each other within this time are one use, as are the commands that
+   * fill a collection and set its expiry.
+   */
+  private static final long CORRELATED_MILLIS = 1_000;
+
+  private record Found(Cache cache, KeyQueue queue, QueuedKey key) {}
 
   /**
    * The home shard's side.
@@ -29,6 +40,7 @@ final class CacheWatcher implements RowStore.Listener {
 
   private final Shard shard;
   private final RowSurvey survey;
+  private final ElementShard elements;
   private final Consumer<Key> onDead;
   private final int partitions;
   private final Home home;
@@ -37,6 +49,7 @@ final class CacheWatcher implements RowStore.Listener {
   CacheWatcher(EvictionPorts ports, int partitions, Home home) {
     this.shard = ports.shard();
     this.survey = ports.survey();
+    this.elements = ports.elements();
     this.onDead = ports.onDead();
     this.partitions = partitions;
     this.home = home;
@@ -48,21 +61,60 @@ final class CacheWatcher implements RowStore.Listener {
     if (cache == null || id.partition(partitions) >= cache.countedBelow[shard.index()]) {
       return;
     }
-    long bytesBefore = QueuedKey.bytesOf(id, before.row());
-    long bytesAfter = QueuedKey.bytesOf(id, after.row());
-    cache.size.onChanged(id, bytesBefore, bytesAfter);
+    cache.size.onChanged(shard.index(), id, before.row(), after.row());
     if (id instanceof Key key) {
-      cache.references.clear(key.position());
-      boolean isQueued = bytesBefore > 0 && before.row().latestTime() == after.row().latestTime();
-      if (bytesAfter > 0 && !isQueued) {
-        if (written.isEmpty()) {
-          shard.loop().atTurnEnd(EventLoop.Phase.FLUSH, this::handOver);
-        }
-        written.add(new Found(cache, QueuedKey.of(key, after.row())));
-      } else if (bytesAfter == 0 && !after.row().isEmpty()) {
+      onKeyChanged(cache, key, before.row(), after.row());
+    }
+  }
+
+  private void onKeyChanged(Cache cache, Key key, Row before, Row after) {
+    boolean hadValue = QueuedKey.bytesOf(key, before) > 0;
+    if (QueuedKey.bytesOf(key, after) == 0) {
+      if (hadValue) {
+        onRemoved(cache, key.position(), before);
+      }
+      if (!after.isEmpty()) {
         onDead.accept(key);
       }
+    } else if (!hadValue) {
+      cache.counts.reset(key.position(), cache.ghosts.remove(key.position()));
+      enqueue(new Found(cache, cache.probation, QueuedKey.of(key, after)));
+    } else if (before.latestTime() != after.latestTime()) {
+      if (HybridClock.millisOf(after.latestTime() - before.latestTime()) >= CORRELATED_MILLIS) {
+        cache.counts.addUse(key.position());
+      } else {
+        cache.counts.dropSingleUse(key.position());
+      }
+      enqueue(new Found(cache, cache.probation, QueuedKey.of(key, after)));
     }
+    Frontier floor = after.elements().floor();
+    if (QueuedKey.hasElements(before)
+        && floor.covers(before.elements().written())
+        && !elements.isPacked(key)) {
+      cache.deleted.get(shard.index()).add(key, floor);
+    }
+  }
+
+  /** Every replica sees a removal, whichever has chosen the victim. */
+  private void onRemoved(Cache cache, long position, Row row) {
+    if (!row.mayExpire() || row.liveCount(shard.hybrid().expiry().nowMillis()) > 0) {
+      cache.ghosts.add(position, cache.counts.isProtected(position));
+    }
+    cache.counts.reset(position, false);
+  }
+
+  void onCollectionExpired(Key key, Row row) {
+    Cache cache = home.caches.of(key);
+    if (cache != null) {
+      enqueue(new Found(cache, cache.expired, QueuedKey.of(key, row)));
+    }
+  }
+
+  private void enqueue(Found found) {
+    if (written.isEmpty()) {
+      shard.loop().atTurnEnd(EventLoop.Phase.FLUSH, this::handOver);
+    }
+    written.add(found);
   }
 
   private void handOver() {
@@ -70,7 +122,7 @@ final class CacheWatcher implements RowStore.Listener {
     written = new ArrayList<>();
     home.loop.execute(
         () -> {
-          batch.forEach(found -> found.cache.addWritten(found.key));
+          batch.forEach(found -> found.cache.add(found.queue, found.key));
           home.onGrown.run();
         });
   }
@@ -84,6 +136,12 @@ final class CacheWatcher implements RowStore.Listener {
     private final List<Cache> caches;
     private final List<Found> slice = new ArrayList<>();
     private final List<Key> dead = new ArrayList<>();
+
+    /** The floors of the keys in this slice that have elements below them. */
+    private final Map<Key, Frontier> unswept = new LinkedHashMap<>();
+
+    /** Of the last key, whose elements follow it. */
+    private Frontier floor = Frontier.EMPTY;
 
     Survey(List<Cache> caches) {
       this.caches = caches;
@@ -110,13 +168,16 @@ final class CacheWatcher implements RowStore.Listener {
       if (cache == null || !caches.contains(cache)) {
         return;
       }
-      if (bytes > 0) {
-        cache.size.onChanged(id, 0, bytes);
-        if (id instanceof Key key) {
-          slice.add(new Found(cache, QueuedKey.of(key, row)));
+      cache.size.onChanged(shard.index(), id, Row.EMPTY, row);
+      if (id instanceof Key key) {
+        floor = row.elements().floor();
+        if (bytes > 0) {
+          slice.add(new Found(cache, cache.probation, QueuedKey.of(key, row)));
+        } else {
+          dead.add(key);
         }
-      } else if (id instanceof Key key) {
-        dead.add(key);
+      } else if (bytes > 0 && row.context().isCoveredBy(floor)) {
+        unswept.put(Key.of(id), floor);
       }
     }
 
@@ -124,6 +185,8 @@ final class CacheWatcher implements RowStore.Listener {
     public void afterSlice(Runnable next) {
       dead.forEach(onDead);
       dead.clear();
+      unswept.forEach(this::onUnswept);
+      unswept.clear();
       if (slice.isEmpty()) {
         next.run();
         return;
@@ -134,6 +197,13 @@ final class CacheWatcher implements RowStore.Listener {
             slice.clear();
             home.store.whenStored(() -> shard.loop().execute(next));
           });
+    }
+
+    private void onUnswept(Key key, Frontier below) {
+      Cache cache = home.caches.of(key);
+      if (cache != null) {
+        cache.deleted.get(shard.index()).add(key, below);
+      }
     }
 
     @Override

@@ -7,10 +7,10 @@ import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.PrefixMap;
-import io.cartwheel.cluster.shard.Shard;
 import java.util.Collection;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -49,23 +49,27 @@ final class Caches {
     }
   }
 
-  private final Shard home;
+  /** The ghosts of all caches get one part in this many of the memory. */
+  private static final int GHOST_PARTS = 4;
+
+  private final List<EvictionPorts> shards;
   private final SegmentStore store;
-  private final long referenceBytes;
+  private final long policyBytes;
   private final MetricRegistry registry;
   private final Set<String> metricNames = new TreeSet<>();
   private Map<Extent, Cache> byExtent = new LinkedHashMap<>();
 
   /** Allocated for the first cache, and shared by all. */
-  private @Nullable ReferenceBits references;
+  private @Nullable UseCounts counts;
 
   /** Null while there is no cache. */
   private volatile @Nullable Snapshot snapshot;
 
-  Caches(Shard home, SegmentStore store, long referenceBytes, MetricRegistry registry) {
-    this.home = home;
+  Caches(
+      List<EvictionPorts> shards, SegmentStore store, long policyBytes, MetricRegistry registry) {
+    this.shards = shards;
     this.store = store;
-    this.referenceBytes = referenceBytes;
+    this.policyBytes = policyBytes;
     this.registry = registry;
   }
 
@@ -81,11 +85,39 @@ final class Caches {
     return byExtent.values();
   }
 
-  ReferenceBits references() {
-    if (references == null) {
-      references = new ReferenceBits(referenceBytes);
+  private UseCounts counts() {
+    if (counts == null) {
+      counts = new UseCounts(policyBytes - policyBytes / GHOST_PARTS);
     }
-    return references;
+    return counts;
+  }
+
+  /** The memory for the ghosts of one cache. */
+  long ghostBytes() {
+    return policyBytes / GHOST_PARTS / Math.max(1, byExtent.size());
+  }
+
+  /** A client of another node has asked for the key at this position, of whichever cache. */
+  void onReadElsewhere(long position) {
+    for (Cache cache : all()) {
+      if (cache.ghosts.contains(position)) {
+        cache.ghosts.onWanted(position);
+        return;
+      }
+    }
+    if (counts != null) {
+      counts.addUse(position);
+    }
+  }
+
+  /** How many reads of the key at this position are still worth a report. */
+  int usesToReport(long position) {
+    for (Cache cache : all()) {
+      if (cache.ghosts.contains(position)) {
+        return 1;
+      }
+    }
+    return counts == null ? 0 : counts.uses(position);
   }
 
   /** Keeps the caches whose keys stay the same, and creates the others. */
@@ -99,8 +131,8 @@ final class Caches {
         Extent extent = Extent.of(keyspace, keyspaces, evictable);
         Cache cache =
             Objects.requireNonNullElseGet(
-                byExtent.get(extent), () -> new Cache(keyspace.path(), home, store, references()));
-        cache.limitTo(keyspace.options().maxSizeBytes());
+                byExtent.get(extent), () -> new Cache(keyspace.path(), shards, store, counts()));
+        cache.configure(keyspace.options().maxSizeBytes(), keyspace.n());
         next.put(extent, cache);
         filled.byKeyspace.put(keyspace, cache);
         register(keyspace, "size", cache.size::bytes);

@@ -2,6 +2,7 @@ package io.cartwheel.cluster.eviction;
 
 import io.cartwheel.cluster.message.CacheMessage.Victim;
 import io.cartwheel.cluster.replica.elements.ElementShard;
+import io.cartwheel.cluster.replica.eviction.CollectionSizes;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.replica.rows.RowSurvey;
 import io.cartwheel.cluster.replica.rows.VersionReader;
@@ -23,5 +24,6 @@ public record EvictionPorts(
     RowSurvey survey,
     VersionReader reader,
     ElementShard elements,
+    CollectionSizes sizes,
     BiConsumer<Victim, Consumer<Victim.Fate>> coordinator,
     Consumer<Key> onDead) {}

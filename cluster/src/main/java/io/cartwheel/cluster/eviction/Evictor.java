@@ -18,6 +18,7 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PrefixMap;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.shard.ShardService;
+import io.cartwheel.cluster.version.Row;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -33,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 public final class Evictor implements ShardService, CacheTraffic {
   private static final int TICK_MILLIS = 10;
 
+  /** Under steady deletes there is always one more to sweep, and eviction must not starve. */
+  private static final int MAX_SWEEP_ROUNDS = 3;
+
   private final Shard home;
   private final SegmentStore store;
   private final Caches caches;
@@ -42,7 +46,7 @@ public final class Evictor implements ShardService, CacheTraffic {
   private final List<CacheWatcher> watchers = new ArrayList<>();
 
   /** The first one has its turn. */
-  private final Map<Cache, EvictionPass> passes = new LinkedHashMap<>();
+  private final Map<Cache, Pass> passes = new LinkedHashMap<>();
 
   private @Nullable Keyspaces keyspaces;
   private @Nullable PrefixMap<Boolean> evictable;
@@ -52,17 +56,17 @@ public final class Evictor implements ShardService, CacheTraffic {
   /**
    * Registers with the rows of all shards.
    *
-   * @param referenceBytes the memory for remembering reads
+   * @param policyBytes the memory for remembering uses and evictions
    */
   public Evictor(
       List<EvictionPorts> shards,
       int partitions,
       Disk disk,
-      long referenceBytes,
+      long policyBytes,
       MetricRegistry metrics) {
     this.home = shards.get(0).shard();
     this.store = new SegmentStore(home, shards.get(0).rows(), disk);
-    this.caches = new Caches(home, store, referenceBytes, metrics);
+    this.caches = new Caches(shards, store, policyBytes, metrics);
     this.victims = new Victims(shards, partitions, metrics.counter(EvictionMetrics.EVICTED));
     this.throttle = new WriteThrottle(home, caches, metrics.counter(EvictionMetrics.DELAYED));
     this.reports = new ReadReports(home, partitions);
@@ -100,6 +104,11 @@ public final class Evictor implements ShardService, CacheTraffic {
     }
   }
 
+  /** A collection with this row has expired. On the loop of the shard with that index. */
+  public void onCollectionExpired(int shard, Key key, Row row) {
+    watchers.get(shard).onCollectionExpired(key, row);
+  }
+
   /** A node can hear of a cache just before it may send the messages for it. */
   private boolean isAllowed() {
     return home.ring().clusterVersion() >= KeyspaceOptions.SINCE;
@@ -112,7 +121,7 @@ public final class Evictor implements ShardService, CacheTraffic {
       if (!caches.all().contains(cache)) {
         cache.retire();
         if (!passes.containsKey(cache)) {
-          cache.queue.clear();
+          cache.clearQueues();
         }
       }
     }
@@ -125,7 +134,9 @@ public final class Evictor implements ShardService, CacheTraffic {
   private void tick() {
     isTicking = false;
     onRing();
-    reports.send(caches.references());
+    reports.send(caches::usesToReport);
+    long nowMillis = home.hybrid().expiry().nowMillis();
+    caches.all().forEach(cache -> cache.size.advanceTo(nowMillis));
     advance();
     throttle.onTick();
   }
@@ -136,26 +147,64 @@ public final class Evictor implements ShardService, CacheTraffic {
       return;
     }
     for (Cache cache : caches.all()) {
-      if (cache.isReady()
-          && home.nanos() >= cache.restsUntilNanos
-          && (cache.isOverLimit() || cache.isMostlyObsolete())) {
-        passes.computeIfAbsent(cache, any -> new EvictionPass(cache, home, store, victims));
+      if (cache.isReady() && !cache.isSweeping && !passes.containsKey(cache)) {
+        plan(cache);
       }
     }
     if (!passes.isEmpty()) {
-      EvictionPass pass = passes.values().iterator().next();
+      Cache cache = passes.keySet().iterator().next();
+      Pass pass = passes.values().iterator().next();
       isBatchRunning = true;
-      pass.runBatch(() -> onBatchEnded(pass));
+      pass.runBatch(() -> onBatchEnded(cache, pass));
     }
   }
 
-  private void onBatchEnded(EvictionPass pass) {
+  private void plan(Cache cache) {
+    if (!cache.isOverLimit()) {
+      cache.sweepRounds = 0;
+      KeyQueue obsolete = cache.mostlyObsoleteQueue();
+      if (obsolete != null) {
+        passes.put(cache, new CompactionPass(cache, obsolete, store, victims));
+      } else if (cache.deleted.stream().anyMatch(DeletedCollections::isCrowded)) {
+        sweep(cache);
+      }
+    } else if (cache.sweepRounds < MAX_SWEEP_ROUNDS
+        && !cache.deleted.stream().allMatch(DeletedCollections::isEmpty)) {
+      cache.sweepRounds++;
+      sweep(cache);
+    } else if (home.nanos() >= cache.restsUntilNanos) {
+      cache.sweepRounds = 0;
+      cache.ghosts.fitTo(cache.size.keys(), caches.ghostBytes());
+      passes.put(cache, new EvictionPass(cache, home, store, victims));
+    }
+  }
+
+  /** Other caches have their turns meanwhile. */
+  private void sweep(Cache cache) {
+    cache.isSweeping = true;
+    Countdown parts =
+        new Countdown(
+            () -> {
+              cache.isSweeping = false;
+              advance();
+            });
+    for (DeletedCollections ofShard : cache.deleted) {
+      Runnable swept = parts.fork();
+      ofShard.sweep(() -> home.loop().execute(swept));
+    }
+    parts.run();
+  }
+
+  private void onBatchEnded(Cache cache, Pass pass) {
     isBatchRunning = false;
-    passes.remove(pass.cache);
+    passes.remove(cache);
     if (pass.hasMore()) {
-      passes.put(pass.cache, pass);
+      passes.put(cache, pass);
     } else {
       pass.end();
+      if (cache.isRetired()) {
+        cache.clearQueues();
+      }
     }
     home.loop().execute(this::advance);
   }
@@ -165,7 +214,7 @@ public final class Evictor implements ShardService, CacheTraffic {
     if (message instanceof Evict asked && isAllowed()) {
       victims.onEvict(from, asked);
     } else if (message instanceof KeysRead told) {
-      told.positions().forEach(caches.references()::set);
+      told.positions().forEach(caches::onReadElsewhere);
       if (from.equals(home.self()) && home.ring().table() != null) {
         // The site port has passed on the report of another site.
         reports.tellOwners(told.positions());
@@ -186,7 +235,7 @@ public final class Evictor implements ShardService, CacheTraffic {
     for (int i = 0; i < keys.size(); i++) {
       Cache cache = caches.of(keys.get(i));
       if (cache != null) {
-        cache.references.set(keys.get(i).position());
+        cache.counts.addUse(keys.get(i).position());
         reports.onRead(keys.get(i).position());
       }
     }
@@ -197,6 +246,17 @@ public final class Evictor implements ShardService, CacheTraffic {
     Cache cache = caches.of(key);
     if (cache != null) {
       (exists ? cache.hits : cache.misses).inc();
+      if (!exists) {
+        onMiss(cache, key.position());
+      }
+    }
+  }
+
+  /** A miss is no use of the value that the client is about to store. */
+  private void onMiss(Cache cache, long position) {
+    cache.counts.dropSingleUse(position);
+    if (cache.ghosts.onWanted(position)) {
+      reports.onRead(position);
     }
   }
 

@@ -38,6 +38,7 @@ final class KeyQueue {
   private final ArrayDeque<Segment> segments = new ArrayDeque<>();
   private ByteWriter tail = new ByteWriter();
   private long size;
+  private long bytes;
 
   KeyQueue(SegmentStore store) {
     this.store = store;
@@ -47,9 +48,15 @@ final class KeyQueue {
     return size;
   }
 
+  /** What the keys of all entries count together, also those of obsolete ones. */
+  long bytes() {
+    return bytes;
+  }
+
   void add(QueuedKey entry) {
     entry.write(tail);
     size++;
+    bytes += entry.bytes();
     if (tail.size() >= SEGMENT_BYTES) {
       spill();
     }
@@ -77,16 +84,18 @@ final class KeyQueue {
       segments.addFirst(older.segments.removeLast());
     }
     size += older.size;
+    bytes += older.bytes;
     older.size = 0;
+    older.bytes = 0;
   }
 
   /**
    * Removes a batch from the head; an empty one only if the queue is empty. Until {@code then}
    * runs, only {@link #add} may be called.
    *
-   * @param wantedBytes the batch ends once its keys, without the requested ones, count this much
+   * @param wantedKeys about how many entries to take
    */
-  void poll(long wantedBytes, Consumer<List<QueuedKey>> then) {
+  void poll(long wantedKeys, Consumer<List<QueuedKey>> then) {
     List<Long> ids = new ArrayList<>();
     while (ids.size() < SEGMENTS_PER_READ
         && !segments.isEmpty()
@@ -94,7 +103,7 @@ final class KeyQueue {
       ids.add(segments.remove().id);
     }
     if (ids.isEmpty()) {
-      then.accept(pollInMemory(wantedBytes));
+      then.accept(pollInMemory(wantedKeys));
       return;
     }
     store.take(
@@ -103,17 +112,15 @@ final class KeyQueue {
           for (int i = read.size() - 1; i >= 0; i--) {
             segments.addFirst(Segment.inMemory(read.get(i)));
           }
-          then.accept(pollInMemory(wantedBytes));
+          then.accept(pollInMemory(wantedKeys));
         });
   }
 
-  private List<QueuedKey> pollInMemory(long wantedBytes) {
+  private List<QueuedKey> pollInMemory(long wantedKeys) {
     List<QueuedKey> batch = new ArrayList<>();
-    long bytes = 0;
+    long maxKeys = Math.max(MIN_BATCH_KEYS, Math.min(BATCH_KEYS, wantedKeys));
     long keyBytes = 0;
-    while (size > 0
-        && keyBytes < BATCH_KEY_BYTES
-        && batch.size() < (bytes < wantedBytes ? BATCH_KEYS : MIN_BATCH_KEYS)) {
+    while (size > 0 && keyBytes < BATCH_KEY_BYTES && batch.size() < maxKeys) {
       if (segments.isEmpty()) {
         segments.add(Segment.inMemory(takeTail()));
       }
@@ -127,7 +134,7 @@ final class KeyQueue {
       }
       size--;
       batch.add(entry);
-      bytes += entry.isRequested() ? 0 : entry.bytes();
+      bytes -= entry.bytes();
       keyBytes += entry.key().bytes().length;
     }
     return batch;
@@ -140,5 +147,6 @@ final class KeyQueue {
     segments.clear();
     tail = new ByteWriter();
     size = 0;
+    bytes = 0;
   }
 }

@@ -10,15 +10,20 @@ import io.cartwheel.cluster.version.Row;
  * One write of a key, in its cache's queue. It is obsolete once the key has another version.
  *
  * @param version the latest hybrid time in the key's row
- * @param bytes what the key counts toward the limit, without its elements
- * @param isRequested whether the coordinator has been asked to evict it
+ * @param bytes what the key counts toward the limit
+ * @param isMeasured false for a collection whose elements are not yet included in the bytes
  */
-record QueuedKey(Key key, long version, long bytes, boolean isRequested) {
+record QueuedKey(Key key, long version, long bytes, boolean isMeasured) {
   /** About what the engine stores of a row besides its name and value. */
   private static final int ROW_OVERHEAD_BYTES = 64;
 
   static QueuedKey of(Key key, Row row) {
-    return new QueuedKey(key, row.latestTime(), bytesOf(key, row), false);
+    return new QueuedKey(key, row.latestTime(), bytesOf(key, row), !hasElements(row));
+  }
+
+  /** Whether a key with this row may have live elements. */
+  static boolean hasElements(Row head) {
+    return head.elements().hasWritesAfter(0);
   }
 
   /** What a row counts toward the limit; 0 if it has no value. */
@@ -30,13 +35,13 @@ record QueuedKey(Key key, long version, long bytes, boolean isRequested) {
     return bytes == 0 ? 0 : bytes + id.key().length + id.element().length;
   }
 
-  QueuedKey requested(boolean is) {
-    return new QueuedKey(key, version, bytes, is);
+  QueuedKey withElements(long elementBytes) {
+    return new QueuedKey(key, version, bytes + elementBytes, true);
   }
 
   void write(ByteWriter out) {
     out.writeVarint(key.database()).writeBytes(key.bytes());
-    out.writeLong(version).writeVarint(bytes).writeBoolean(isRequested);
+    out.writeLong(version).writeVarint(bytes).writeBoolean(isMeasured);
   }
 
   static QueuedKey read(ByteReader in) {

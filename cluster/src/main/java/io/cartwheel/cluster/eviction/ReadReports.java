@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.LongToIntFunction;
 
 /**
  * Tells all owners which keys this node's clients have read. A read reaches only R of them, and the
@@ -59,10 +60,21 @@ final class ReadReports {
     return taken;
   }
 
-  /** On the home shard's loop. Leaves out the keys that have been written since. */
-  void send(ReferenceBits references) {
-    List<Long> read =
-        Arrays.stream(takeAll()).filter(references::isSet).distinct().boxed().toList();
+  /**
+   * On the home shard's loop. A position is repeated for each read, up to the uses that this node
+   * still counts for it.
+   */
+  void send(LongToIntFunction uses) {
+    long[] all = takeAll();
+    Arrays.sort(all);
+    List<Long> read = new ArrayList<>();
+    int repeats = 0;
+    for (int i = 0; i < all.length; i++) {
+      repeats = i > 0 && all[i] == all[i - 1] ? repeats + 1 : 0;
+      if (repeats < UseCounts.MAX_USES && repeats < uses.applyAsInt(all[i])) {
+        read.add(all[i]);
+      }
+    }
     tellOwners(read);
     if (home.ring().sites().isLinked() && home.ring().sharedVersion() >= SITES_SINCE) {
       tellSites(read);

@@ -5,15 +5,12 @@ import io.cartwheel.cluster.message.CacheMessage.Evict;
 import io.cartwheel.cluster.message.CacheMessage.EvictEnded;
 import io.cartwheel.cluster.message.CacheMessage.Victim;
 import io.cartwheel.cluster.message.CacheMessage.Victim.Fate;
-import io.cartwheel.cluster.replica.elements.ElementShard;
-import io.cartwheel.cluster.replica.rows.VersionReader;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.shard.Calls;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
-import io.cartwheel.cluster.version.Row;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +18,6 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Takes batches of keys to the shards that hold them and to the nodes that coordinate them. Called,
@@ -30,21 +26,6 @@ import org.jspecify.annotations.Nullable;
 final class Victims {
   /** A silent coordinator holds up the eviction of other keys for this long. */
   private static final int PATIENCE_MILLIS = 250;
-
-  /** An entry of a queue, and what its shard has found out about it. */
-  static final class Candidate {
-    final QueuedKey entry;
-
-    /** Whether the key still has a value, and the entry's version. */
-    boolean isCurrent;
-
-    /** How many elements go with the key or, after its eviction, are still to be swept. */
-    long elements;
-
-    Candidate(QueuedKey entry) {
-      this.entry = entry;
-    }
-  }
 
   private interface ShardWork<T> {
     void run(EvictionPorts shard, List<T> items, Countdown parts);
@@ -62,36 +43,24 @@ final class Victims {
     this.evicted = evicted;
   }
 
-  /** Compares the candidates with this node's rows. One call at a time. */
-  void check(List<Candidate> candidates, boolean countsElements, Runnable done) {
+  /**
+   * Compares the candidates with this node's rows. One call at a time.
+   *
+   * @param measuredBytes each shard measures its collections among them up to about this much
+   */
+  void check(Cache cache, List<Candidate> candidates, long measuredBytes, Runnable done) {
     ShardWork<Candidate> work =
         (shard, own, parts) -> {
-          List<VersionReader.Read> reads = new ArrayList<>(own.size());
-          for (Candidate one : own) {
-            ElementShard elements = countsElements ? shard.elements() : null;
-            reads.add(
-                new VersionReader.Read(
-                    one.entry.key(), stored -> check(one, stored.row(), elements, parts)));
-          }
-          shard.reader().readAll(reads, parts.fork());
+          Runnable ended = parts.fork();
+          Candidate.check(
+              shard,
+              cache.deleted.get(shard.shard().index()),
+              own,
+              measuredBytes == 0
+                  ? ended
+                  : () -> Candidate.measure(shard, own, measuredBytes, ended));
         };
     onShards(candidates, one -> one.entry.key(), work, done);
-  }
-
-  private static void check(
-      Candidate one, Row row, @Nullable ElementShard elements, Countdown parts) {
-    boolean hasValue = QueuedKey.bytesOf(one.entry.key(), row) > 0;
-    one.isCurrent = hasValue && row.latestTime() == one.entry.version();
-    boolean isEvicted = one.entry.isRequested() && !hasValue;
-    if (elements != null && !row.elements().isEmpty() && (one.isCurrent || isEvicted)) {
-      Runnable counted = parts.fork();
-      elements.countUnswept(
-          one.entry.key(),
-          count -> {
-            one.elements = count;
-            counted.run();
-          });
-    }
   }
 
   /**

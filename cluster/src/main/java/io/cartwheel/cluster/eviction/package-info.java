@@ -2,9 +2,11 @@
  * Keeps each cache keyspace within its size limit at this node.
  *
  * <p>{@code CacheWatcher} counts every shard's bytes, and appends each written key to its cache's
- * {@code KeyQueue}, which is on disk. Reads only set {@code ReferenceBits}. An {@code EvictionPass}
- * takes victims from the head of the queue, and {@code Victims} has their coordinators delete them.
- * {@code WriteThrottle} delays writers that outrun it. All this state is rebuilt at each start.
+ * {@code KeyQueue}, which is on disk. Reads only raise {@code UseCounts}. An {@code EvictionPass}
+ * holds the policy: it takes victims from the heads of the queues, and {@code Victims} has their
+ * coordinators delete them. Dead data goes before that ({@code ExpiringBytes}, {@code
+ * DeletedCollections}). {@code WriteThrottle} delays writers that outrun eviction. All this state
+ * is rebuilt at each start.
  *
  * <p>The node's first shard, the <em>home</em> shard, runs the passes, so that there is one order
  * of keys however they are spread over the shards.

@@ -15,6 +15,8 @@ public sealed interface CacheMessage extends Message {
     public enum Fate {
       /** A write quorum has stored its deletion. */
       EVICTED,
+      /** The same, but the key had expired. */
+      EXPIRED,
       /** The key has another version, or belongs to no cache. */
       OBSOLETE,
       /** It cannot be evicted here and now. */

@@ -16,6 +16,7 @@ final class MaintenanceServices {
   final Handoff handoff;
   final List<VoteKeeper> votes;
   final List<ReapShard> reapers;
+  final List<ExpiryShard> expiries;
   final AntiEntropy antiEntropy;
 
   private final List<List<? extends ShardService>> services;
@@ -32,7 +33,7 @@ final class MaintenanceServices {
             control.settings.partitions(),
             requests.transactions::hasOverdueRecords);
     this.reapers = assembly.reapers(control.isAnyHandingOn(handoff));
-    List<ExpiryShard> expiries = assembly.expiries(requests.notices, requests.coordinators);
+    this.expiries = assembly.expiries(requests.notices, requests.coordinators);
     List<RepairShard> exchanges = assembly.exchanges(control.ports.random());
     this.antiEntropy = new AntiEntropy(exchanges, data.freshness, control.membership, data.common);
     List<KeyspaceWork> keyspaceWork =

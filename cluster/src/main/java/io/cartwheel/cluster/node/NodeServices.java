@@ -41,7 +41,9 @@ final class NodeServices {
     this.sites = sites(control, assembly, metrics);
     this.snapshots =
         assembly.snapshots(ports.io(), requests.hold, requests.transactions, data.disk);
-    this.evictor = assembly.evictor(requests.coordinators, maintenance.reapers, data.disk);
+    this.evictor =
+        assembly.evictor(
+            requests.coordinators, maintenance.reapers, maintenance.expiries, data.disk);
     this.coordinator =
         new ServingCoordinator(
             new ShardedCoordinator(requests.coordinators, control.ring, control.clock),

@@ -30,6 +30,7 @@ import io.cartwheel.cluster.reap.ReapPorts;
 import io.cartwheel.cluster.reap.ReapShard;
 import io.cartwheel.cluster.replica.HandedOffRows;
 import io.cartwheel.cluster.replica.ReplicaService;
+import io.cartwheel.cluster.replica.eviction.CollectionSizes;
 import io.cartwheel.cluster.replica.hints.HintBudget;
 import io.cartwheel.cluster.replica.rows.VersionReader;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
@@ -230,7 +231,11 @@ record ShardAssembly(
         });
   }
 
-  Evictor evictor(List<CoordinatorShard> coordinators, List<ReapShard> reapers, Disk disk) {
+  Evictor evictor(
+      List<CoordinatorShard> coordinators,
+      List<ReapShard> reapers,
+      List<ExpiryShard> expiries,
+      Disk disk) {
     List<EvictionPorts> ports =
         each(
             shard -> {
@@ -241,11 +246,17 @@ record ShardAssembly(
                   replica.survey(i),
                   new VersionReader(replica.rows(i), disk, shard.loop()),
                   replica.elements(i),
+                  new CollectionSizes(replica.rows(i), disk, shard.loop()),
                   coordinators.get(i).evictions()::evict,
                   reapers.get(i)::onDeadInCache);
             });
-    long referenceBytes = settings.limits().rowCacheBytes() / 16;
-    return new Evictor(ports, settings.partitions(), disk, referenceBytes, metrics);
+    long policyBytes = settings.limits().rowCacheBytes() / 16;
+    Evictor evictor = new Evictor(ports, settings.partitions(), disk, policyBytes, metrics);
+    for (Shard shard : shards) {
+      int i = shard.index();
+      expiries.get(i).listen((key, row) -> evictor.onCollectionExpired(i, key, row));
+    }
+    return evictor;
   }
 
   List<ReapShard> reapers(IntPredicate isAnyHandingOn) {

@@ -19,6 +19,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.function.BiConsumer;
 
 /**
  * Expires the keys of one shard. On the shard's loop only.
@@ -53,6 +54,7 @@ public final class ExpiryShard implements ShardService, RowStore.Listener {
   private final ValueRemover remover;
   private final ExpiryIndex index;
   private final Queue<Due> due = new ArrayDeque<>();
+  private BiConsumer<Key, Row> onCollectionExpired = (key, row) -> {};
 
   public ExpiryShard(DeadRows deadRows, ExpiryPorts ports, ReapMetrics metrics) {
     this.shard = ports.shard();
@@ -60,6 +62,11 @@ public final class ExpiryShard implements ShardService, RowStore.Listener {
     this.deadRows = deadRows;
     this.remover = new ValueRemover(deadRows, shard.ring(), metrics);
     this.index = ports.index();
+  }
+
+  /** Tells the listener of each collection that has expired, and may not be deleted yet. */
+  public void listen(BiConsumer<Key, Row> listener) {
+    onCollectionExpired = listener;
   }
 
   @Override
@@ -154,6 +161,10 @@ public final class ExpiryShard implements ShardService, RowStore.Listener {
     }
     if (Lifetimes.lastMillis(row) <= nowMillis) {
       ports.onExpired().accept(key);
+      if (!row.elements().isEmpty()
+          && entry.atMillis() < expiryMillis + deadRows.toleranceMillis()) {
+        onCollectionExpired.accept(key, row);
+      }
     }
     long overdueMillis = nowMillis - expiryMillis;
     long removalMillis = expiryMillis + deadRows.toleranceMillis();

@@ -110,6 +110,7 @@ class CostBudgetTest {
     Map<String, CostLoad> loads = new LinkedHashMap<>();
     pipelined.forEach((name, each) -> loads.put(name, new PipelinedLoad(simulation, each)));
     loads.put("job", new JobQueueLoad(simulation));
+    loads.put("full-cache", new FullCacheLoad(simulation));
     return loads;
   }
 

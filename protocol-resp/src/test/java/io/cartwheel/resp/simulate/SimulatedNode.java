@@ -1,5 +1,6 @@
 package io.cartwheel.resp.simulate;
 
+import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.environment.DiskSpace;
@@ -149,6 +150,10 @@ final class SimulatedNode {
   /** A metric of its latest process. */
   long count(String metric) {
     return metrics.counter(metric).getCount();
+  }
+
+  long gauge(String metric) {
+    return metrics.getMetrics().get(metric) instanceof Gauge<?> gauge ? (Long) gauge.getValue() : 0;
   }
 
   RingAdmin admin() {

@@ -17,6 +17,7 @@ import io.cartwheel.cluster.shard.LocalElements;
 import io.cartwheel.cluster.shard.OptimisticReads;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.ShardService;
+import io.cartwheel.cluster.version.Frontier;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.cluster.version.StoredRow;
@@ -202,15 +203,36 @@ public final class ElementShard implements LocalElements, RowStore.ElementIndexe
     open(key).open.read(index -> index.dead() == 0, then);
   }
 
-  /** Counts the elements that are live or await a sweep, and queues that sweep. */
-  public void countUnswept(Key key, LongConsumer then) {
+  /** Counts the elements that live. */
+  public void countLive(Key key, LongConsumer then) {
+    open(key).open.read(ElementIndex::live, then::accept);
+  }
+
+  /** For a key whose row has just been staged: whether the commit drops its dead elements. */
+  public boolean isPacked(Key key) {
+    PinnedKey held = open.get(key);
+    return held == null || held.open.layout.isPacked();
+  }
+
+  /**
+   * Has the rows below a floor swept without pauses, for a cache that needs their room.
+   *
+   * @param isUnderWay told false once they are gone, or if a snapshot keeps them
+   */
+  public void hurrySweep(Key key, Frontier floor, Consumer<Boolean> isUnderWay) {
     PinnedKey held = open(key);
     held.open.read(
         index -> index,
         index -> {
-          long count = index.live() + (index.needsSweep() ? index.dead() : 0);
-          look(held, index, true);
-          then.accept(count);
+          boolean isDue =
+              !held.sweptBelow.covers(floor)
+                  && !held.snapshots.isAnyBelow(index.context().floor())
+                  && (!held.sifter.isSifted(index) || index.needsSweep());
+          held.isSweepUrgent = isDue;
+          if (isDue && held.sifter.isSifted(index)) {
+            sweeps.offer(held, index.dead());
+          }
+          isUnderWay.accept(isDue);
         });
   }
 

@@ -61,6 +61,12 @@ final class PinnedKey implements LocalElements.Held {
   /** How many dead rows the last sweep has left. */
   long sweptDead;
 
+  /** The floor of the last sweep. */
+  Frontier sweptBelow = Frontier.EMPTY;
+
+  /** Whether its sweep does not yield to clients. */
+  boolean isSweepUrgent;
+
   /** Whether this turn has deleted or overwritten the whole collection. */
   boolean isDeleted;
 

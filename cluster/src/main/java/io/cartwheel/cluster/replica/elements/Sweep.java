@@ -38,19 +38,27 @@ final class Sweep {
   private final ElementContext context;
   private final long abandonedPages;
   private final BooleanSupplier mustWait;
+  private final BooleanSupplier isUrgent;
   private final LongConsumer onEnded;
   private long deadLeft;
 
   /**
    * @param mustWait whether somebody may still read what is to go
+   * @param isUrgent whether it is to go on without yielding
    * @param onEnded gets about how many of the rows that are dead now have had to stay
    */
-  Sweep(OpenKey open, ElementIndex index, BooleanSupplier mustWait, LongConsumer onEnded) {
+  Sweep(
+      OpenKey open,
+      ElementIndex index,
+      BooleanSupplier mustWait,
+      BooleanSupplier isUrgent,
+      LongConsumer onEnded) {
     this.open = open;
     this.isSmall = index.dead() + index.live() < SMALL_ROWS;
     this.context = index.context();
     this.abandonedPages = index.abandonedPages();
     this.mustWait = mustWait;
+    this.isUrgent = isUrgent;
     this.onEnded = onEnded;
     this.deadLeft = index.dead();
   }
@@ -67,7 +75,7 @@ final class Sweep {
     }
     if (mustWait.getAsBoolean() || open.pages.isFetchingBelow(abandonedPages)) {
       open.ports.loop().schedule(LOOK_MILLIS, () -> afterPause(next));
-    } else if (isSmall || admission.pauseMillis() == 0) {
+    } else if (isSmall || isUrgent.getAsBoolean() || admission.pauseMillis() == 0) {
       next.run();
     } else {
       open.ports.loop().schedule(admission.pauseMillis(), next);

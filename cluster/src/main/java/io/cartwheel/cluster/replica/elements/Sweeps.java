@@ -73,7 +73,10 @@ final class Sweeps {
             held.open,
             index,
             () -> held.snapshots.isAnyBelow(floor),
+            () -> held.isSweepUrgent,
             deadLeft -> {
+              held.sweptBelow = floor;
+              held.isSweepUrgent = false;
               held.sweptDead = deadLeft;
               long nowNanos = ports.shard().nanos();
               held.restsUntilNanos = nowNanos + REST_FACTOR * (nowNanos - begunNanos);

@@ -28,6 +28,7 @@ public final class EvictionWrites {
 
   private static final byte[] SPARED = {};
   private static final byte[] EVICTED = {1};
+  private static final byte[] EXPIRED = {2};
 
   private final RequestShard shard;
   private final WritePipeline writes;
@@ -56,11 +57,14 @@ public final class EvictionWrites {
             new Eviction(victim, shard.ring()),
             (how, result) -> {
               inFlight--;
-              done.accept(
-                  result == null ? Fate.FAILED : result == EVICTED ? Fate.EVICTED : Fate.OBSOLETE);
+              done.accept(result == null ? Fate.FAILED : fateOf(result));
             });
     // A blind write: a value that this replica has not seen survives beside the tombstone.
     writes.submitOwn(List.of(victim.key()), ForwardMessages.Write.Kind.PLAIN, requests.get(), self);
+  }
+
+  private static Fate fateOf(byte[] result) {
+    return result == EVICTED ? Fate.EVICTED : result == EXPIRED ? Fate.EXPIRED : Fate.OBSOLETE;
   }
 
   /** A node that is cut off, or has only just returned, may have missed that a limit was lifted. */
@@ -91,6 +95,9 @@ public final class EvictionWrites {
         return SPARED;
       }
       keys.apply(0, Change.DELETE);
+      if (!keys.original(0).exists()) {
+        return EXPIRED;
+      }
       List<Event> events = keys.events();
       if (events != null) {
         events.add(new Event(0, ClusterBus.EVICTED));
