@@ -254,6 +254,9 @@ class ConsoleApiTest {
 
     assertEquals(List.of("0 team:a \"string\""), listed("/api/keys?text=team", reader));
     assertEquals(List.of("0 team:a null"), listed("/api/conflicts?", reader));
+    String hotKeys = HttpCall.get(port, "/api/hotkeys", reader).body();
+    assertTrue(
+        hotKeys.contains(base64("team:a")) && !hotKeys.contains(base64("teamless")), hotKeys);
     for (String path : List.of("key?key=team:a", "replicas?key=team:a")) {
       assertEquals(200, HttpCall.get(port, "/api/" + path, reader).status(), path);
     }

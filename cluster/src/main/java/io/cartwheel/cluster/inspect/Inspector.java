@@ -16,6 +16,7 @@ import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.shard.ShardService;
 import io.cartwheel.cluster.version.ByteReader;
+import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.MalformedException;
 import java.util.BitSet;
 import java.util.List;
@@ -24,6 +25,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.LongFunction;
 import org.slf4j.Logger;
@@ -33,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * Looks into the cluster for an operator, and answers the same questions of the peers. Safe for use
  * by all threads; results come on a loop of the node.
  */
-public final class Inspector implements ConflictsView, ShardService {
+public final class Inspector implements ConflictsView, HotKeysView, ShardService {
   private static final Logger log = LoggerFactory.getLogger(Inspector.class);
 
   /** Somebody is watching: a slower node is shown as silent. */
@@ -51,6 +53,7 @@ public final class Inspector implements ConflictsView, ShardService {
   private final List<ConflictIndex> indexes;
   private final int partitions;
   private final int requestTimeoutMillis;
+  private final KeySample sample = new KeySample();
   private volatile Reporter reporter = (name, reply) -> {};
 
   /** Writes this node's reports, whose names and contents are the caller's business. */
@@ -136,14 +139,36 @@ public final class Inspector implements ConflictsView, ShardService {
 
   /** Collects a report from each node that answers, this one among them. */
   public void reports(String name, Consumer<SortedMap<NodeName, byte[]>> done) {
-    LongFunction<Message> question = Topic.REPORT.question(out -> out.writeString(name));
+    askAll(
+        Topic.REPORT.question(out -> out.writeString(name)),
+        in -> in.readRaw(in.remaining()),
+        done);
+  }
+
+  @Override
+  public KeySample sample() {
+    return sample;
+  }
+
+  @Override
+  public void hotKeys(Consumer<HotKeys> done) {
+    askAll(
+        Topic.HOT_KEYS.question(out -> {}),
+        in -> in.readList(HotKey::read),
+        byNode ->
+            done.accept(
+                new HotKeys(HotKey.busiest(byNode.values(), Integer.MAX_VALUE), byNode.keySet())));
+  }
+
+  private <T> void askAll(
+      LongFunction<Message> question,
+      Function<ByteReader, T> read,
+      Consumer<SortedMap<NodeName, T>> done) {
     SortedSet<NodeName> nodes = new TreeSet<>(home.ring().reachable());
     nodes.add(home.self());
     home.loop()
         .execute(
-            () ->
-                FanOut.ofTopic(home, in -> in.readRaw(in.remaining()), done)
-                    .ask(nodes, node -> question, PATIENCE_MILLIS));
+            () -> FanOut.ofTopic(home, read, done).ask(nodes, node -> question, PATIENCE_MILLIS));
   }
 
   @Override
@@ -174,6 +199,9 @@ public final class Inspector implements ConflictsView, ShardService {
       shards.get(shard).loop().execute(() -> KeyInspection.answer(replica, shard, key, reply));
     } else if (topic == Topic.REPORT.code) {
       reporter.report(question.readString(), reply);
+    } else if (topic == Topic.HOT_KEYS.code) {
+      reply.accept(
+          new ByteWriter().writeList(sample.busiest(home.nanos()), HotKey::write).finish());
     }
   }
 }

@@ -13,7 +13,9 @@ enum Topic {
   /** What the node holds of one key. */
   KEY(2),
   /** A report that the process around the node writes. */
-  REPORT(3);
+  REPORT(3),
+  /** The keys that the node's clients name most often. */
+  HOT_KEYS(4);
 
   /** The first byte of the question. */
   final int code;

@@ -1,10 +1,10 @@
 /**
  * What operators ask of the whole cluster through one node: which keys have siblings, what each
- * replica holds of a key, and each node's report. Nothing here changes a row or starts a repair, so
- * a lost or repeated message is harmless.
+ * replica holds of a key, which keys are busiest, and each node's report. Nothing here changes a
+ * row or starts a repair, so a lost or repeated message is harmless.
  *
- * <p>All questions travel as {@code AdminMessages.Inspect}, whose first byte names one of the three
- * topics. Each topic's class has both sides, and its binary form.
+ * <p>All questions travel as {@code AdminMessages.Inspect}, whose first byte names the topic. Each
+ * topic's class has both sides, and its binary form.
  *
  * <p>May import {@code replica}, {@code request} and the layers below. Start with {@link
  * io.cartwheel.cluster.inspect.Inspector}.

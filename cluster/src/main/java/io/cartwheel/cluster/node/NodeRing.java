@@ -3,6 +3,8 @@ package io.cartwheel.cluster.node;
 import io.cartwheel.cluster.antientropy.RepairView;
 import io.cartwheel.cluster.handoff.HintsView;
 import io.cartwheel.cluster.inspect.ConflictsView;
+import io.cartwheel.cluster.inspect.HotKeysView;
+import io.cartwheel.cluster.inspect.Inspector;
 import io.cartwheel.cluster.membership.Membership;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Ownership;
@@ -20,7 +22,7 @@ final class NodeRing implements RingView {
   private final RingAdmin admin;
   private final HintsView hints;
   private final RepairView repair;
-  private final ConflictsView conflicts;
+  private final Inspector inspector;
   private final Runnable compact;
 
   NodeRing(
@@ -31,7 +33,7 @@ final class NodeRing implements RingView {
       RingAdmin admin,
       HintsView hints,
       RepairView repair,
-      ConflictsView conflicts,
+      Inspector inspector,
       Runnable compact) {
     this.clusterName = clusterName;
     this.ring = ring;
@@ -40,7 +42,7 @@ final class NodeRing implements RingView {
     this.admin = admin;
     this.hints = hints;
     this.repair = repair;
-    this.conflicts = conflicts;
+    this.inspector = inspector;
     this.compact = compact;
   }
 
@@ -101,7 +103,12 @@ final class NodeRing implements RingView {
 
   @Override
   public ConflictsView conflicts() {
-    return conflicts;
+    return inspector;
+  }
+
+  @Override
+  public HotKeysView hotKeys() {
+    return inspector;
   }
 
   @Override

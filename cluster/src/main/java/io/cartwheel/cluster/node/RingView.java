@@ -3,6 +3,7 @@ package io.cartwheel.cluster.node;
 import io.cartwheel.cluster.antientropy.RepairView;
 import io.cartwheel.cluster.handoff.HintsView;
 import io.cartwheel.cluster.inspect.ConflictsView;
+import io.cartwheel.cluster.inspect.HotKeysView;
 import io.cartwheel.cluster.ring.Load;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
@@ -85,6 +86,9 @@ public interface RingView {
 
   /** The keys that have siblings. */
   ConflictsView conflicts();
+
+  /** The keys that clients name most often. */
+  HotKeysView hotKeys();
 
   /** Begins a compaction of this node's storage, and returns at once. */
   void compact();

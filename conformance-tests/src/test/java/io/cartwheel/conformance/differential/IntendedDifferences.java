@@ -73,6 +73,8 @@ final class IntendedDifferences {
       // Clocks again; and there is no radix tree here.
       case "XINFO" -> isEqualWithout(STREAM_FIGURES, theirs, ours);
       case "XPENDING" -> isEqualWithout(IDLE_TIME, theirs, ours);
+      // The refusal of FREQ goes on to name RING HOTKEYS.
+      case "OBJECT" -> theirs.startsWith("-") && ours.startsWith(theirs.strip() + " Use RING");
       // Each says who it is.
       case "HELLO" -> isEqualWithout(IDENTITY, theirs, ours);
       // No order is promised.

@@ -66,6 +66,7 @@ public final class HttpPortFuzzer {
         get("/assets/main.js"),
         get("/api/cluster"),
         get("/api/ring"),
+        get("/api/hotkeys"),
         get("/api/slowlog"),
         get("/api/keys?db=0&text=s*&type=string&cursor=0"),
         get("/api/conflicts?db=0&cursor=0"),

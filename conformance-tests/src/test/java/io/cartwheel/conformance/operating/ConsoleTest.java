@@ -114,6 +114,7 @@ class ConsoleTest {
             "ring", List.of(".wheel", "3 copies each"),
             "keys?db=0&key=user:1", List.of(".elements", "London"),
             "conflicts?db=0&key=basket", List.of(".sibling", "book,lamp"),
+            "hotkeys", List.of(".hotkeys", "Reads"),
             "slowlog", List.of(".command", "TYPE"));
     for (String route : expected.keySet().stream().sorted().toList()) {
       open(route);

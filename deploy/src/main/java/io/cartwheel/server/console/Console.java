@@ -56,6 +56,8 @@ public final class Console {
         json(keyWorkers, needing(() -> SlowCommands.of(node, reports), "SLOWLOG", "GET")));
     router.get("/api/keys", Access.DATA, json(keyWorkers, search::keys));
     router.get("/api/conflicts", Access.DATA, json(keyWorkers, search::conflicts));
+    router.get(
+        "/api/hotkeys", Access.DATA, json(keyWorkers, request -> BusyKeys.of(node, request)));
     router.get("/api/key", Access.DATA, json(keyWorkers, contents::read));
     router.get("/api/replicas", Access.DATA, json(keyWorkers, replicas::compare));
     router.post("/api/merge", json(keyWorkers, merge::write));

@@ -104,6 +104,8 @@
 /** @typedef {{slot: number, partition: number, replicas: Replica[], policy: Policy}} Replicas */
 /** @typedef {{node: string, timeMillis: number, micros: number, words: Bytes[], client: string}} SlowCommand */
 /** @typedef {{thresholdMicros: number, commands: SlowCommand[], silentNodes: string[]}} SlowLog */
+/** @typedef {{database: number, key: Bytes, reads: number, writes: number}} HotKey */
+/** @typedef {{keys: HotKey[], silentNodes: string[]}} HotKeys */
 /** @typedef {{database: number, key: Uint8Array}} KeyId */
 
 /** Longer than the node waits for anything. */
@@ -156,6 +158,9 @@ export const getRing = () => call("ring");
 
 /** @returns {Promise<SlowLog>} */
 export const getSlowLog = () => call("slowlog");
+
+/** @returns {Promise<HotKeys>} */
+export const getHotKeys = () => call("hotkeys");
 
 /** @type {(search: {database: number, text: string, type: string}, cursor: string) => Promise<KeyPage>} */
 export const searchKeys = ({ database, text, type }, cursor) =>

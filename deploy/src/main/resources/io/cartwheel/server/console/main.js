@@ -4,6 +4,7 @@ import { getCluster, getSession } from "./api.js";
 import { conflictsPage } from "./conflicts.js";
 import { byId, h, patch } from "./dom.js";
 import { shortCount, timeOfDay } from "./format.js";
+import { hotKeysPage } from "./hotkeys.js";
 import { keysPage } from "./keys.js";
 import { conflictCount } from "./nodes.js";
 import { overviewPage } from "./overview.js";
@@ -23,6 +24,7 @@ const PAGES = /** @type {const} */ ([
   { name: "ring", title: "Ring", create: ringPage },
   { name: "keys", title: "Keys", create: keysPage },
   { name: "conflicts", title: "Conflicts", create: conflictsPage },
+  { name: "hotkeys", title: "Hot keys", create: hotKeysPage },
   { name: "slowlog", title: "Slow log", create: slowLogPage },
 ]);
 

@@ -62,6 +62,11 @@ public final class Permissions {
     return isAll || anyMeets(new Needs.Key(name, KeyAccess.METADATA));
   }
 
+  /** Whether {@link #coverKey} holds for every name. */
+  public boolean coverAllKeys() {
+    return isAll || anyMeets(new Needs.AllKeys(KeyAccess.METADATA, ""));
+  }
+
   /** Whether a subscription may go on. */
   public boolean coverChannel(byte[] name, boolean isPattern) {
     return isAll || anyMeets(new Needs.Channel(name, isPattern));

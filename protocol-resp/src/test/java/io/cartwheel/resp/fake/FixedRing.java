@@ -3,6 +3,8 @@ package io.cartwheel.resp.fake;
 import io.cartwheel.cluster.antientropy.RepairView;
 import io.cartwheel.cluster.handoff.HintsView;
 import io.cartwheel.cluster.inspect.ConflictsView;
+import io.cartwheel.cluster.inspect.HotKeysView;
+import io.cartwheel.cluster.inspect.KeySample;
 import io.cartwheel.cluster.node.RingAdmin;
 import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.request.Result;
@@ -20,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
 /**
  * A ring of nodes named a, b, c...: partition p is owned by the p-th node, modulo their number, and
@@ -44,6 +47,7 @@ public final class FixedRing implements RingView {
   public volatile ConflictsView conflicts =
       (database, cursor, limit, done) ->
           done.accept(new Result<>(new ConflictPage(List.of(), ConflictPage.END), null));
+  private final KeySample sample = new KeySample();
   public final FixedHints hints = new FixedHints();
   public final FixedRepair repair = new FixedRepair();
   public final FixedAdmin admin =
@@ -189,6 +193,21 @@ public final class FixedRing implements RingView {
   @Override
   public HintsView hints() {
     return hints;
+  }
+
+  @Override
+  public HotKeysView hotKeys() {
+    return new HotKeysView() {
+      @Override
+      public KeySample sample() {
+        return sample;
+      }
+
+      @Override
+      public void hotKeys(Consumer<HotKeys> done) {
+        done.accept(new HotKeys(List.of(), Set.of()));
+      }
+    };
   }
 
   @Override

@@ -237,6 +237,23 @@ class UserDistributionTest {
   }
 
   @Test
+  void hotKeys_addUpAllNodes_andShowOnlyTheUsersKeysAndDatabases() {
+    Client admin = at(0).expect("ACL SETUSER u on >pw +@read ~mine", "+OK");
+    admin.expect("MSET mine 1 foreign 1", "+OK").expect("EXISTS foreign", ":1");
+    at(1).expect("EXISTS mine foreign", ":2").expect("SELECT 2", "+OK").expect("DEL mine", ":0");
+
+    String mine = "*8 $3 key $4 mine $2 db :0 $5 reads :1 $6 writes :1";
+    admin.expect(
+        "RING HOTKEYS COUNT 2",
+        "*2 *8 $3 key $7 foreign $2 db :0 $5 reads :2 $6 writes :1 " + mine);
+    assertTrue(admin.send("RING HOTKEYS").reply().contains("$2 db :2"));
+    at(1).expect("AUTH u pw", "+OK").expect("RING HOTKEYS", "*1 " + mine);
+    admin.expect("RING HOTKEYS 5", "-ERR syntax error");
+    admin.expect("RING HOTKEYS COUNT 0", "-ERR COUNT must be > 0");
+    assertTrue(admin.send("OBJECT FREQ mine").reply().contains("RING HOTKEYS"));
+  }
+
+  @Test
   void conflicts_areListedOnlyForTheUsersKeys() {
     Client admin = at(0).expect("ACL SETUSER u on >pw +@all ~mine", "+OK");
     for (String key : List.of("mine", "foreign")) {

@@ -35,11 +35,11 @@ final class ObjectCommands {
       Reply.err(
           "An LFU maxmemory policy is not selected, access frequency not tracked. Please note that"
               + " when switching between policies at runtime LRU and LFU data will take some time"
-              + " to adjust.");
+              + " to adjust. Use RING HOTKEYS to find the busiest keys.");
 
   private static final String ENCODING =
       "Returns how a Redis would keep the value; a string, after a SET.";
-  private static final String FREQ = "Refused: accesses are not counted.";
+  private static final String FREQ = "Refused: RING HOTKEYS finds the busiest keys.";
   private static final String IDLETIME = "Returns the seconds since the key was last written.";
   private static final String REFCOUNT = "Returns 1: keys share no values.";
 

@@ -38,6 +38,7 @@ public final class RingCommands {
                     + " | REPLACE node node | WEIGHT node weight | PLAN | COMMIT | CLEAR"
                     + " | TRANSFERS | HINTS [PAUSE | RESUME | DROP node [CONFIRM]]"
                     + " | EXPLAIN key [field] | CONFLICTS [cursor [COUNT count]]"
+                    + " | HOTKEYS [COUNT count]"
                     + " | SYNC | REPAIR [node] | COMPACT | IMPORT action | KEYSPACE action"
                     + " | DRAIN | UNDRAIN | OKTOSTOP [node] | UPGRADE action | SITE action | HELP")
             .subcommands(
@@ -63,6 +64,7 @@ public final class RingCommands {
                             local(KeyspaceCommand::policy)),
                     ExplainCommand.spec(),
                     ConflictsCommand.spec(),
+                    HotKeysCommand.spec(),
                     change("join", 3)
                         .arguments("node")
                         .build(
@@ -172,6 +174,9 @@ public final class RingCommands {
                                 "CONFLICTS [<cursor> [COUNT <count>]]",
                                 "Return a cursor and some keys of this database that have siblings, as"
                                     + " SCAN does.",
+                                "HOTKEYS [COUNT <count>]",
+                                "Return the busiest keys of the last minute in the whole cluster, with"
+                                    + " their reads and writes.",
                                 "JOIN <node>",
                                 "Plan to make a waiting node a member; its name, or an address.",
                                 "LEAVE <node>",

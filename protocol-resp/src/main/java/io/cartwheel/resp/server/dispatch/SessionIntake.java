@@ -1,5 +1,6 @@
 package io.cartwheel.resp.server.dispatch;
 
+import io.cartwheel.cluster.inspect.KeySample;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.CommandSpec;
@@ -42,6 +43,7 @@ public final class SessionIntake {
   private final List<Key> reads = new ArrayList<>(0);
 
   private final PausedCall paused;
+  private final KeySample.Tap hotKeys;
 
   public SessionIntake(
       Connection connection,
@@ -58,6 +60,7 @@ public final class SessionIntake {
     this.replies = replies;
     this.commands = commands;
     this.paused = new PausedCall(services.pause(), client, order);
+    this.hotKeys = services.ring().hotKeys().sample().newTap(client.id());
   }
 
   /** As {@link CommandOrder#isHeld}. */
@@ -108,6 +111,7 @@ public final class SessionIntake {
   }
 
   private void arrive(PendingCall next) {
+    hotKeys.onCommand(next.keys(), !next.spec().has("readonly"), scheduler.time.nanos());
     if (Refusals.isQueued(next.spec(), client)) {
       queue(next);
       return;
