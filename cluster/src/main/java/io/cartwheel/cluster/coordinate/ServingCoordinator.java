@@ -13,6 +13,7 @@ import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.KeyCount;
 import io.cartwheel.cluster.ring.Keyspace;
+import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
@@ -173,8 +174,13 @@ public final class ServingCoordinator implements Coordinator {
    */
   private <R> boolean hasOwnersFor(List<? extends EntryId> keys, Consumer<Result<R>> done) {
     Ring ring = node.ring();
+    if (!ring.keyspaces().hasLinearizable()) {
+      return true;
+    }
+    Ownership ownership = ring.ownership();
+    boolean isTooSmall = ownership != null && ownership.memberCount() < Consistency.STRICT_COPIES;
     boolean lacksOwners =
-        ring.keyspaceChange().isFounding()
+        (isTooSmall || ring.keyspaceChange().isFounding())
             && keys.stream()
                 .anyMatch(
                     key ->

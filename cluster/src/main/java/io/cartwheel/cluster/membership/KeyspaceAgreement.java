@@ -33,6 +33,12 @@ public final class KeyspaceAgreement {
   /** Refused files are logged after so many heartbeats: a version takes a moment to activate. */
   private static final int WARNING_TICKS = 25;
 
+  /** A command that has read this node's keyspaces gives up within two of its phases. */
+  private static final int RIVAL_DELAY_TICKS = 3 * KeyspaceProposals.PATIENCE_TICKS;
+
+  /** A change that a peer has told, and when this node first heard of it. */
+  private record Adopted(long id, long tick) {}
+
   /** What the members have told of themselves. */
   record Peers(PeerReports reports, MemberSettings settings, VersionAgreement versions) {}
 
@@ -44,7 +50,9 @@ public final class KeyspaceAgreement {
   private final Peers peers;
   private ToIntFunction<KeyspaceChange> partitionsLeft = change -> 0;
 
+  private long ticks;
   private long refusedTicks;
+  private @Nullable Adopted adopted;
   private @Nullable KeyspaceChange logged;
   private @Nullable KeyspaceChange storing;
   private volatile @Nullable KeyspaceChange stored;
@@ -166,6 +174,29 @@ public final class KeyspaceAgreement {
     }
   }
 
+  /**
+   * Whether a new cluster is still setting up the levels of its files. With a seed of an earlier
+   * release they come as its first change. From any thread.
+   */
+  public boolean isSettingUp() {
+    KeyspaceChange change = host.view().keyspaceChange();
+    if (change.isFounding()) {
+      return true;
+    } else if (!peers.versions.isNewToRing()
+        || !configured.hasOptions()
+        || !change.followsFiles()) {
+      return false;
+    } else if (change.epoch() > 0) {
+      return change.epoch() == 1 && change.isUnderWay();
+    }
+    return peers.versions.newestOfAll() >= KeyspaceOptions.SINCE
+        && host.view().members().stream()
+            .map(member -> peers.reports.keyspacesOf(member.name()))
+            .allMatch(
+                report ->
+                    report == null || report.configured() == configured.clusterWideFingerprint());
+  }
+
   /** A peer that has missed changes should hear of them before it serves again. */
   void onConnected(NodeName peer) {
     if (bootstrap.table() != null && latest().epoch() > 0) {
@@ -174,12 +205,33 @@ public final class KeyspaceAgreement {
   }
 
   void onTold(Control.TellKeyspaces told) {
-    if (bootstrap.table() != null && told.origin() == bootstrap.origin()) {
-      checkEngine(told.change());
-      if (bootstrap.onKeyspaces(told.change())) {
-        gossip.onLearned();
-      }
+    if (bootstrap.table() == null
+        || told.origin() != bootstrap.origin()
+        || isEarlyRival(told.change())) {
+      return;
     }
+    checkEngine(told.change());
+    long before = latest().id();
+    if (bootstrap.onKeyspaces(told.change())) {
+      if (latest().id() != before) {
+        adopted = new Adopted(latest().id(), ticks);
+      }
+      gossip.onLearned();
+    }
+  }
+
+  /**
+   * A node that has confirmed a peer's command ignores rivals of the same epoch until their senders
+   * have given up, or it could count towards the majorities of both. Peers repeat what differs with
+   * every heartbeat, so the rival is only delayed.
+   */
+  private boolean isEarlyRival(KeyspaceChange told) {
+    return adopted != null
+        && ticks - adopted.tick < RIVAL_DELAY_TICKS
+        && !latest().followsFiles()
+        && latest().id() == adopted.id
+        && told.epoch() == latest().epoch()
+        && told.id() != adopted.id;
   }
 
   /** A peer's heartbeat has come, and is among the reports. */
@@ -193,6 +245,7 @@ public final class KeyspaceAgreement {
   }
 
   void onTick() {
+    ticks++;
     if (bootstrap.table() != null) {
       if (version() < KeyspaceOptions.SINCE && latest().isFounding()) {
         // The founder may have died between storing the ring and the version.

@@ -28,13 +28,15 @@ import org.jspecify.annotations.Nullable;
  *   <li>Edit the latest ones, check the result, and tell all peers.
  *   <li>Wait until a majority and all reachable members report the change. If some member has not,
  *       repeat that at the next epoch, which outranks a rival that was cut off after its own read.
+ *       A member confirms only the first change of an epoch that it hears of, so only one is
+ *       repeated.
  * </ol>
  *
  * <p>A node that dies in between has acknowledged nothing. On the control loop.
  */
 public final class KeyspaceProposals {
   /** Each phase waits for at most so many heartbeats. */
-  private static final int PATIENCE_TICKS = 25;
+  static final int PATIENCE_TICKS = 25;
 
   private static final String NO_MAJORITY =
       "no majority of the members answers, so nothing was changed; add FORCE if the others are stopped";

@@ -64,7 +64,7 @@ public final class VersionAgreement {
   private boolean isWriting;
 
   /** False if this process has founded the ring, or has met a peer before it had one. */
-  private boolean isUpgrade = true;
+  private volatile boolean isUpgrade = true;
 
   /** The version at which this process has founded the ring; 0 if it has not. */
   private volatile int foundedAt;
@@ -109,6 +109,11 @@ public final class VersionAgreement {
     return own.stored().active() < foundedAt && foundedAt <= newestOfAll();
   }
 
+  /** Whether this process has started without a ring. From any thread. */
+  boolean isNewToRing() {
+    return !isUpgrade;
+  }
+
   /** Before the new ring is published, or the node would be ready for a moment. */
   void onFounding() {
     foundedAt = bootstrap.identity().restoredFrom() == 0 ? own.supported().newest() : 0;
@@ -131,7 +136,9 @@ public final class VersionAgreement {
   /** As {@link io.cartwheel.cluster.transport.Network.Gate#admit}. */
   @Nullable String admit(NodeName peer, ClusterIdentity identity, NodeVersions theirs) {
     peers.put(peer, theirs);
-    isUpgrade &= host.view().table() != null;
+    if (host.view().table() == null) {
+      isUpgrade = false;
+    }
     // A node without a ring may come from anywhere, and must not finalize this cluster.
     if (!identity.equals(ClusterIdentity.NONE)) {
       learn(theirs.stored());

@@ -61,7 +61,7 @@ record NodeKeyspaces(
             .map(MemberState::member)
             .toList();
     return KeyspaceCheck.ofMembers(
-        view.keyspaceChange(), membership.keyspaces().clusterOf(planned));
+        view.keyspaceChange(), view.lasting().size(), membership.keyspaces().clusterOf(planned));
   }
 
   @Override

@@ -126,10 +126,10 @@ public final class KeyspaceCheck {
         : null;
   }
 
-  /** Checks a change of members that would result in this cluster. */
-  public static @Nullable String ofMembers(KeyspaceChange latest, Cluster planned) {
+  /** Checks a change from so many members that would result in this cluster. */
+  public static @Nullable String ofMembers(KeyspaceChange latest, int members, Cluster planned) {
     // A cluster that was founded too small may grow one node at a time.
-    if (latest.isFounding() && planned.volatileMembers.isEmpty()) {
+    if (members < Consistency.STRICT_COPIES && planned.volatileMembers.isEmpty()) {
       return null;
     }
     String refusal = latest.involvesLinearizable() ? ofLinearizableOn(planned) : null;

@@ -82,6 +82,10 @@ public final class Ownership {
     return rack != null && rack.equals(racks.get(other));
   }
 
+  public int memberCount() {
+    return members.size();
+  }
+
   public int partitions() {
     return table.partitions();
   }

@@ -9,7 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.format.VersionRange;
 import io.cartwheel.cluster.kit.TestUpdates;
+import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.membership.StartRefusedException;
+import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.node.SimulatedCluster.Machine;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.ring.Consistency;
@@ -21,6 +23,7 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.SharedSettings;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -128,6 +131,39 @@ class KeyspaceSafetyTest {
     running().forEach(m -> assertEquals(9_000, policy(m.index, "a").defaultTtlMillis()));
   }
 
+  /** The slow link lets the node in the middle confirm one change, and then hear of the other. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4, 5, 6})
+  void rivalsThatMeetOnlyAtAThirdNode_areNotBothAcknowledged(int seconds) {
+    create(3, PLAIN);
+    start();
+    cluster.network.cut(cluster.machine(0).address(), cluster.machine(2).address());
+    cluster.time.advanceMillis(3_000);
+    Map<Integer, String> refusals = new TreeMap<>();
+    cluster.network.setWeather(
+        (from, to, message, nanos) -> {
+          boolean isSlow = message instanceof Control.TellKeyspaces;
+          boolean isSecond = from.equals(cluster.machine(2).address());
+          long millis =
+              !isSlow || from.equals(cluster.machine(1).address()) ? 0 : isSecond ? 900 : 600;
+          return new VirtualNetwork.Passage(List.of(nanos + millis * 1_000_000), isSlow);
+        });
+
+    for (int at : List.of(0, 2)) {
+      admin(at)
+          .change(edit(at + " default-ttl " + seconds + "s"), refusal -> refusals.put(at, refusal));
+    }
+    cluster.await(() -> refusals.size() == 2, "answers");
+    cluster.network.heal();
+    awaitDone();
+
+    assertTrue(refusals.containsValue(null), refusals::toString);
+    refusals.forEach(
+        (at, refusal) ->
+            assertEquals(
+                refusal == null, policy(1, "" + at).defaultTtlMillis() > 0, refusals::toString));
+  }
+
   /** The stored keyspaces still have the prefix, because its settings were each node's own. */
   @Test
   void prefixThatTheFilesHaveDropped_doesNotStandInTheWayOfACache() {
@@ -233,14 +269,19 @@ class KeyspaceSafetyTest {
     assertEquals(List.of(), cluster.values(1, "lock:a"));
   }
 
-  @Test
-  void singleFounder_servesLinearizableKeysOnlyOnceTwoMoreHaveJoined() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void singleFounder_servesLinearizableKeysOnlyOnceTwoMoreHaveJoined(boolean isEdited) {
     create(1, LOCKS);
     start();
+    if (isEdited) {
+      assertNull(set(0, "session: default-ttl 1h"));
+      cluster.time.advanceMillis(2_000);
+    }
     assertEquals(
         new Failure.NotReady(Consistency.TOO_FEW_MEMBERS), cluster.set(0, "lock:a", "v").failure());
     assertNull(cluster.set(0, "other", "v").failure());
-    assertFalse(isDone(cluster.machine(0)));
+    assertEquals(isEdited, isDone(cluster.machine(0)));
 
     RingAdmin ring = cluster.machine(0).node.ring().admin();
     for (int index = 1; index < 3; index++) {
@@ -252,6 +293,10 @@ class KeyspaceSafetyTest {
       cluster.call(done -> ring.commit(() -> done.accept(true)), "commit");
     }
     awaitDone();
+    if (isEdited) {
+      cluster.awaitLasting(
+          () -> running().allMatch(m -> m.node.ring().state().conditions().isEmpty()), "votes");
+    }
 
     IntStream.range(0, 20).forEach(i -> assertEquals(List.of(), cluster.values(1, "lock:" + i)));
   }

@@ -2,6 +2,7 @@ package io.cartwheel.resp.fake;
 
 import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.node.KeyspaceAdmin;
+import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.KeyPolicy;
 import io.cartwheel.cluster.ring.Keyspace;
@@ -37,7 +38,7 @@ final class FixedKeyspaces implements KeyspaceAdmin {
 
   @Override
   public String refusalOfPlannedMembers() {
-    return KeyspaceCheck.ofMembers(change, CLUSTER);
+    return KeyspaceCheck.ofMembers(change, Consistency.STRICT_COPIES, CLUSTER);
   }
 
   @Override
