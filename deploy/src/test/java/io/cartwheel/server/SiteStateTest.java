@@ -49,7 +49,10 @@ class SiteStateTest extends BackupFixture {
   }
 
   private Site start(String name) throws IOException {
-    int port = OneNode.freePort();
+    return start(name, OneNode.freePort(), "memory");
+  }
+
+  private Site start(String name, int port, String engine) throws IOException {
     OneNode node =
         new OneNode(
             temporary.resolve(name),
@@ -60,6 +63,8 @@ class SiteStateTest extends BackupFixture {
                 "" + (port + SITE_PORT_OFFSET),
                 "sentinel.port",
                 "" + (port + SENTINEL_PORT_OFFSET),
+                "storage.engine",
+                engine,
                 "site.name",
                 name,
                 "node.loops",
@@ -147,6 +152,8 @@ class SiteStateTest extends BackupFixture {
     assertFails("the data is incomplete", () -> export(west));
     assertFalse(Files.exists(temporary.resolve("dump.rdb")));
     assertFails("the data is incomplete", () -> run(west.client, "REPLCONF RDB-ONLY 1", "SYNC"));
+    assertFails("the data is incomplete", () -> run(west.client, "SAVE"));
+    assertFails("the data is incomplete", () -> run(west.client, "BGSAVE"));
 
     run(east.client, "RING SITE REMOVE north FORCE");
     await("health:ok", () -> ask(west.client, "INFO ring"));
@@ -162,6 +169,19 @@ class SiteStateTest extends BackupFixture {
     RedisConnection restored = node();
     restore(restored, RestoreOptions.Mode.EMPTY);
     assertEquals("hello", ask(restored, "GET greeting"));
+  }
+
+  @Test
+  void siteRemovedWhileItWasDown_isNotReadyOnceItIsRefused() throws Exception {
+    Site east = start("east");
+    Site west = start("west", OneNode.freePort(), "memory-log");
+    link(east, west);
+    await(
+        "west state=active", () -> ask(east.client, "RING SITE STATUS").replaceAll(" id=\\w+", ""));
+    west.node.close();
+    run(east.client, "RING SITE REMOVE west FORCE");
+
+    assertNotReady(start("west", west.node.port(), "memory-log"), Condition.SITE_REMOVED);
   }
 
   @Test

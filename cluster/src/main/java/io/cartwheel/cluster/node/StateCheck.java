@@ -73,9 +73,14 @@ final class StateCheck implements NodeState {
       case FOUNDING -> founding();
       case NO_QUORUM -> withRefusals(missingQuorum(QuorumCheck::ofNode));
       case SITE_FILLING ->
-          when(site.awaitsData(), "this site is being filled; see RING SITE STATUS");
-      case SITE_REMOVED ->
-          when(site.isRemoved(), "this site has been removed, and takes no writes");
+          when(
+              site.lacksData() && site.removal() == null,
+              "this site is being filled; see RING SITE STATUS");
+      case SITE_INCOMPLETE ->
+          when(
+              site.lacksData() && site.removal() != null,
+              "this site was removed before it was filled");
+      case SITE_REMOVED -> site.lacksData() ? null : site.removal();
       case KEYS_WITHOUT_QUORUM ->
           has(Condition.NO_QUORUM) ? null : missingQuorum(QuorumCheck::ofLevels);
       case KEYS_BLOCKED ->
@@ -131,7 +136,7 @@ final class StateCheck implements NodeState {
       return "the new cluster is activating its version";
     }
     return when(
-        view.keyspaceChange().isFounding()
+        membership.keyspaces().isSettingUp()
             && view.lasting().size() >= Consistency.STRICT_COPIES
             && !hasKeys(),
         "the new cluster is setting up its keyspaces");

@@ -1,20 +1,32 @@
 package io.cartwheel.cluster.site;
 
+import org.jspecify.annotations.Nullable;
+
 /** Where this cluster is in its life as a site. Needs no site port. Safe for use by all threads. */
 public record OwnSite(SiteView view) {
   /**
    * True from an accepted JOIN until the site is filled. A candidate without seeds is still
    * checking that it is empty, and may turn out to be a cluster in service.
    */
-  public boolean awaitsData() {
+  public boolean lacksData() {
     SiteDirectory directory = view.directory();
-    return directory.isIn(Site.State.JOINING)
-        || (directory.isCandidate() && !directory.givenSeeds().isEmpty());
+    return view.isFilling() || (directory.isCandidate() && !directory.givenSeeds().isEmpty());
   }
 
-  /** Whether an operator has removed this site, which may still be sending its last writes. */
-  public boolean isRemoved() {
-    Site own = view.directory().own();
-    return own != null && own.state().compareTo(Site.State.LEAVING) >= 0;
+  /**
+   * Says that an operator has removed this site, which may still be sending its last writes; null
+   * if none has.
+   */
+  public @Nullable String removal() {
+    SiteDirectory directory = view.directory();
+    Site own = directory.own();
+    if (own != null && own.state().compareTo(Site.State.LEAVING) >= 0) {
+      return "this site has been removed, and takes no writes";
+    }
+    return directory.others().stream()
+        .filter(view::hasRemovedThisSite)
+        .findFirst()
+        .map(site -> "site " + site.name() + " has removed this site, and takes none of its writes")
+        .orElse(null);
   }
 }

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param others the sites with which this one exchanges rows
  * @param homes each before those that enclose it
  * @param isCandidate whether it has been given JOIN, and has yet to meet the others
+ * @param isUnfilled whether it is listed, but has not received all the others' data
  * @param givenSeeds where operators have told it to look for the others; none while a candidate
  *     checks that it is empty
  * @param profiles by the site's id
@@ -33,6 +34,7 @@ record SiteDirectory(
     List<Site> others,
     List<Home> homes,
     boolean isCandidate,
+    boolean isUnfilled,
     List<String> givenSeeds,
     SiteVersions versions,
     Map<Long, SiteProfile> profiles) {
@@ -54,6 +56,7 @@ record SiteDirectory(
           List.of(),
           List.of(),
           isCandidate,
+          false,
           isCandidate ? joinSeeds : List.of(),
           new SiteVersions(Map.of()),
           Map.of());
@@ -82,8 +85,20 @@ record SiteDirectory(
         profiles.put(site.id(), profile);
       }
     }
+    boolean isUnfilled =
+        own.state() == Site.State.JOINING
+            || (own.state() != Site.State.ACTIVE && contents.get(unfilledEntry(ownId)) != null);
     return new SiteDirectory(
-        ownId, own, all, others, homes, false, seeds, SiteVersions.of(contents), profiles);
+        ownId,
+        own,
+        all,
+        others,
+        homes,
+        false,
+        isUnfilled,
+        seeds,
+        SiteVersions.of(contents),
+        profiles);
   }
 
   static List<String> seedsIn(SystemDatabase.Contents contents, String name) {
@@ -105,6 +120,11 @@ record SiteDirectory(
   /** The seeds that a cluster was given with JOIN. */
   static String joinEntry(long id) {
     return PREFIX + "join/" + ClusterIdentity.text(id);
+  }
+
+  /** Exists from a cluster's JOIN until it is filled, because a removal overwrites its state. */
+  static String unfilledEntry(long id) {
+    return PREFIX + "unfilled/" + ClusterIdentity.text(id);
   }
 
   /** The seeds with which a site was added. */

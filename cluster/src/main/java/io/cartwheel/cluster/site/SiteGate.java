@@ -104,12 +104,24 @@ final class SiteGate implements Network.Gate {
       return "cluster " + ClusterIdentity.text(theirs.id()) + " has not been added at " + here;
     }
     if (!directory.isLinkedTo(site.id())) {
-      return (site.state() == Site.State.REMOVED ? "site " + site.name() : here)
-          + " has been removed, and can return only as a new, empty cluster";
+      return removalOf(site.state() == Site.State.REMOVED ? site.name() : port.siteName());
     }
     return peer.name().value().startsWith(site.name() + "/")
         ? null
         : "site.name of " + peer.name() + " must be " + site.name() + ", as it was added";
+  }
+
+  /** The removed site recognizes these words, so all releases must keep them. */
+  private static String removalOf(String site) {
+    return "site " + site + " has been removed, and can return only as a new, empty cluster";
+  }
+
+  /** A site that was removed while it was cut off learns that in no other way. */
+  @Override
+  public void onRefusedBy(ClusterIdentity theirs, String reason) {
+    if (reason.equals(removalOf(port.siteName()))) {
+      view.onRemovedBy(theirs.id());
+    }
   }
 
   @Override

@@ -124,6 +124,10 @@ final class SiteJoin {
     return SiteDirectory.joinEntry(view.directory().ownId());
   }
 
+  private String unfilledName() {
+    return SiteDirectory.unfilledEntry(view.directory().ownId());
+  }
+
   private Change entryWith(List<String> seeds) {
     return SiteDirectory.putSeeds(entryName(), seeds);
   }
@@ -131,16 +135,23 @@ final class SiteJoin {
   /** Even the record of a SCRIPT FLUSH or of a backup would replace the other sites' own. */
   private List<Change> opening(DirectoryEdit edit, List<String> seeds) {
     require(edit.directory().isCandidate(), "the JOIN has been undone meanwhile");
-    return edit.contents().entries().keySet().stream()
-        .map(name -> name.equals(entryName()) ? entryWith(seeds) : new Change.Evict(name))
-        .toList();
+    List<Change> changes = new ArrayList<>(List.of(entryWith(seeds)));
+    if (edit.clusterVersion() >= SiteVersions.ANNOUNCING) {
+      changes.add(new Change.Put(unfilledName(), new byte[0]));
+    }
+    SortedSet<String> others = new TreeSet<>(edit.contents().entries().keySet());
+    changes.forEach(change -> others.remove(change.name()));
+    others.forEach(name -> changes.add(new Change.Evict(name)));
+    return changes;
   }
 
   private Step liftFence() {
     return write(
         edit -> {
           require(edit.directory().givenSeeds().isEmpty(), "another JOIN has succeeded meanwhile");
-          return List.of(new Change.Evict(entryName()));
+          return edit.contents().get(unfilledName()) == null
+              ? List.of(new Change.Evict(entryName()))
+              : List.of(new Change.Evict(entryName()), new Change.Evict(unfilledName()));
         });
   }
 

@@ -61,6 +61,10 @@ final class SiteTransitions {
     }
     if (isFilled(directory) || mustStay(directory, own)) {
       changes.add(own.in(Site.State.ACTIVE).toChange());
+      String unfilled = SiteDirectory.unfilledEntry(own.id());
+      if (system.contents().get(unfilled) != null) {
+        changes.add(new Change.Evict(unfilled));
+      }
     } else if (!own.seeds().containsAll(links.ownAddresses())) {
       // The other sites learn of new nodes this way.
       changes.add(own.at(addresses(own)).toChange());

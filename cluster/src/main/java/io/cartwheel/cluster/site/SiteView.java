@@ -12,9 +12,12 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PrefixMap;
 import io.cartwheel.cluster.shard.LinkedSites;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -38,6 +41,12 @@ public final class SiteView implements LinkedSites {
   private volatile @Nullable Parsed parsed;
   private volatile long stableTime;
   private final AtomicLong receivedTime = new AtomicLong();
+
+  /**
+   * The ids of the sites whose handshakes say that they have removed this one. This is not written
+   * to the directory, where it would be final: an operator may prefer to go on with this site.
+   */
+  private final Set<Long> removers = Collections.synchronizedSet(new TreeSet<>());
 
   public SiteView(
       Supplier<SystemDatabase.Contents> contents,
@@ -67,6 +76,14 @@ public final class SiteView implements LinkedSites {
 
   SiteReports reports() {
     return reports;
+  }
+
+  void onRemovedBy(long siteId) {
+    removers.add(siteId);
+  }
+
+  boolean hasRemovedThisSite(Site other) {
+    return removers.contains(other.id());
   }
 
   CacheAgreement caches() {
@@ -225,6 +242,6 @@ public final class SiteView implements LinkedSites {
 
   @Override
   public boolean isFilling() {
-    return directory().isIn(Site.State.JOINING);
+    return directory().isUnfilled();
   }
 }

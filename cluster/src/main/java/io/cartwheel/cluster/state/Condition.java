@@ -50,6 +50,11 @@ public enum Condition {
       "Filling",
       "waiting for the data of the other sites",
       "Wait: RING SITE STATUS counts to-receive down."),
+  SITE_INCOMPLETE(
+      Severity.UNAVAILABLE,
+      "Incomplete",
+      "in a site that was removed before it was filled",
+      "Stop its nodes. To link it again, start a new, empty cluster."),
   SITE_REMOVED(
       Severity.UNAVAILABLE,
       "Site removed",
@@ -128,7 +133,7 @@ public enum Condition {
 
   /** Whether the cluster lacks keys that it should have, so that a copy of it would mislead. */
   public boolean meansIncompleteData() {
-    return this == SITE_FILLING;
+    return this == SITE_FILLING || this == SITE_INCOMPLETE;
   }
 
   /** A word or two, for a table of nodes. */

@@ -310,6 +310,11 @@ final class Dialer implements LinkTable.Watcher {
     }
 
     @Override
+    public void onRefusedBy(Card card, String reason) {
+      table.onRefusedBy(card, reason);
+    }
+
+    @Override
     public void onFailed(@Nullable String refusal) {
       if (link != null) {
         table.end(link, "the handshake failed");

@@ -102,6 +102,11 @@ final class LinkTable implements Link.Listener {
     return reason != null ? reason : gate.admit(peer.name(), card.identity(), card.versions());
   }
 
+  /** As {@link Network.Gate#onRefusedBy}. */
+  void onRefusedBy(Card card, String reason) {
+    gate.onRefusedBy(card.identity(), reason);
+  }
+
   /** As {@link Network.Links#checkPeers}. */
   void checkPeers() {
     for (Link link : links.values()) {

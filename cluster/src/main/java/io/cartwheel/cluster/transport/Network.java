@@ -41,6 +41,9 @@ public interface Network {
      * @return why the peer may not connect with these, in one line, or null
      */
     @Nullable String admit(NodeName peer, ClusterIdentity identity, NodeVersions theirs);
+
+    /** A dialled peer has proved who it is, and then refused this node; on the control loop. */
+    default void onRefusedBy(ClusterIdentity theirs, String reason) {}
   }
 
   /** A node's connections to its peers. */

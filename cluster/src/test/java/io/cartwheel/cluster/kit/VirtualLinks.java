@@ -144,6 +144,9 @@ final class VirtualLinks implements Network.Links {
     }
     boolean believed = clock.observe(target.clock.now());
     boolean clocksAgree = target.clock.observe(clock.now()) && believed;
+    if (refusal != null && gate.refuse(target.self, target.gate.identity()) == null) {
+      gate.onRefusedBy(target.gate.identity(), refusal);
+    }
     String reason = refusal != null ? refusal : gate.refuse(target.self, target.gate.identity());
     reason =
         reason != null

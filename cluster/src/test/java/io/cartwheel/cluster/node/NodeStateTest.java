@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.environment.DiskSpace;
+import io.cartwheel.cluster.format.VersionRange;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.node.SimulatedCluster.Machine;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node's conditions agree with what its requests find. */
 class NodeStateTest {
@@ -154,6 +156,20 @@ class NodeStateTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {0, 2})
+  void newClusterWithASeedOfVersion2_isReadyOnlyOnceItsLevelsHold(int oldSeed) {
+    try (SimulatedCluster cluster =
+        new SimulatedCluster(directory, 1, 3, 1, new Keyspaces(List.of(linearizable(""))))) {
+      cluster.machine(oldSeed).build = new VersionRange(1, 2);
+      SimulatedSites.machines(cluster).forEach(Machine::start);
+      cluster.await(state(cluster, 1)::isReady, "readiness");
+      KeyspaceAdmin.Status status = cluster.machine(1).node.ring().admin().keyspaces().status();
+      assertTrue(status.matchesFile());
+      assertFalse(status.change().isUnderWay());
+    }
+  }
+
   @Test
   void newClusterThatIsTooSmallForALevel_servesItsOtherKeys() {
     try (SimulatedCluster cluster =
@@ -204,9 +220,7 @@ class NodeStateTest {
       sites.heal();
       sites.sync();
 
-      assertNull(
-          east.<String>call(
-              done -> SimulatedSites.admin(east).remove(west.siteName, false, done), "REMOVE"));
+      assertNull(remove(east, west, false));
       for (int i = 0; i < 3; i++) {
         await(west, i, Condition.SITE_REMOVED);
         assertFalse(state(west, i).isReady());
@@ -214,6 +228,58 @@ class NodeStateTest {
       }
       await(east, 0);
     }
+  }
+
+  @Test
+  void siteRemovedWhileCutOff_isNotReadyAfterItsFirstContact_untilItStandsAlone() {
+    try (SimulatedSites sites = new SimulatedSites(directory, 1)) {
+      SimulatedCluster east = sites.add(1, 1);
+      SimulatedCluster west = sites.add(2, 1);
+      sites.sync();
+      SimulatedSites.cut(east, west);
+      assertNull(remove(east, west, true));
+      sites.heal();
+
+      for (int i = 0; i < 2; i++) {
+        await(west, i, Condition.SITE_REMOVED);
+        assertNull(state(west, i).incompleteReason());
+      }
+      await(east, 0);
+
+      assertNull(remove(west, east, true));
+      running(west).forEach(machine -> await(west, machine.index));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void siteRemovedBeforeItWasFilled_staysIncomplete(boolean isForced) {
+    try (SimulatedSites sites = new SimulatedSites(directory, 1)) {
+      SimulatedCluster east = sites.add(1, 1);
+      SimulatedCluster north = sites.add(1, 1);
+      SimulatedCluster west = sites.start(1, 1);
+      east.set(0, "key", "v");
+      // A new site waits for the data of all others.
+      SimulatedSites.cut(north, west);
+      assertNull(sites.invite(west));
+      assertNull(sites.join(west));
+      SimulatedSites.awaitState(west, Site.State.JOINING);
+      west.time.advanceMillis(1_000);
+
+      assertNull(remove(east, west, isForced));
+      west.awaitLasting(() -> !state(west, 0).has(Condition.SITE_FILLING), "removal");
+      assertNotNull(state(west, 0).incompleteReason());
+      assertNotNull(west.get(0, "key", 0).failure());
+
+      west.machine(0).kill();
+      west.machine(0).start();
+      assertNotNull(state(west, 0).incompleteReason());
+    }
+  }
+
+  private static String remove(SimulatedCluster at, SimulatedCluster site, boolean isForced) {
+    return at.call(
+        done -> SimulatedSites.admin(at).remove(site.siteName, isForced, done), "REMOVE");
   }
 
   @Test
@@ -225,9 +291,7 @@ class NodeStateTest {
       assertNull(sites.join(west));
       await(west, 0, Condition.SITE_FILLING);
 
-      assertNull(
-          west.<String>call(
-              done -> SimulatedSites.admin(west).remove(west.siteName, false, done), "REMOVE"));
+      assertNull(remove(west, west, false));
       await(west, 0);
     }
   }

@@ -199,7 +199,9 @@ final class LocalNode {
   private static boolean hasStarted(NodeState state) {
     return state.conditions().stream()
         .filter(condition -> !condition.severity().isReady())
-        .allMatch(EnumSet.of(Condition.SITE_FILLING, Condition.SITE_REMOVED)::contains);
+        .allMatch(
+            EnumSet.of(Condition.SITE_FILLING, Condition.SITE_INCOMPLETE, Condition.SITE_REMOVED)
+                ::contains);
   }
 
   /** The users of an earlier run keep this client out, so the cluster is there. */

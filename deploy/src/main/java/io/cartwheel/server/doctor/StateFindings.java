@@ -37,7 +37,7 @@ final class StateFindings {
     return switch (condition) {
       case DISK_LOW, STORAGE_STALLED, STORAGE_UNREACHABLE -> "disk";
       case KEYS_BLOCKED, WITHOUT_VOTE -> "linearizable";
-      case SITE_FILLING, SITE_REMOVED, SITE_LAGGING -> "sites";
+      case SITE_FILLING, SITE_INCOMPLETE, SITE_REMOVED, SITE_LAGGING -> "sites";
       case SETTINGS_DIFFER -> "settings";
       case CLOCKS_DIFFER -> "clocks";
       default -> "members";

@@ -11,6 +11,7 @@ import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.session.Client;
 import io.cartwheel.resp.metrics.FrontMetrics;
+import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.PushRouter;
 import java.util.List;
 import java.util.function.IntConsumer;
@@ -36,6 +37,14 @@ public interface Services {
       throw new ReplyException(Failures.notReady(ring().notReadyReason()));
     }
     return ownership;
+  }
+
+  /** Refuses a command whose copy of the data would lack keys. */
+  default void requireCompleteData() throws ReplyException {
+    String reason = ring().state().incompleteReason();
+    if (reason != null) {
+      throw new ReplyException(new Reply.Error("LOADING the data is incomplete: " + reason));
+    }
   }
 
   /**

@@ -32,6 +32,9 @@ public final class DialerHandshake implements PeerChannel.Conversation {
     /** The peer knows now who we are, and will dial. */
     void onIntroduced();
 
+    /** The peer has proved who it is, and refuses this node; {@link #onFailed} follows. */
+    default void onRefusedBy(Card card, String reason) {}
+
     /**
      * The handshake has failed.
      *
@@ -135,13 +138,20 @@ public final class DialerHandshake implements PeerChannel.Conversation {
         channel.close();
         caller.onIntroduced();
       } else if (type == Frames.REFUSED) {
-        fail("peer " + peer() + " refuses this node: " + PeerChannel.reasonOf(body));
+        onRefused(PeerChannel.reasonOf(body));
       } else {
         onGarbage("a frame of type " + type);
       }
     } catch (MalformedException e) {
       onGarbage(String.valueOf(e.getMessage()));
     }
+  }
+
+  private void onRefused(String reason) {
+    if (state == State.AWAITS_VERDICT) {
+      caller.onRefusedBy(Objects.requireNonNull(card), reason);
+    }
+    fail("peer " + peer() + " refuses this node: " + reason);
   }
 
   private void onWelcome(long hybridTime, byte[] body) {

@@ -135,14 +135,6 @@ public final class SnapshotCommand {
     return call.services().ring().admin().snapshots();
   }
 
-  /** Every node that takes part checks for itself, so backup tools of all releases are refused. */
-  private static void requireCompleteData(Call call) throws ReplyException {
-    String reason = call.services().ring().state().incompleteReason();
-    if (reason != null) {
-      throw new ReplyException(new Reply.Error("LOADING the data is incomplete: " + reason));
-    }
-  }
-
   private static String id(Call call) {
     return Args.text(call.arg(2), MAX_ID_BYTES);
   }
@@ -198,7 +190,8 @@ public final class SnapshotCommand {
       throw new ReplyException(
           Reply.err("a hold lasts from 1 to " + SnapshotAdmin.MAX_HOLD_MILLIS + " milliseconds"));
     }
-    requireCompleteData(call);
+    // Every node that takes part checks for itself, so backup tools of all releases are refused.
+    call.services().requireCompleteData();
     return plan(call, (admin, id, done) -> admin.hold(id, (int) millis, done));
   }
 

@@ -9,6 +9,7 @@ import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.NodeProcess;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.plan.Plan;
+import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.session.Client.ReplyMode;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
@@ -50,7 +51,8 @@ final class SaveCommands {
             .build("Stops this node cleanly.", local(SaveCommands::shutdown)));
   }
 
-  private static Plan save(Call call) {
+  private static Plan save(Call call) throws ReplyException {
+    call.services().requireCompleteData();
     NodeProcess process = call.services().process();
     return new Plan.Task(
         reply -> {
@@ -63,10 +65,11 @@ final class SaveCommands {
         });
   }
 
-  private static Reply beginSave(Call call) {
+  private static Reply beginSave(Call call) throws ReplyException {
     if (call.argc() > 2 || (call.argc() == 2 && !Args.is(call.arg(1), "schedule"))) {
       return Arguments.SYNTAX_ERROR;
     }
+    call.services().requireCompleteData();
     boolean begun = call.services().process().saveEverywhere();
     return begun ? new Reply.Simple("Background saving started") : IN_PROGRESS;
   }
