@@ -162,14 +162,13 @@ final class KeyAssembler {
       }
       // All of them, also where only the newest is shown. That is restored last, and stays newest.
       List<Sibling> values = Reading.of(strings, false, nowMillis).liveAndHidden();
-      // It may be a union of HyperLogLogs, which a restore would not form again.
-      Sibling first = shown.get(0);
-      values.replaceAll(
-          one ->
-              shown.size() == 1 && one.time() == first.time() && one.isOfRequestOf(first)
-                  ? first
-                  : one);
       values.sort(Comparator.comparingLong(Sibling::time).thenComparing(Sibling::compareDots));
+      if (shown.size() == 1) {
+        // It can be a union of HyperLogLogs, or older than a counter that a SET has replaced.
+        Sibling winner = shown.get(0);
+        values.removeIf(one -> one.time() == winner.time() && one.isOfRequestOf(winner));
+        values.add(winner);
+      }
       for (int i = 0; i < values.size(); i++) {
         Sibling one = values.get(i);
         long expiryMillis = HeldExpiry.real(one.expiryMillis());
