@@ -45,10 +45,13 @@ record DirectoryEdit(
         "this cluster has been given RING SITE JOIN; send ADD to the existing site, or undo the JOIN with RING SITE REMOVE "
             + founder.name());
     Site known = directory.find(added.id());
-    if (known != null) {
+    if (known != null && !isUndone(known)) {
       require(
           known.state() != Site.State.REMOVED,
           "that cluster has been removed, and can return only as a new, empty one" + SAME_ID);
+      require(
+          known.state() != Site.State.LEAVING || !directory.isUnmet(known),
+          "that site is being removed; try again when the status no longer lists it");
       require(
           known.name().equals(added.name()), "that cluster is the site " + known.name() + SAME_ID);
       return listing(known.at(added.seeds()));
@@ -81,6 +84,11 @@ record DirectoryEdit(
       stale.forEach(name -> changes.add(new Change.Evict(name)));
     }
     return changes;
+  }
+
+  /** Whether a site's ADD was undone, so that it holds no row that could come back with it. */
+  private boolean isUndone(Site site) {
+    return site.state() == Site.State.REMOVED && directory.versions().wasNeverMet(site.id());
   }
 
   /**

@@ -73,9 +73,11 @@ final class SiteTransitions {
     for (Site site : directory.others()) {
       // A site cannot announce its own removal, because that closes its links. One that the senior
       // site has not met was never filled, and has no writes.
-      if (site.state() == Site.State.DRAINED
-          || (site.state() == Site.State.LEAVING && isSenior && directory.isUnmet(site))) {
+      if (site.state() == Site.State.DRAINED) {
         changes.add(site.in(Site.State.REMOVED).toChange());
+      } else if (site.state() == Site.State.LEAVING && isSenior && directory.isUnmet(site)) {
+        changes.add(site.in(Site.State.REMOVED).toChange());
+        changes.add(SiteVersions.markNeverMet(site.id()));
       }
     }
     for (Home home : directory.homes()) {

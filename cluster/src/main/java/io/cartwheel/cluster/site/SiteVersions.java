@@ -22,6 +22,9 @@ record SiteVersions(Map<String, Integer> byEntry) {
   /** The first cluster version in which sites announce anything about themselves. */
   static final int ANNOUNCING = 3;
 
+  /** In place of a site's version. Any version that the site itself announces wins over it. */
+  private static final int NEVER_MET = 0;
+
   private static final String PREFIX = "sites/version/";
   private static final String SHARED = PREFIX + "shared";
 
@@ -44,6 +47,15 @@ record SiteVersions(Map<String, Integer> byEntry) {
 
   int activeAt(long siteId) {
     return byEntry.getOrDefault(entryOf(siteId), SiteMessages.SINCE);
+  }
+
+  /** Records that a site is being removed before any row was shipped to it. */
+  static Change markNeverMet(long siteId) {
+    return put(entryOf(siteId), NEVER_MET);
+  }
+
+  boolean wasNeverMet(long siteId) {
+    return activeAt(siteId) == NEVER_MET;
   }
 
   /** What a site with this active version has yet to record. */

@@ -128,6 +128,24 @@ class SiteJoinTest extends TwoSites {
   }
 
   @Test
+  void addOfAThirdSite_canBeUndone_andRepeated() {
+    link(1);
+    east.set(0, "k", "production");
+    SimulatedCluster north = sites.start(1, 1);
+    long id = admin(north).status().id();
+    List<String> seeds = List.of(north.machine(0).siteAddress());
+    assertNull(west.<String>call(done -> admin(west).add("typo", id, seeds, false, done), "ADD"));
+    assertNull(removeAtWest("typo"));
+    west.awaitLasting(() -> admin(west).status().links().size() == 1, "removal");
+
+    assertNull(sites.invite(north));
+    assertNull(sites.join(north));
+
+    awaitState(north, Site.State.ACTIVE);
+    assertEverywhere("k", "production");
+  }
+
+  @Test
   void siteThatHasLostAllDisks_cannotResumeUnderItsId() {
     link(1);
     west.machine(0).kill();
