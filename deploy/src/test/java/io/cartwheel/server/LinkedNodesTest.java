@@ -108,6 +108,34 @@ class LinkedNodesTest extends BackupFixture {
   }
 
   @Test
+  void resetAndLogout_madeDuringACut_surviveABackupAndRestore() throws Exception {
+    Map<String, String> durable = Map.of("storage.engine", "rocksdb");
+    OneNode first = start("east", OneNode.freePort(), durable);
+    RedisConnection east = connect(first);
+    OneNode second = start("west", OneNode.freePort(), durable);
+    RedisConnection west = connect(second);
+    link(first, east, second, west);
+    run(east, "SET stock 5", "SET login ada EX 600", "RING SITE WAIT 1 0");
+
+    second.close();
+    run(east, "SET stock 100", "PEXPIRE login 1");
+    await(east, "EXISTS login", "0");
+    run(east, "EXPIRE login 0");
+    first.close();
+    west = connect(start("west", second.port(), durable));
+    run(west, "INCR stock", "EXPIRE login 900");
+    east = connect(start("east", first.port(), durable));
+    run(west, "RING SITE WAIT 1 0");
+    assertEquals("100", ask(east, "GET stock"));
+    assertEquals("0", ask(east, "EXISTS login"));
+
+    create(east);
+    restore(east, Mode.REPLACE);
+    assertEquals("100", ask(east, "GET stock"));
+    assertEquals("1", ask(east, "DBSIZE"));
+  }
+
+  @Test
   void link_returnsByTheOperatorsSeeds_ifAnnouncedAddressesLeadNowhere() throws Exception {
     try (Socket unreachable = new Socket()) {
       unreachable.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));

@@ -195,6 +195,11 @@ public final class Draft {
     return edits.overdue() > 0;
   }
 
+  /** Whether no command has changed anything; expired fields may have been removed. */
+  public boolean isMaintenance() {
+    return !isOverwritten && !setsDeadline && edits.hasOnlyExpired();
+  }
+
   /** As {@link Sibling#type}, or {@link #NONE}. A key that loses its last element is gone. */
   public byte type() {
     byte type = edits.type();
@@ -477,9 +482,7 @@ public final class Draft {
       boolean isClients = original.exists() && mark == Sibling.NOT_IMPORTED && !isReplaced;
       return isClients ? Sibling.NOT_IMPORTED : execution.importMark();
     }
-    boolean isMaintenance =
-        !isOverwritten && !setsDeadline && edits.changed().size() == edits.expired();
-    return isMaintenance || keepsImportMark ? mark : Sibling.NOT_IMPORTED;
+    return isMaintenance() || keepsImportMark ? mark : Sibling.NOT_IMPORTED;
   }
 
   /** The last remove does not raise the floor: there may be elements that have not come here. */

@@ -10,6 +10,7 @@ import io.cartwheel.cluster.version.Count;
 import io.cartwheel.cluster.version.Derivation;
 import io.cartwheel.cluster.version.ElementContext;
 import io.cartwheel.cluster.version.FieldRenewals;
+import io.cartwheel.cluster.version.Frontier;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.cluster.version.StoredRow;
@@ -102,6 +103,7 @@ final class Edits {
   private long overdue;
 
   private int expired;
+  private boolean isEdited;
   private long elementsRead;
 
   Edits(StoredKey stored, ExecutionContext execution, Supplier<Stamp> stamp) {
@@ -144,6 +146,11 @@ final class Edits {
   /** How many have been removed. */
   int expired() {
     return expired;
+  }
+
+  /** Whether every write so far has removed an expired field. */
+  boolean hasOnlyExpired() {
+    return !isEdited;
   }
 
   ExecutionContext execution() {
@@ -245,6 +252,7 @@ final class Edits {
    * @param element null to remove it
    */
   void put(Known known, @Nullable Element element) {
+    isEdited = true;
     // A counter keeps its increments, or they would be added again from a concurrent one.
     // That holds also if this step has deleted the key, as the STORE commands do.
     Row last = isCleared && !known.isChanged ? known.stored.row().siftedBy(context) : known.row;
@@ -253,21 +261,45 @@ final class Edits {
         known,
         element,
         seen == null ? null : seen.overwritten(writerOf(known.row)),
-        element == null && recordsSource(known)
-            ? FieldRenewals.ofRemoval(known.row, stamp.get().time())
-            : null);
+        element == null ? ofRemoval(known) : ofOverwrite(known));
   }
 
-  /** Removes an element that is not shown, if another site may have renewed it. */
+  private @Nullable Derivation ofRemoval(Known known) {
+    return recordsSource(known.kind())
+        ? FieldRenewals.ofRemoval(known.row, stamp.get().time())
+        : null;
+  }
+
+  private @Nullable Derivation ofOverwrite(Known known) {
+    return recordsSource(known.kind())
+        ? FieldRenewals.ofOverwrite(
+            known.row,
+            Frontier.of(stamp.get().mint().actor(), stamp.get().time()),
+            execution.coordinator().completeness().receivedTime())
+        : null;
+  }
+
+  /** How to read an element for {@link #removeHidden}. */
+  Use useToRemove(ElementKind kind) {
+    return recordsSource(kind) ? Use.READ_REMOVED : Use.READ;
+  }
+
+  /** Removes an element that is not shown, if another site may have renewed it or its key. */
   void removeHidden(Known known) {
-    if (recordsSource(known) && FieldRenewals.mayHaveExpired(known.row)) {
+    boolean wentWithKey =
+        isCleared
+            && !known.isChanged
+            && execution.coordinator().isLinked()
+            && Element.isIn(known.stored.row().siftedBy(context));
+    if (wentWithKey || (recordsSource(known.kind()) && FieldRenewals.mayHaveExpired(known.row))) {
       put(known, null);
     }
   }
 
   /** As {@link #increment}, for the same value with another expiry. */
   void renew(Known known, Element renewed) {
-    if (!recordsSource(known)) {
+    isEdited = true;
+    if (!recordsSource(known.kind())) {
       increment(known, renewed);
       return;
     }
@@ -280,12 +312,13 @@ final class Edits {
         FieldRenewals.ofRenewal(known.row, stamp.get().time()));
   }
 
-  private boolean recordsSource(Known known) {
-    return known.kind() == ElementKind.FIELD && execution.coordinator().recordsSources();
+  private boolean recordsSource(ElementKind kind) {
+    return kind == ElementKind.FIELD && execution.coordinator().recordsSources();
   }
 
   /** As {@link #put}, for what was there plus some amount. */
   void increment(Known known, Element sum) {
+    isEdited = true;
     ElementKind kind = known.kind();
     Tally tally =
         Count.incremented(
@@ -293,7 +326,7 @@ final class Edits {
     if (tally == null) {
       put(known, sum);
     } else {
-      write(known, sum, tally, null);
+      write(known, sum, tally, ofOverwrite(known));
     }
   }
 

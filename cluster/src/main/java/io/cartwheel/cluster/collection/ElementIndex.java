@@ -42,7 +42,7 @@ public final class ElementIndex {
   private long[] counts = new long[ElementKind.ALL.size()];
   private Frontier floor = Frontier.EMPTY;
 
-  /** Has all siblings of the rows in the tree, and the writes that these renew. */
+  /** Has all siblings of the rows in the tree, and the writes that these renew or replace. */
   private Frontier indexed = Frontier.EMPTY;
 
   /** How many rows are stored, dead ones too. */
@@ -147,6 +147,7 @@ public final class ElementIndex {
     copy.counts = counts.clone();
     copy.floor = floor;
     copy.indexed = indexed;
+    copy.rows = rows;
     return copy;
   }
 
@@ -310,7 +311,7 @@ public final class ElementIndex {
       if (!write.isCoveredBy(indexed)) {
         indexed = indexed.join(Frontier.of(write.actor(), write.time()));
       }
-      indexed = indexed.join(FieldRenewals.repeatedBy(write));
+      indexed = indexed.join(FieldRenewals.sourceOf(write));
     }
   }
 

@@ -78,6 +78,11 @@ public final class Elements {
     expect(names, Use.OVERWRITE);
   }
 
+  /** The same for those that are going to be removed. */
+  public void expectRemovals(List<byte[]> names) {
+    expect(names, edits.useToRemove(kind));
+  }
+
   private void expect(List<byte[]> names, Use use) {
     if (names.size() > 1) {
       List<byte[]> stored = new ArrayList<>(names.size());
@@ -121,7 +126,7 @@ public final class Elements {
 
   /** Removes all known values of a name; returns what was there, or null. */
   public @Nullable Element remove(byte[] name) {
-    Edits.Known known = known(name);
+    Edits.Known known = edits.get(kind.stored(name), edits.useToRemove(kind));
     Element element = known.element();
     if (element != null) {
       edits.put(known, null);

@@ -133,12 +133,25 @@ public final class ExcerptReader {
         long rank = tree.rank(element);
         addRow(tree.items(rank, rank + 1).get(0), StoredKey.Use.READ);
       } else {
-        rows.add(new Excerpt.ElementRow(element, Row.EMPTY));
-        bytes += element.length;
+        Row row = removedRow(element);
+        rows.add(new Excerpt.ElementRow(element, row));
+        bytes += element.length + row.sizeBytes();
       }
     } catch (CacheMiss miss) {
       hasMissed = true;
     }
+  }
+
+  /** Only the tombstone of a field matters to a command; see {@link Edits#removeHidden}. */
+  private Row removedRow(byte[] element) {
+    if (index.dead() == 0 || ElementKind.of(element) != ElementKind.FIELD) {
+      return Row.EMPTY;
+    }
+    StoredRow stored = key.find(ElementId.of(key.key(), element), StoredKey.Use.READ_REMOVED);
+    if (stored == null) {
+      throw new CacheMiss();
+    }
+    return stored.row().siftedBy(index.context());
   }
 
   /** Counts its size by the index, so that no more is loaded from the disk than will be sent. */

@@ -156,7 +156,8 @@ public final class RemoteKey implements StoredKey {
     if (pack != null) {
       return pack.find(id.element());
     }
-    if (index.tree().lacks(id.element(), pages::find)) {
+    boolean wantsTombstone = use == Use.READ_REMOVED && index.dead() > 0;
+    if (!wantsTombstone && index.tree().lacks(id.element(), pages::find)) {
       return StoredRow.ABSENT;
     }
     row = shared == null ? null : shared.row(id);

@@ -19,7 +19,9 @@ public interface StoredKey {
     /** It is one of many neighbours, which are cheaper to fetch together than to search for. */
     READ_IN_RANGE,
     /** Its values may be left out. */
-    OVERWRITE
+    OVERWRITE,
+    /** A tombstone must be found too, although the index lists only live elements. */
+    READ_REMOVED
   }
 
   /**

@@ -56,6 +56,11 @@ public interface LinkedSites {
     return null;
   }
 
+  /** Whether this node has just rejoined a peer, and has yet to confirm where the homes are. */
+  default boolean mayHaveMissedMove() {
+    return false;
+  }
+
   /** One node of each other site that is connected. */
   default List<NodeName> gateways() {
     return List.of();

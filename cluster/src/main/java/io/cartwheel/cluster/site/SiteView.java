@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -41,6 +42,7 @@ public final class SiteView implements LinkedSites {
   private volatile @Nullable Parsed parsed;
   private volatile long stableTime;
   private final AtomicLong receivedTime = new AtomicLong();
+  private final AtomicInteger homeChecks = new AtomicInteger();
 
   /**
    * The ids of the sites whose handshakes say that they have removed this one. This is not written
@@ -228,6 +230,19 @@ public final class SiteView implements LinkedSites {
     SiteDirectory directory = directory();
     Home home = directory.own() == null ? null : directory.homeOf(key.database(), key.key());
     return home == null ? null : directory.nameOf(home.siteId());
+  }
+
+  void onHomeCheckBegun() {
+    homeChecks.incrementAndGet();
+  }
+
+  void onHomeCheckEnded() {
+    homeChecks.decrementAndGet();
+  }
+
+  @Override
+  public boolean mayHaveMissedMove() {
+    return homeChecks.get() > 0;
   }
 
   @Override

@@ -83,7 +83,8 @@ public final class Sites implements ShardService {
 
   /** What a shard runs for the sake of sites. */
   public List<ShardService> services(int shard) {
-    return shard == 0 ? List.of(senders.get(0), this) : List.of(senders.get(shard));
+    HomeCheck homes = new HomeCheck(view, system);
+    return shard == 0 ? List.of(senders.get(0), homes, this) : List.of(senders.get(shard), homes);
   }
 
   /** Listens on the site port; before the shards start. */

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.version;
 
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a change of a hash field's expiry from undoing the field's removal at another site. The
@@ -16,7 +17,7 @@ public final class FieldRenewals {
     Frontier source = Frontier.EMPTY;
     for (Sibling one : before.siblings()) {
       if (one.hasValue()) {
-        Frontier earlier = one.source();
+        Frontier earlier = one.renewed();
         source = source.join(earlier != null ? earlier : Frontier.of(one.actor(), one.time()));
       }
     }
@@ -27,6 +28,25 @@ public final class FieldRenewals {
   /** Of a client's removal of the field in a row. */
   public static Derivation ofRemoval(Row before, long time) {
     return new Derivation(time, time, time, before.context().toFrontier());
+  }
+
+  /**
+   * Of a new value for the field in a row; null unless it replaces a write of another actor that a
+   * floor may not pass yet. The source voids nothing. It makes a DEL give the field a tombstone, as
+   * the replaced value would have got, instead of leaving it to the floor.
+   *
+   * @param own the actor and time of the new value
+   * @param receivedTime a floor can pass the other sites' writes up to this time
+   */
+  public static @Nullable Derivation ofOverwrite(Row before, Frontier own, long receivedTime) {
+    if (before.latestTime() <= receivedTime) {
+      return null;
+    }
+    Frontier replaced = before.context().toFrontier();
+    long time = own.latestBeyond(Frontier.EMPTY);
+    return replaced.latestBeyond(own) > receivedTime
+        ? new Derivation(time, time, time, replaced)
+        : null;
   }
 
   /** Whether a field that is gone may only have expired, so that a renewal would bring it back. */
@@ -47,11 +67,11 @@ public final class FieldRenewals {
   public static boolean isDropped(Row before, Row after) {
     return after.count() < before.count()
         && !after.isEmpty()
-        && before.siblings().stream().anyMatch(one -> one.hasValue() && one.source() != null);
+        && before.siblings().stream().anyMatch(one -> one.renewed() != null);
   }
 
-  /** The source of a renewal; empty for any other sibling. */
-  public static Frontier repeatedBy(Sibling sibling) {
+  /** The writes that a value has renewed or replaced, as far as it records them. */
+  public static Frontier sourceOf(Sibling sibling) {
     Frontier source = sibling.source();
     return source != null && sibling.hasValue() ? source : Frontier.EMPTY;
   }

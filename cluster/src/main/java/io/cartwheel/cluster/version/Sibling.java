@@ -371,10 +371,16 @@ public final class Sibling {
     return derived == null ? null : derived.source();
   }
 
+  /** The writes whose value it repeats, if it is the renewal of a field; else null. */
+  @Nullable Frontier renewed() {
+    Derivation derived = derivation();
+    return derived != null && hasValue() && derived.valueTime() < time ? derived.source() : null;
+  }
+
   /** Whether it renews a field whose value is among the removed writes. */
   boolean isVoidedBy(Frontier removed) {
-    Frontier source = source();
-    return source != null && hasValue() && removed.covers(source);
+    Frontier renewed = renewed();
+    return renewed != null && removed.covers(renewed);
   }
 
   /** Whether it is a removal that voids renewals which the floor does not. */

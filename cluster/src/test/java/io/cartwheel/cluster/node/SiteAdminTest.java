@@ -1,27 +1,35 @@
 package io.cartwheel.cluster.node;
 
+import static io.cartwheel.cluster.node.OneCollection.fields;
+import static io.cartwheel.cluster.node.OneCollection.name;
 import static io.cartwheel.cluster.node.SimulatedSites.FLOOR_MILLIS;
 import static io.cartwheel.cluster.node.SimulatedSites.admin;
 import static io.cartwheel.cluster.node.SimulatedSites.await;
 import static io.cartwheel.cluster.node.SimulatedSites.awaitState;
 import static io.cartwheel.cluster.node.SimulatedSites.cut;
 import static io.cartwheel.cluster.node.SimulatedSites.increment;
+import static io.cartwheel.cluster.node.SimulatedSites.machines;
+import static io.cartwheel.cluster.node.SimulatedSites.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.collection.Draft;
+import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.membership.Restore;
 import io.cartwheel.cluster.message.SiteMessages;
+import io.cartwheel.cluster.message.SystemMessages;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.KeyspaceOptions;
 import io.cartwheel.cluster.site.Site;
 import io.cartwheel.cluster.site.SiteAdmin;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
@@ -78,6 +86,57 @@ class SiteAdminTest extends TwoSites {
     assertTrue(isReadOnly(east));
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void memberThatHasMissedAMove_commitsNothingAtTheOldHome(boolean wasPaused) {
+    link(3);
+    sites.all.forEach(site -> setOption(site, KeyspaceOptions.CONSISTENCY, "linearizable"));
+    assertNull(home(east, east, false));
+    SimulatedCluster.Machine absent = east.machine(2);
+    if (wasPaused) {
+      absent.pause();
+    } else {
+      absent.kill();
+    }
+    machines(west).forEach(far -> east.network.cut(absent.siteAddress(), far.siteAddress()));
+    pass(3_000);
+    assertNull(home(east, west, false));
+    west.awaitLasting(() -> !isReadOnly(west), "move");
+
+    sites.isLostLocally = message -> message instanceof SystemMessages.SystemPull;
+    if (wasPaused) {
+      absent.resume();
+    } else {
+      absent.start();
+    }
+    List<Result<byte[]>> results = new ArrayList<>();
+    for (int i = 0; i < 50; i++) {
+      sites.begin(absent, List.of("queue:" + i), increment(1), results::add);
+      pass(10);
+    }
+    sites.heal();
+
+    east.await(() -> results.size() == 50, "answers");
+    results.forEach(result -> assertNotNull(result.failure()));
+  }
+
+  @Test
+  void memberThatReturns_failsNoTransactionAtTheHome() {
+    link(3);
+    sites.all.forEach(site -> setOption(site, KeyspaceOptions.CONSISTENCY, "linearizable"));
+    assertNull(home(east, east, false));
+    east.machine(2).kill();
+    pass(3_000);
+
+    east.machine(2).start();
+    for (int i = 0; i < 100; i++) {
+      sites.write(east, "queue:n", increment(1));
+      pass(5);
+    }
+
+    assertEquals(List.of("100"), east.values(0, "queue:n"));
+  }
+
   @Test
   void forcedHome_servesAtOnce_andTheOldOneYieldsAtFirstContact() {
     linkWithHomeInEast(1);
@@ -110,6 +169,33 @@ class SiteAdminTest extends TwoSites {
     assertInstanceOf(Failure.ReadOnly.class, both.failure());
     assertNull(one.failure());
     assertEquals(List.of("1"), west.values(0, "{a}"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, Draft.EXPIRED_SLICE + 1})
+  void transaction_mayReadAForeignHashWithExpiredFields_butNotSetOne(int count) {
+    linkWithHomeInEast(1);
+    long deadline = east.time.wallMillis() + 2_000;
+    for (int i = 0; i < count; i++) {
+      Element field = new Element(name(i), new byte[1], deadline);
+      sites.write(east, "queue:h", put(-1).andThen(key -> fields(key).put(field)));
+    }
+    sites.sync();
+    pass(deadline - west.time.wallMillis());
+    List<String> keys = List.of("other", "queue:h");
+    List<Result<byte[]>> results = new ArrayList<>();
+
+    sites.begin(west.machine(0), keys, put(0), results::add);
+    west.await(() -> results.size() == 1, "write");
+    sites.begin(
+        west.machine(0),
+        keys,
+        key -> fields(key).byName().range(0, fields(key).size()),
+        results::add);
+    west.await(() -> results.size() == 2, "read");
+
+    assertInstanceOf(Failure.ReadOnly.class, results.get(0).failure());
+    assertNull(results.get(1).failure());
   }
 
   @Test

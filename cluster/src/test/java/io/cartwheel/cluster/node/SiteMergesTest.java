@@ -11,7 +11,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.collection.Draft;
+import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.kit.TestUpdates;
+import io.cartwheel.cluster.message.SiteMessages;
 import io.cartwheel.cluster.request.Coordinator.ScanPage;
 import io.cartwheel.cluster.request.Coordinator.ScanRequest;
 import io.cartwheel.cluster.request.Result;
@@ -24,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -113,6 +116,50 @@ class SiteMergesTest extends TwoSites {
     reunite();
     gone.forEach(key -> assertFields(key, 0));
     kept.forEach(key -> assertFields(key, 1));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void transaction_removesAnExpiredElementOfALargeKey(int nodes) {
+    sites.packing = Pack.Limits.NONE;
+    link(nodes);
+    long deadline = east.time.wallMillis() + 3_000;
+    Consumer<Draft> fill = key -> IntStream.range(0, 500).forEach(i -> put(i).accept(key));
+    sites.write(east, "field", fill.andThen(renewField(3_000)));
+    sites.write(east, "key", fill.andThen(key -> key.expireAt(deadline)));
+    sites.sync();
+    cut(east, west);
+    sites.write(west, "field", renewField(600_000));
+    sites.write(west, "key", key -> key.expireAt(deadline + 600_000));
+    pass(6_000);
+
+    List<String> keys = List.of("field", "key");
+    assertNull(
+        east.<Result<byte[]>>call(
+                done -> sites.begin(east.machine(0), keys, remove(1), done), "HDEL")
+            .failure());
+
+    reunite();
+    keys.forEach(key -> assertNull(sites.show(west, key, hash -> fields(hash).get(name(1))), key));
+    assertFields("field", 499);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void renewal_yieldsToADelete_alsoIfItsValueWasOverwrittenFirst(boolean isPacked) {
+    sites.packing = isPacked ? Pack.Limits.DEFAULTS : Pack.Limits.NONE;
+    link(3);
+    sites.isLost = message -> message instanceof SiteMessages.Report;
+    sites.write(west, "k", put(1));
+    pass(100);
+    assertFields("k", 1);
+    cut(east, west);
+    sites.write(west, "k", renewField(600_000));
+    sites.write(east, "k", put(1));
+    sites.write(east, "k", put(1));
+    sites.write(east, "k", Draft::delete);
+    reunite();
+    assertFields("k", 0);
   }
 
   @Test

@@ -321,6 +321,12 @@ public final class RequestShard {
             != null;
   }
 
+  /** Whether this shard has started, or woken from a long pause, only a moment ago. */
+  public boolean hasJustWoken() {
+    // A shard's index is also the first of its partitions.
+    return isMomentAgo(freshness().wokenNanos(shard.index()));
+  }
+
   /** Whether this was only a moment ago, by the monotonic clock: a request can outwait that. */
   public boolean isMomentAgo(long machineNanos) {
     return machineNanos > time.machineNanos() - settings.requestTimeoutNanos() / 2;

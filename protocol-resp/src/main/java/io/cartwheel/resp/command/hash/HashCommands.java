@@ -125,7 +125,7 @@ public final class HashCommands {
       throws ReplyException {
     Elements fields = Hashes.fields(step);
     long before = fields.size();
-    fields.expect(names);
+    fields.expectRemovals(names);
     names.forEach(name -> removed.accept(Hashes.remove(step.key(0), name)));
     if (fields.size() < before) {
       step.tell(0, KeyEvent.HDEL);

@@ -35,9 +35,13 @@ public record ExpireUpdate(int flags, long expiryMillis) implements KeyUpdate {
   @Override
   public UpdateResult execute(WorkingSet keys) {
     long absolute = RelativeExpiry.resolve(expiryMillis, keys.nowMillis());
-    return absolute == expiryMillis
-        ? KeyUpdate.super.execute(keys)
-        : new ExpireUpdate(flags, absolute).execute(keys);
+    if (absolute != expiryMillis) {
+      return new ExpireUpdate(flags, absolute).execute(keys);
+    }
+    if (flags == 0 && absolute <= keys.expiredUpToMillis() && !keys.reading(0).exists()) {
+      keys.deleteHidden(0);
+    }
+    return KeyUpdate.super.execute(keys);
   }
 
   @Override

@@ -217,7 +217,7 @@ final class BatchAttempt implements Run.Host {
       replicas.add(key.replicas());
       key.forEachChange(builder.add(key.replicas(), key.coordinator(), w));
     }
-    if (lacksWitnesses()) {
+    if (lacksWitnesses() || !workspace.isStillHome()) {
       workspace.abort(Abort.of(Abort.Cause.FAULT));
       return;
     }

@@ -69,6 +69,9 @@ final class Workspace {
   /** The keys of the last command: its own in their order, then the undeclared ones. */
   private final List<WorkspaceKey> used = new ArrayList<>();
 
+  /** Null while there are none, as in most clusters. */
+  private @Nullable Set<Key> writtenAtHome;
+
   private int loadedKeys;
   private long changes;
   private long work;
@@ -297,7 +300,9 @@ final class Workspace {
       T result = update.execute(set);
       List<List<Draft.Made>> made = new ArrayList<>(drafts.size());
       drafts.forEach(draft -> made.add(draft.finish()));
-      made.forEach(this::requireWritable);
+      for (int k = 0; k < made.size(); k++) {
+        requireWritable(drafts.get(k), made.get(k));
+      }
       for (int k = 0; k < made.size(); k++) {
         time.onExecuted(used.get(k), drafts.get(k));
         used.get(k).copy().onExecuted(drafts.get(k));
@@ -353,11 +358,30 @@ final class Workspace {
     return drafts;
   }
 
-  private void requireWritable(List<Draft.Made> ofKey) {
-    String reason = ofKey.isEmpty() ? null : sites.readOnlyReason(ofKey.get(0).id());
+  /** Every site removes expired fields, also where a command only reads their key. */
+  private void requireWritable(Draft draft, List<Draft.Made> made) {
+    if (made.isEmpty() || draft.isMaintenance()) {
+      return;
+    }
+    String reason = sites.readOnlyReason(draft.key());
     if (reason != null) {
       throw new ReadOnlyException(reason);
     }
+    if (sites.homeName(draft.key()) != null) {
+      writtenAtHome = writtenAtHome == null ? new LinkedHashSet<>() : writtenAtHome;
+      writtenAtHome.add(draft.key());
+    }
+  }
+
+  /** Whether this site is still the home of the keys that were written as such. */
+  boolean isStillHome() {
+    if (writtenAtHome == null) {
+      return true;
+    }
+    // After a pause, a peer's lock can arrive before the news that it had given this node up.
+    return !sources.executor().shard().hasJustWoken()
+        && !sites.mayHaveMissedMove()
+        && writtenAtHome.stream().allMatch(key -> sites.readOnlyReason(key) == null);
   }
 
   private void apply(RemoteKey key, List<Draft.Made> made) {
