@@ -140,6 +140,7 @@ public final class Bench {
               home);
       case "consistency" -> new ConsistencyCosts(options, sandbox, launcher, progress);
       case "cache" -> new CacheCost(options, sandbox, launcher, progress);
+      case "hitrates" -> new CacheHitRates(options, launcher, progress);
       case "json" -> new JsonCosts(options, sandbox, launcher, progress);
       case "production" -> new Production(options, launcher, progress);
       case "engines" -> new Engines(options, sandbox, launcher, loops, progress);

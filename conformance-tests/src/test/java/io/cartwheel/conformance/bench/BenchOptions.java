@@ -78,6 +78,7 @@ record BenchOptions(
           "queues",
           "consistency",
           "cache",
+          "hitrates",
           "json",
           "production",
           "tls",
@@ -100,7 +101,8 @@ record BenchOptions(
                              for their parts, no footprint, compactions or Merkle exchanges
         --only PART[,...]    of throughput, latency, coordination, fsync, versions, moves,
                              footprint (these), engines, commands, collections, transactions,
-                             applications, queues, consistency, cache, json, production, tls, peers, large
+                             applications, queues, consistency, cache, hitrates, json, production, tls,
+                             peers, large
         --against COMMIT     builds that commit, runs commands (or --only queues) on it and on the checkout
                              in turns, and prints the ratios of rate and CPU time
         --libraries L[,...]  what queues runs: bullmq, sidekiq, celery (all)
@@ -147,6 +149,7 @@ record BenchOptions(
       queues        BullMQ, Sidekiq and Celery, beside Redis with its append-only file and two replicas
       consistency   each consistency level beside etcd, and the longest wait after a kill
       cache         SET into a full cache, beside plain SET
+      hitrates      hit rates of caches of --keys / 50 on seven generated traces, beside Redis's allkeys-lru
       json          JSON.GET and JSON.SET of a path, beside Kvrocks
       production    three servers with 4 GB of heap and full caches: p99.9 through a kill and a restart,
                     pauses, idle CPU; JAVA_HOME and CARTWHEEL_JAVA_OPTS choose JDK and collector

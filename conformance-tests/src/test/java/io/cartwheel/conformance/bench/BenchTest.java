@@ -187,8 +187,9 @@ class BenchTest {
   @Test
   void cacheAndJson_runWithoutErrors() throws Exception {
     assertHasRows(
-        run("--only cache,json --nodes 1 --keys 1000" + briefly()),
+        run("--only cache,hitrates,json --nodes 1 --keys 1000" + briefly()),
         "full cache, new keys",
+        "Zipf with scans",
         "JSON.SET, P1",
         "JSON.GET, P16");
   }
