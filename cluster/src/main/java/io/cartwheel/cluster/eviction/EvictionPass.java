@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
  * <p>The policy is S3-FIFO (Yang et al., "FIFO queues are all you need for cache eviction", 2023).
  * A written key waits in the probation queue. If it has not been used when it reaches the head, it
  * is evicted, so a scan passes through without touching other keys. Otherwise it moves to the main
- * queue, where each of its {@link UseCounts} pays for one lap. The main queue gives up keys only
- * while it exceeds its share of the limit, which {@link Ghosts} adapts to the workload.
+ * queue, where each lap halves its {@link UseCounts}. The main queue gives up keys only while it
+ * exceeds its share of the limit, which {@link Ghosts} adapts to the workload.
  *
  * <p>Expired collections go before all others. A victim stays in the queue of requests, and counts
  * as freed, until a pass finds it gone. So a lost request is repeated, and a replica that has
@@ -133,9 +133,7 @@ final class EvictionPass implements Pass {
       } else if (unused.size() > 0 || !entry.isMeasured() || wantedBytes() <= 0) {
         unused.add(entry);
       } else if (candidate.state == State.LIVE && isSpared(entry, queue)) {
-        spared++;
-        cache.counts.spare(entry.key().position());
-        cache.main.add(entry);
+        spare(entry, queue);
       } else if (queue == cache.requested) {
         coveredBytes += entry.bytes();
         repeatedBytes += entry.bytes();
@@ -159,6 +157,17 @@ final class EvictionPass implements Pass {
     long patience = cache.isOverfull ? Math.min(maxSpared, MAX_SPARED_WHILE_OVERFULL) : maxSpared;
     return cache.counts.uses(position) > spared / patience
         || (queue == cache.probation && cache.counts.isProtected(position));
+  }
+
+  /** Promotion is free, so that new keys are no weaker than those that have gone out of use. */
+  private void spare(QueuedKey entry, KeyQueue queue) {
+    if (queue == cache.probation) {
+      cache.counts.protect(entry.key().position());
+    } else {
+      cache.counts.halve(entry.key().position());
+    }
+    cache.main.add(entry);
+    spared++;
   }
 
   @Override

@@ -10,8 +10,11 @@ package io.cartwheel.cluster.eviction;
  * use by all threads.
  */
 final class Ghosts {
-  static final double MIN_PROBATION_SHARE = 0.1;
-  static final double MAX_PROBATION_SHARE = 0.9;
+  private static final double MIN_PROBATION_SHARE = 0.2;
+  private static final double MAX_PROBATION_SHARE = 0.8;
+
+  /** A ghost moves the room of so many keys. With one, the share lags behind a moving hot set. */
+  private static final int KEYS_PER_STEP = 8;
 
   /** A ghost of the rarer kind weighs more, up to this factor. */
   private static final int MAX_WEIGHT = 16;
@@ -94,7 +97,7 @@ final class Ghosts {
     }
     double weight =
         (ghost & PROTECTED) != 0 ? -weight(ofMain, ofProbation) : weight(ofProbation, ofMain);
-    double share = probationShare + weight / slots.length;
+    double share = probationShare + weight * KEYS_PER_STEP / slots.length;
     probationShare = Math.max(MIN_PROBATION_SHARE, Math.min(MAX_PROBATION_SHARE, share));
     put(position, ghost | WANTED);
     return true;

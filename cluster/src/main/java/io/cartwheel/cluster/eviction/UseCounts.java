@@ -9,7 +9,7 @@ import java.util.function.IntUnaryOperator;
  * when it is created or removed, so the table needs no aging. Safe for use by all threads.
  */
 final class UseCounts {
-  /** A key that is no longer used survives so many laps of the main queue. Also the mask. */
+  /** A key that is no longer used survives two laps of the main queue at most. Also the mask. */
   static final int MAX_USES = 3;
 
   private static final int PROTECTED = 4;
@@ -38,9 +38,14 @@ final class UseCounts {
     update(position, slot -> (slot & MAX_USES) == MAX_USES ? slot : slot + 1);
   }
 
-  /** The key pays one use, if it has any, for a lap of the main queue. */
-  void spare(long position) {
-    update(position, slot -> Math.max(0, (slot & MAX_USES) - 1) | PROTECTED);
+  /** The key has passed its probation. */
+  void protect(long position) {
+    update(position, slot -> slot | PROTECTED);
+  }
+
+  /** The key pays half its uses for another lap of the main queue. */
+  void halve(long position) {
+    update(position, slot -> (slot & MAX_USES) / 2 | PROTECTED);
   }
 
   /** Takes back a key's only use. */
