@@ -22,7 +22,10 @@ import io.cartwheel.cluster.version.Dot;
 import io.cartwheel.cluster.version.Frontier;
 import io.cartwheel.cluster.version.MalformedException;
 import io.cartwheel.cluster.version.RequestId;
+import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.RowCodec;
+import io.cartwheel.cluster.version.Sibling;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -236,6 +239,12 @@ public final class TransactionFormats {
 
   private static void granted(ByteWriter out, Granted m) {
     RowCodec.write(out.writeLong(m.id()), m.head());
+    // Only the reply to a LockWithoutValue omits values, so older nodes never meet these lengths.
+    for (int i = 0; i < m.head().count(); i++) {
+      if (m.head().sibling(i).form() == Sibling.Form.OMITTED) {
+        out.writeVarint(m.head().sibling(i).storedBytes());
+      }
+    }
     m.spent().write(out.writeLong(m.dot().actor()).writeVarint(m.dot().counter()));
     excerpt(out.writeBytes(m.index()), m.excerpt());
   }
@@ -243,11 +252,21 @@ public final class TransactionFormats {
   private static Granted readGranted(ByteReader in) {
     return new Granted(
         in.readLong(),
-        RowCodec.read(in),
+        readGrantedHead(in),
         readDot(in),
         Frontier.read(in),
         in.readBytes(),
         readExcerpt(in));
+  }
+
+  private static Row readGrantedHead(ByteReader in) {
+    Row head = RowCodec.read(in);
+    if (head.isWhole()) {
+      return head;
+    }
+    List<Sibling> siblings = new ArrayList<>(head.siblings());
+    siblings.replaceAll(one -> one.form() == Sibling.Form.OMITTED ? one.omitting(count(in)) : one);
+    return new Row(head.context(), siblings).knowing(head.elements());
   }
 
   static Dot readDot(ByteReader in) {

@@ -40,6 +40,11 @@ public interface Update<R> {
     return true;
   }
 
+  /** Whether a share of the expired fields is removed before it runs, even if there are many. */
+  default boolean removesExpired() {
+    return false;
+  }
+
   /** Whether it needs {@link WorkingSet#readUndeclared}, and so always runs as a transaction. */
   default boolean usesUndeclaredKeys() {
     return false;

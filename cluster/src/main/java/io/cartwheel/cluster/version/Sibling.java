@@ -323,8 +323,8 @@ public final class Sibling {
   }
 
   /**
-   * The length of the value, also if this node has omitted it from a row of its own. Messages do
-   * not carry the length of an omitted value, so {@link #equals} ignores it.
+   * The length of the value, also if this node has omitted it from a row of its own. Most messages
+   * do not carry the length of an omitted value, so {@link #equals} ignores it.
    */
   public int storedBytes() {
     return storedBytes;

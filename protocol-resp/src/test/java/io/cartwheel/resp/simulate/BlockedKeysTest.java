@@ -6,8 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.ring.Consistency;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.Ownership;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -104,6 +109,45 @@ class BlockedKeysTest extends LinearizableScenario {
     waiting.forEach(this::replyTo);
     assertEquals(String.valueOf(2 + MANY), ask(b, "LLEN", key));
     assertEquals(String.valueOf(MANY / 50), ask(b, "GET", neighbour(1)));
+  }
+
+  @Test
+  void keyWithoutAMajority_holdsUpNoOtherKey() {
+    String served = keyWithout(a, b);
+    kill(a, b);
+    simulation.time.advanceMillis(3_000);
+    List<Call> waiting =
+        List.of(begin(c, "EXISTS", served, key), begin(c, "EVAL", PUSH_UNDECLARED, 1, served, key));
+    simulation.time.advanceMillis(500);
+
+    assertEquals("1", promptly(c, "INCR", served));
+    waiting.forEach(call -> assertNull(call.reply, call.toString()));
+    simulation.time.advanceMillis(2_500);
+    waiting.forEach(call -> assertTrue(call.toString().contains("-NOQUORUM"), call.toString()));
+    assertEquals("1", ask(c, "GET", served));
+  }
+
+  @Test
+  void commandWithoutAMajority_runsWhenAnOwnerReturnsInTime() {
+    kill(a, b);
+    simulation.time.advanceMillis(3_000);
+    Call push = begin(c, "RPUSH", key, "x");
+    simulation.time.advanceMillis(500);
+    a.start();
+    assertEquals("2", replyTo(push));
+  }
+
+  @Test
+  void renewalsThatAreBlockedBeyondTheExpiry_loseNothing() {
+    ask(b, "PEXPIRE", key, 1_000);
+    ask(b, "HSETEX", neighbour(0), "PX", 1_000, "FIELDS", 2, "kept", "v", "lost", "v");
+    String renewal =
+        "redis.call('PERSIST', KEYS[1]) redis.call('HPERSIST', KEYS[2], 'FIELDS', 1, 'kept')";
+    block("EVAL", renewal, 2, key, neighbour(0));
+    simulation.time.advanceMillis(LONG_MILLIS);
+    unblock();
+    assertEquals("0", ask(c, "LRANGE", key, 0, -1));
+    assertEquals("kept", ask(c, "HKEYS", neighbour(0)));
   }
 
   @Test
@@ -204,6 +248,17 @@ class BlockedKeysTest extends LinearizableScenario {
   /** Another key with the list's owners. */
   private String neighbour(int number) {
     return "{" + key + "}:" + number;
+  }
+
+  private String keyWithout(SimulatedNode... nodes) {
+    Ownership ring = c.process().node().ring().ownership();
+    for (int i = 0; ; i++) {
+      int partition = ring.partitionOf(new Key(("other" + i).getBytes(StandardCharsets.UTF_8)));
+      List<NodeName> owners = ring.of(partition).committed();
+      if (Stream.of(nodes).noneMatch(node -> owners.contains(new NodeName(node.name)))) {
+        return "other" + i;
+      }
+    }
   }
 
   private String eventualKey() {

@@ -1,6 +1,7 @@
 package io.cartwheel.resp.simulate;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -155,6 +157,24 @@ class InstantTest {
     }
   }
 
+  @Test
+  void slowQuery_showsNoFieldBesideOneThatWasWrittenAfterItsExpiry() {
+    for (String key : List.of("e{k}", "t{k}", "l{k}")) {
+      delayed = "";
+      ask("HSET " + key + " lasting v");
+      ask("HSETEX " + key + " PX 30 FIELDS 1 first v");
+      simulation.time.advanceMillis(5);
+      delaysAllNodes = true;
+      Call query = beginUntilSent(call("HKEYS " + key), "CheckElements");
+      delayed = "";
+      simulation.time.advanceMillis(30);
+      ask("HSET " + key + " second v");
+
+      String fields = replyTo(query);
+      assertFalse(fields.contains("first") && fields.contains("second"), key + ": " + fields);
+    }
+  }
+
   /** The node pauses after it has asked another replica, while the write is repeated elsewhere. */
   private String readAcrossAPause(String write, String read) {
     delayed = "";
@@ -219,6 +239,19 @@ class InstantTest {
   }
 
   @Test
+  void script_seesNoElementFromAfterItsInstant() {
+    ask("HSET l{k} f 0 other 0");
+    simulation.time.advanceMillis(5);
+    Call script =
+        beginUntilSent(
+            new Call("EVAL", NOW + "return now() - redis.call('HGET', 'l{k}', 'f')", 0), "Lock.*");
+    simulation.time.advanceMillis(10);
+    ask("HSET l{k} f " + simulation.time.wallMillis());
+
+    assertTrue(Long.parseLong(replyTo(script)) >= 0, script.toString());
+  }
+
+  @Test
   void script_runsAgainOnlyIfItHasUsedTheTime() {
     Call script =
         beginUntilSent(
@@ -244,12 +277,26 @@ class InstantTest {
         begin(
             new Call(
                 "EVAL",
-                NOW + "return redis.call('PERSIST', 'l{k}' .. (math.floor(now() / 50) - ARGV[1]))",
+                NOW
+                    + "local begun = now() local key = 'l{k}' .. (math.floor(begun / 50) - ARGV[1])"
+                    + " return {redis.call('PERSIST', key), now() - begun}",
                 0,
                 first));
 
-    assertEquals("0", replyTo(script));
+    assertEquals("0 0", replyTo(script));
     assertEquals("v", ask("GET l{k}79"));
+  }
+
+  @Test
+  void manyFieldsThatExpireTogether_areRemovedAtEachLevel() {
+    List<String> fields = IntStream.range(0, 700).mapToObj(i -> "f" + i + " v").toList();
+    for (String key : List.of("e{k}", "t{k}", "l{k}")) {
+      ask("HSET " + key + " lasting v");
+      ask("HSETEX " + key + " PX 100 FIELDS 700 " + String.join(" ", fields));
+      simulation.time.advanceMillis(100);
+
+      assertEquals("lasting v", ask("HGETALL " + key));
+    }
   }
 
   private SimulatedNode owner(int place) {

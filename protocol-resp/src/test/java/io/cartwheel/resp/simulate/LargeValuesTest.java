@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.cluster.node.NodeSettings;
 import io.cartwheel.cluster.ring.Consistency;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -80,6 +81,21 @@ class LargeValuesTest {
           List.of(VALUE, "12"),
           simulation.query("EVAL", script + " --" + prefix, 12, fill(prefix), keys).texts());
       assertEquals(List.of(VALUE, "12"), simulation.query("EVAL", script, 0, fill(prefix)).texts());
+    }
+  }
+
+  @Test
+  void lengths_areKnownWithoutTheValues() {
+    String script =
+        "local n = 0 for _, k in ipairs(ARGV) do n = n + redis.call('STRLEN', k) end return n";
+    for (String prefix : PREFIXES) {
+      List<String> keys = fill(prefix);
+      List<Call> lengths = keys.stream().map(key -> new Call("STRLEN", key)).toList();
+      assertEquals(
+          Collections.nCopies(12, "" + VALUE.length()),
+          simulation.query(Call.transaction(lengths)).texts());
+      assertEquals(
+          List.of("" + 12 * VALUE.length()), simulation.query("EVAL", script, 0, keys).texts());
     }
   }
 

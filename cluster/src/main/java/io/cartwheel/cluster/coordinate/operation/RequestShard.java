@@ -8,6 +8,7 @@ import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.RequestEvents;
 import io.cartwheel.cluster.request.TransactionRoute;
+import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.KeyspaceChange;
 import io.cartwheel.cluster.ring.NodeName;
@@ -102,11 +103,27 @@ public final class RequestShard {
     if (lock == null || !lock.isBlocked() || ring().clusterVersion() < Message.Blocked.SINCE) {
       return null;
     }
+    return countsOnlyOwners(key) ? AttemptResult.BLOCKED_HERE : AttemptResult.BLOCKED;
+  }
+
+  /** The refusal for a linearizable key of which too few owners are reachable; else null. */
+  public @Nullable AttemptResult minorityRefusal(EntryId key) {
+    if (!countsOnlyOwners(key)) {
+      return null;
+    }
+    int reachable = 0;
+    for (NodeName owner : ring().ownersOf(key).committed()) {
+      reachable += ring().isReachable(owner) ? 1 : 0;
+    }
+    return reachable < Consistency.STRICT_QUORUM
+        ? AttemptResult.of(Outcome.UNREAD, reachable, Consistency.STRICT_QUORUM)
+        : null;
+  }
+
+  private boolean countsOnlyOwners(EntryId key) {
     KeyspaceChange change = ring().keyspaceChange();
-    boolean mayBypass =
-        change.to().isLinearizable(key)
-            && (!change.isUnderWay() || change.from().isLinearizable(key));
-    return mayBypass ? AttemptResult.BLOCKED_HERE : AttemptResult.BLOCKED;
+    return change.to().isLinearizable(key)
+        && (!change.isUnderWay() || change.from().isLinearizable(key));
   }
 
   /** Waits a moment for the end of a key's lock, before any transaction that wants it. */

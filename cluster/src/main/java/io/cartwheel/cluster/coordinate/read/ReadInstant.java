@@ -14,7 +14,8 @@ final class ReadInstant {
 
   /** The time of the question, or that of the row's latest write if it came in between. */
   static long of(Row row, long askedMillis, long nowMillis) {
-    return Math.min(nowMillis, Math.max(askedMillis, HybridClock.millisOf(row.latestTime())));
+    long writtenMillis = HybridClock.millisOf(row.latestTimeWithElements());
+    return Math.min(nowMillis, Math.max(askedMillis, writtenMillis));
   }
 
   /**

@@ -47,6 +47,9 @@ final class InnerCommands {
   /** A script's SELECT holds until it ends, and not for its client. */
   private int database;
 
+  /** The reply of TIME; 0 until it is called. */
+  private long toldMillis;
+
   InnerCommands(CommandTable table, ScriptCall script, ScriptKeys keys, Effects effects) {
     this.table = table;
     this.script = script;
@@ -125,15 +128,20 @@ final class InnerCommands {
               : argv.length == 2 ? Reply.bulk(argv[1]) : Reply.PONG;
       case "echo", "wait", "waitaof" -> ScriptExecutor.run(spec.plan(call), keys);
       case "select" -> select(call);
-      case "time" ->
-          new Reply.Array(
-              List.of(
-                  Reply.bulk(Args.of(keys.nowMillis() / THOUSAND)),
-                  Reply.bulk(Args.of(keys.nowMillis() % THOUSAND * THOUSAND))));
+      case "time" -> time();
       default ->
           throw new Halt(
               "ERR '" + spec.name() + "' is not possible in a script; nothing was written");
     };
+  }
+
+  /** The instant can move on in a script that was late too often; what it was told stays. */
+  private Reply time() {
+    toldMillis = toldMillis == 0 ? keys.nowMillis() : toldMillis;
+    return new Reply.Array(
+        List.of(
+            Reply.bulk(Args.of(toldMillis / THOUSAND)),
+            Reply.bulk(Args.of(toldMillis % THOUSAND * THOUSAND))));
   }
 
   private Reply select(Call call) {

@@ -90,10 +90,10 @@ final class ReadCommands {
   }
 
   private static Plan strlen(Call call) {
-    return new Plan.Read(
-        call.key(),
-        StringViews.ofOne(
-            value -> value == null ? Reply.ZERO : Reply.integer(value.value().length)));
+    Plan.MetadataView length =
+        StringViews.ofOne(value -> value == null ? Reply.ZERO : Reply.integer(value.storedBytes()))
+            ::of;
+    return new Plan.Read(call.key(), length);
   }
 
   private static Plan getRange(Call call) throws ReplyException {

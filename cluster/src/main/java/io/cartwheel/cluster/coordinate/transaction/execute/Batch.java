@@ -28,7 +28,7 @@ final class Batch extends Operation implements BatchAttempt.Listener {
    * A member is given up after so many request timeouts of faults if too few owners of its key are
    * reachable.
    */
-  private static final int PATIENCE = 2;
+  static final int PATIENCE = 2;
 
   /** And after so many if enough are, so that another attempt may well succeed. */
   private static final int QUORUM_PATIENCE = 8;
@@ -45,7 +45,7 @@ final class Batch extends Operation implements BatchAttempt.Listener {
      */
     void onEnded(List<Member<?>> deferred, long faultNanos);
 
-    /** The member has left the batch, because it needs a blocked key. */
+    /** The member has left the batch, because it needs a key that is blocked or lacks owners. */
     void onBlocked(Member<?> member, Key key);
   }
 
@@ -199,13 +199,18 @@ final class Batch extends Operation implements BatchAttempt.Listener {
     optimisticAttempts = 0;
     contended.clear();
     shard.metrics().transactions.faults.inc();
+    Key key = why.key();
+    if (key != null && shard.minorityRefusal(key) != null) {
+      onBlocked(key, running);
+      return;
+    }
     long now = shard.time().machineNanos();
     faultNanos = Math.min(faultNanos, now);
     if (why.suspect() != null && !suspects.add(why.suspect())) {
       // All have failed: each gets another chance.
       suspects.clear();
     }
-    int timeouts = lacksQuorum(why.key()) ? PATIENCE : QUORUM_PATIENCE;
+    int timeouts = lacksQuorum(key) ? PATIENCE : QUORUM_PATIENCE;
     failConcerned(
         why,
         running,

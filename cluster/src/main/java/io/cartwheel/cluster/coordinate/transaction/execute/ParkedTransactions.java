@@ -15,9 +15,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The transactions of a node that wait for blocked keys. A parked transaction is in no batch, and
- * holds no lock, workspace or thread. One {@link BlockedKeyProbe} at a time asks about each key,
- * however many wait for it. Safe for use by all threads.
+ * The transactions of a node that wait for keys that are blocked, or of which too few owners are
+ * reachable. A parked transaction is in no batch, and holds no lock, workspace or thread. One
+ * {@link BlockedKeyProbe} at a time asks about each key, however many wait for it. Safe for use by
+ * all threads.
  */
 final class ParkedTransactions {
   private final Consumer<Member<?>> resume;
@@ -89,6 +90,10 @@ final class ParkedTransactions {
     private final Key key;
     private final List<Member<?>> members = new ArrayList<>();
     private int probes;
+
+    /** Since when too few owners are reachable, by the machine's clock. */
+    private long minorityNanos = Batch.NO_FAULT;
+
     private boolean isStopped;
 
     Watch(RequestShard shard, Key key) {
@@ -109,7 +114,29 @@ final class ParkedTransactions {
       CoordinatorSettings settings = shard.settings();
       long pauseMillis =
           Backoff.doubled(settings.lockPollMillis(), probes++, settings.attemptTimeoutMillis());
-      shard.loop().schedule(pauseMillis, () -> BlockedKeyProbe.start(shard, key, this::onProbed));
+      shard.loop().schedule(pauseMillis, this::probe);
+    }
+
+    private void probe() {
+      AttemptResult minority = shard.minorityRefusal(key);
+      if (minority == null) {
+        minorityNanos = Batch.NO_FAULT;
+        BlockedKeyProbe.start(shard, key, this::onProbed);
+        return;
+      }
+      minorityNanos = Math.min(minorityNanos, shard.time().machineNanos());
+      for (Member<?> member : remove(this, this::isOutOfPatience)) {
+        member.fail(shard, shard.failureOf(minority, member.arrivalNanos(), false));
+      }
+      if (!isStopped) {
+        probeLater();
+      }
+    }
+
+    private boolean isOutOfPatience(Member<?> member) {
+      return shard
+          .time()
+          .isOutOfPatience(Math.max(minorityNanos, member.arrivalNanos()), Batch.PATIENCE);
     }
 
     private void onProbed(boolean isBlocked) {

@@ -293,6 +293,9 @@ final class Workspace {
     ValueNeed need = ValueNeed.of(update);
     try {
       List<Draft> drafts = drafts(of, need, context);
+      if (update.removesExpired()) {
+        drafts.forEach(Draft::removeExpired);
+      }
       WorkingSet set =
           WorkingSet.ofTransaction(
               drafts, context.nowMillis(), wantsEvents, more -> drafts(more, need, context));

@@ -79,7 +79,7 @@ final class CollectionExecutor extends CollectionOperation<PendingWrite> {
     ExecutionContext execution = drafts.get(0).execution();
     WorkingSet workingSet =
         WorkingSet.ofDrafts(drafts, execution.nowMillis(), shard.events().areWanted());
-    if (write.requester().update() instanceof MaintenanceUpdate) {
+    if (write.requester().update().removesExpired()) {
       drafts.forEach(Draft::removeExpired);
     } else {
       reportUnsettled(drafts);

@@ -37,6 +37,11 @@ record MaintenanceUpdate(Scope scope, long stableMillis) implements Update<byte[
   }
 
   @Override
+  public boolean removesExpired() {
+    return true;
+  }
+
+  @Override
   public Codec<byte[]> results() {
     return Codec.BYTES;
   }
