@@ -119,7 +119,8 @@ final class SiteGate implements Network.Gate {
   /** A site that was removed while it was cut off learns that in no other way. */
   @Override
   public void onRefusedBy(ClusterIdentity theirs, String reason) {
-    if (reason.equals(removalOf(port.siteName()))) {
+    // A cluster that is no site yet can be added again.
+    if (view.directory().own() != null && reason.equals(removalOf(port.siteName()))) {
       view.onRemovedBy(theirs.id());
     }
   }

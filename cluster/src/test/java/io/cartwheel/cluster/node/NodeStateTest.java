@@ -277,6 +277,26 @@ class NodeStateTest {
     }
   }
 
+  @Test
+  void clusterWhoseAddWasUndoneAndRepeated_becomesReady() {
+    try (SimulatedSites sites = new SimulatedSites(directory, 1)) {
+      SimulatedCluster east = sites.add(1, 1);
+      sites.add(1, 1);
+      sites.sync();
+      SimulatedCluster north = sites.start(1, 1);
+      assertNull(sites.invite(north));
+      assertNull(remove(east, north, false));
+      east.awaitLasting(() -> SimulatedSites.admin(east).status().links().size() == 1, "removal");
+      assertNull(sites.join(north));
+      TwoSites.awaitRefusal(north, "has been removed");
+
+      assertNull(sites.invite(north));
+
+      SimulatedSites.awaitState(north, Site.State.ACTIVE);
+      await(north, 0);
+    }
+  }
+
   private static String remove(SimulatedCluster at, SimulatedCluster site, boolean isForced) {
     return at.call(
         done -> SimulatedSites.admin(at).remove(site.siteName, isForced, done), "REMOVE");
