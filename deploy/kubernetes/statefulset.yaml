@@ -22,7 +22,8 @@ spec:
       automountServiceAccountToken: false
       # The variables of the Service "cartwheel" would look like settings.
       enableServiceLinks: false
-      terminationGracePeriodSeconds: 120
+      # The most that the preStop hook may wait for another node to catch up.
+      terminationGracePeriodSeconds: 86400
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001
@@ -107,16 +108,27 @@ spec:
             httpGet: {path: /health/ready, port: http}
             periodSeconds: 5
             timeoutSeconds: 3
-          # The pod waits up to 90 s for the others to catch up. It then serves on, drained, until the Service has
-          # stopped sending it connections.
+          # The pod waits for as long as another node is catching up or partitions are moving, and up to 90 s for
+          # what may not end by itself. It then serves on, drained, until the Service has stopped sending it connections.
           lifecycle:
             preStop:
               exec:
                 command:
                   - sh
                   - -c
-                  - timeout 90 sh -c 'while redis-cli RING OKTOSTOP | grep UNSAFE; do sleep 1; done';
-                    timeout 10 redis-cli RING DRAIN; sleep 5
+                  - |
+                    waited=0
+                    while [ "$waited" -lt 90 ]; do
+                      case `timeout 10 redis-cli RING OKTOSTOP` in
+                        *UNSAFE*unreachable*) waited=`expr "$waited" + 1` ;;
+                        *UNSAFE*"catching up"* | *UNSAFE*"are moving"*) ;;
+                        *UNSAFE*) waited=`expr "$waited" + 1` ;;
+                        *) break ;;
+                      esac
+                      sleep 1
+                    done
+                    timeout 10 redis-cli RING DRAIN
+                    sleep 5
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

@@ -79,6 +79,20 @@ groups:
         annotations:
           summary: "The disk of {{ $labels.instance }} will be full within a day"
           description: Add disk space or nodes, or delete keys.
+      - alert: CartwheelScrubOverdue
+        expr: cartwheel_scrub_overdue == 1
+        for: 6h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has not read all its data within scrub.interval"
+          description: Damage may go unnoticed. Relieve the disk, or raise scrub.interval.
+      - alert: CartwheelScrubFindings
+        expr: cartwheel_scrub_findings > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The scrub at {{ $labels.instance }} found rows that did not match their summaries"
+          description: Check the node's log, disk and memory. A RING SCRUB without findings clears this.
       - alert: CartwheelStorageStalled
         expr: cartwheel_storage_stalled > 0
         for: 1m

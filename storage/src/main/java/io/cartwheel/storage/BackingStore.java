@@ -1,6 +1,7 @@
 package io.cartwheel.storage;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -91,6 +92,16 @@ public interface BackingStore extends AutoCloseable {
    */
   default long compactionRoomBytes() {
     return 0;
+  }
+
+  /**
+   * Tasks that each read one file from the disk, past the store's caches, and verify its checksums.
+   * A file belongs to the range in which its first key lies; bounds as in {@link #iterate}. A task
+   * may take a second, and reports damage as a read does. None by default, which is enough where a
+   * walk meets all damage.
+   */
+  default List<Runnable> fileChecks(Table table, byte @Nullable [] from, byte @Nullable [] to) {
+    return List.of();
   }
 
   /** Syncs and closes. Idempotent. Open iterators become unusable. */

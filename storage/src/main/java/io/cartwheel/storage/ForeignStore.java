@@ -2,6 +2,7 @@ package io.cartwheel.storage;
 
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -68,6 +69,13 @@ class ForeignStore implements BackingStore {
   public Compaction compaction() {
     Compaction compaction = required(call(engine::compaction), "compaction");
     return () -> call(compaction::step);
+  }
+
+  @Override
+  public List<Runnable> fileChecks(Table table, byte @Nullable [] from, byte @Nullable [] to) {
+    return required(call(() -> engine.fileChecks(table, from, to)), "fileChecks").stream()
+        .<Runnable>map(check -> () -> run(check))
+        .toList();
   }
 
   @Override

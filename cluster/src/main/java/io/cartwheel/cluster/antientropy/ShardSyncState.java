@@ -48,6 +48,7 @@ public final class ShardSyncState {
   /** One partition of the shard. */
   private static final class Replica {
     final Exchanged exchanged = new Exchanged();
+    final SoleAbsence absence = new SoleAbsence();
 
     /** Computed at every event, because every write reads it. */
     boolean current;
@@ -169,10 +170,11 @@ public final class ShardSyncState {
   /** A peer has come or gone, or has had to do without this node. */
   void onMissedWith(NodeName peer) {
     for (int i = 0; i < replicas.length; i++) {
+      replicas[i].absence.onAbsence(peer);
       if (table != null && ring.owners(share.partitionAt(i)).include(peer)) {
         replicas[i].exchanged.end();
-        look(i);
       }
+      look(i);
     }
   }
 
@@ -183,6 +185,7 @@ public final class ShardSyncState {
     wokenNanos = clock.monotonicNanos();
     tableNanos = wokenNanos;
     for (int i = 0; i < replicas.length; i++) {
+      replicas[i].absence.forget();
       onMissed(share.partitionAt(i));
     }
   }
@@ -202,6 +205,11 @@ public final class ShardSyncState {
       if (isDiskLow || reports.areHintsForUs(partition)) {
         // Writes that it missed or refuses are still on their way, or may yet be given up.
         onMissed(partition);
+      }
+      NodeName absent = replicas[i].absence.candidate();
+      if (absent != null && reports.isScanning(absent, partition)) {
+        replicas[i].absence.excuse();
+        look(i);
       }
     }
     lastTickNanos = clock.monotonicNanos();
@@ -233,6 +241,7 @@ public final class ShardSyncState {
       int partition = share.partitionAt(i);
       if (before == null || !now.entry(partition).hasOwnersOf(before.entry(partition))) {
         replicas[i].exchanged.end();
+        replicas[i].absence.forget();
         // Who was to take the partition has been given all of it.
         replicas[i].empty |= before != null && isNew(now.entry(partition), before.entry(partition));
         look(i);
@@ -263,7 +272,12 @@ public final class ShardSyncState {
     if (replica.refillFrom != null && generation >= replica.refillGeneration) {
       replica.refillFrom.remove(peer);
     }
-    if (replica.exchanged.onCompleted(peer, generation)) {
+    boolean counts = replica.exchanged.onCompleted(peer, generation);
+    if (ring.owners(partition).committed().stream()
+        .allMatch(owner -> owner.equals(ring.self()) || replica.exchanged.isWith(owner))) {
+      replica.absence.onComplete();
+    }
+    if (counts) {
       look(share.placeOf(partition));
     }
   }
@@ -403,7 +417,7 @@ public final class ShardSyncState {
             ownership,
             partition,
             ring.keyspaces().all(),
-            ring::isReachable,
+            owner -> ring.isReachable(owner) && !replicas[place].absence.excuses(owner),
             replicas[place].exchanged::isWith);
   }
 

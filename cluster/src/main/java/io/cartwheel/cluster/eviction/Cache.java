@@ -3,7 +3,10 @@ package io.cartwheel.cluster.eviction;
 import com.codahale.metrics.Counter;
 import io.cartwheel.cluster.replica.eviction.SegmentStore;
 import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.version.ByteReader;
+import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.HybridClock;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -203,5 +206,19 @@ final class Cache {
   void retire() {
     isRetired = true;
     byAge.values().forEach(KeyQueue::clear);
+  }
+
+  /** Of a cache that is ready, and has no pass. */
+  void write(ByteWriter out) {
+    size.write(out);
+    queues().forEach(queue -> queue.write(out));
+  }
+
+  /** In place of a survey. */
+  void read(ByteReader in) {
+    size.read(in);
+    queues().forEach(queue -> queue.read(in));
+    Arrays.fill(countedBelow, Integer.MAX_VALUE);
+    shardsToSurvey = 0;
   }
 }

@@ -2,6 +2,8 @@ package io.cartwheel.cluster.eviction;
 
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.version.ByteReader;
+import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.Row;
 import java.util.Arrays;
 import java.util.concurrent.atomic.LongAdder;
@@ -54,5 +56,17 @@ final class CacheSize {
 
   long meanKeyBytes() {
     return Math.max(1, storedBytes.sum() / Math.max(1, keys.sum()));
+  }
+
+  void write(ByteWriter out) {
+    out.writeLong(keys.sum()).writeLong(storedBytes.sum());
+    Arrays.stream(expiring).forEach(ofShard -> ofShard.write(out));
+  }
+
+  /** Before anything is counted. */
+  void read(ByteReader in) {
+    keys.add(in.readLong());
+    storedBytes.add(in.readLong());
+    Arrays.stream(expiring).forEach(ofShard -> ofShard.read(in));
   }
 }

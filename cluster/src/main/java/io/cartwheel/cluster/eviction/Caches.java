@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -118,6 +119,27 @@ final class Caches {
       }
     }
     return counts == null ? 0 : counts.uses(position);
+  }
+
+  /**
+   * A text that is the same whenever the same keys belong to the same caches, in the same order.
+   */
+  String describe() {
+    return describe(byExtent.keySet().stream());
+  }
+
+  /** The same for the caches that {@link #update} would make. */
+  static String describe(Keyspaces keyspaces, PrefixMap<Boolean> evictable) {
+    return describe(
+        keyspaces.all().stream()
+            .filter(Keyspace::isCache)
+            .map(cache -> Extent.of(cache, keyspaces, evictable)));
+  }
+
+  private static String describe(Stream<Extent> extents) {
+    return extents
+        .map(extent -> extent.path + new TreeSet<>(extent.nested) + extent.kept)
+        .collect(Collectors.joining("\n"));
   }
 
   /** Keeps the caches whose keys stay the same, and creates the others. */

@@ -7,6 +7,7 @@ import io.cartwheel.cluster.message.CacheMessage.KeysRead;
 import io.cartwheel.cluster.message.CacheMessage.Overfull;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.replica.eviction.SegmentStore;
+import io.cartwheel.cluster.replica.rows.Saved;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.request.CacheTraffic;
 import io.cartwheel.cluster.ring.EntryId;
@@ -52,6 +53,9 @@ public final class Evictor implements ShardService, CacheTraffic {
   private @Nullable PrefixMap<Boolean> evictable;
   private boolean isBatchRunning;
   private boolean isTicking;
+
+  /** Set once the node stops. */
+  private @Nullable Runnable onStopped;
 
   /**
    * Registers with the rows of all shards.
@@ -109,6 +113,27 @@ public final class Evictor implements ShardService, CacheTraffic {
     watchers.get(shard).onCollectionExpired(key, row);
   }
 
+  /** What a clean stop saves of the caches; a part of the home shard. */
+  public Saved saved() {
+    return new SavedCaches(
+        home.ring(),
+        caches,
+        store,
+        done -> {
+          onStopped = done;
+          endPassesIfStopped();
+        });
+  }
+
+  private void endPassesIfStopped() {
+    if (onStopped != null && !isBatchRunning) {
+      passes.values().forEach(Pass::end);
+      passes.keySet().stream().filter(Cache::isRetired).forEach(Cache::clearQueues);
+      passes.clear();
+      onStopped.run();
+    }
+  }
+
   /** A node can hear of a cache just before it may send the messages for it. */
   private boolean isAllowed() {
     return home.ring().clusterVersion() >= KeyspaceOptions.SINCE;
@@ -143,7 +168,7 @@ public final class Evictor implements ShardService, CacheTraffic {
 
   private void advance() {
     throttle.update();
-    if (isBatchRunning) {
+    if (isBatchRunning || onStopped != null) {
       return;
     }
     for (Cache cache : caches.all()) {
@@ -207,6 +232,7 @@ public final class Evictor implements ShardService, CacheTraffic {
       }
     }
     home.loop().execute(this::advance);
+    endPassesIfStopped();
   }
 
   @Override

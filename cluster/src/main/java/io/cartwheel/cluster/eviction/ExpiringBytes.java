@@ -1,5 +1,7 @@
 package io.cartwheel.cluster.eviction;
 
+import io.cartwheel.cluster.version.ByteReader;
+import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
@@ -85,5 +87,18 @@ final class ExpiringBytes {
 
   long expiredBytes() {
     return expiredBytes;
+  }
+
+  synchronized void write(ByteWriter out) {
+    out.writeLong(firstMillis).writeVarint(buckets.size());
+    buckets.forEach((millis, bytes) -> out.writeLong(millis).writeLong(bytes));
+  }
+
+  /** Before anything is counted, and before the clock has advanced. */
+  synchronized void read(ByteReader in) {
+    firstMillis = in.readLong();
+    for (int left = in.readCount(1); left > 0; left--) {
+      buckets.put(in.readLong(), in.readLong());
+    }
   }
 }

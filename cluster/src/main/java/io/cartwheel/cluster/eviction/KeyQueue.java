@@ -149,4 +149,31 @@ final class KeyQueue {
     size = 0;
     bytes = 0;
   }
+
+  /** Writes the entries that are in memory, and the ids of the stored segments. */
+  void write(ByteWriter out) {
+    out.writeLong(size)
+        .writeLong(bytes)
+        .writeBytes(tail.toByteArray())
+        .writeVarint(segments.size());
+    for (Segment segment : segments) {
+      ByteReader entries = segment.entries;
+      out.writeVarint(segment.id);
+      if (entries != null) {
+        out.writeVarint(entries.remaining());
+        out.writeRaw(entries.array(), entries.position(), entries.remaining());
+      }
+    }
+  }
+
+  /** Into an empty queue. */
+  void read(ByteReader in) {
+    size = in.readLong();
+    bytes = in.readLong();
+    tail.writeRaw(in.readBytes());
+    for (int left = in.readCount(1); left > 0; left--) {
+      long id = in.readVarint();
+      segments.add(id == 0 ? Segment.inMemory(in.readBytes()) : new Segment(id, null));
+    }
+  }
 }

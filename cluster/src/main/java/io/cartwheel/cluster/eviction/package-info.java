@@ -6,7 +6,7 @@
  * holds the policy: it takes victims from the heads of the queues, and {@code Victims} has their
  * coordinators delete them. Dead data goes before that ({@code ExpiringBytes}, {@code
  * DeletedCollections}). {@code WriteThrottle} delays writers that outrun eviction. All this state
- * is rebuilt at each start.
+ * is rebuilt after a crash; a clean stop saves the sizes and the queues ({@code SavedCaches}).
  *
  * <p>The node's first shard, the <em>home</em> shard, runs the passes, so that there is one order
  * of keys however they are spread over the shards.

@@ -4,7 +4,9 @@ import io.cartwheel.cluster.message.Control.Heartbeat;
 import io.cartwheel.cluster.message.Control.KeyspaceReport;
 import io.cartwheel.cluster.ring.Load;
 import io.cartwheel.cluster.ring.NodeName;
+import java.util.BitSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +23,7 @@ public final class Heartbeats {
   private volatile boolean isDrained;
   private volatile boolean holdsWrites;
   private BooleanSupplier isInSync = () -> false;
+  private Supplier<byte[]> unscanned = () -> new byte[0];
   private volatile Load load = Load.NONE;
   private volatile byte[] applicationState = {};
 
@@ -64,6 +67,18 @@ public final class Heartbeats {
   /** Whether a node, perhaps this one, has missed no write; from any thread. */
   public boolean isInSync(NodeName node) {
     return node.equals(self) ? isInSync.getAsBoolean() : reports.isInSync(node);
+  }
+
+  /** Sets who knows, on any thread, the bitmap of unscanned partitions; before the start. */
+  public void reportScan(Supplier<byte[]> partitionsLeft) {
+    unscanned = partitionsLeft;
+  }
+
+  /** How many partitions a node, perhaps this one, has yet to scan; from any thread. */
+  public int unscannedOf(NodeName node) {
+    return node.equals(self)
+        ? BitSet.valueOf(unscanned.get()).cardinality()
+        : reports.unscannedOf(node);
   }
 
   /** What this node has to carry now. */
@@ -113,7 +128,8 @@ public final class Heartbeats {
         applicationState,
         keyspaces,
         isDrained,
-        isInSync.getAsBoolean());
+        isInSync.getAsBoolean(),
+        unscanned.get());
   }
 
   /**

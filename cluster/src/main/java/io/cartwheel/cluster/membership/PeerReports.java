@@ -106,6 +106,18 @@ public final class PeerReports {
     return contains(hintsForUs, partition);
   }
 
+  /** Whether this peer has yet to scan its rows of the partition, after a start. */
+  public boolean isScanning(NodeName peer, int partition) {
+    Heartbeat heartbeat = last.get(peer);
+    return heartbeat != null && contains(heartbeat.unscanned(), partition);
+  }
+
+  /** How many partitions this peer has yet to scan. */
+  int unscannedOf(NodeName peer) {
+    Heartbeat heartbeat = last.get(peer);
+    return heartbeat == null ? 0 : BitSet.valueOf(heartbeat.unscanned()).cardinality();
+  }
+
   /** Whether this peer holds a hint of this partition for anybody, or rows that others own. */
   boolean isHandingOn(NodeName peer, int partition) {
     Heartbeat heartbeat = last.get(peer);

@@ -133,6 +133,7 @@ public sealed interface Control extends Message {
    * @param keyspaces null without a table
    * @param isDrained whether others are to coordinate writes until further notice
    * @param isInSync whether none of its replicas may have missed a write
+   * @param unscanned the partitions that it cannot compare yet; from cluster version 3 on
    */
   record Heartbeat(
       NodeName from,
@@ -147,7 +148,8 @@ public sealed interface Control extends Message {
       byte[] applicationState,
       @Nullable KeyspaceReport keyspaces,
       boolean isDrained,
-      boolean isInSync)
+      boolean isInSync,
+      byte[] unscanned)
       implements Control {
     /** Of a node without a table. */
     public Heartbeat(
@@ -174,7 +176,8 @@ public sealed interface Control extends Message {
           applicationState,
           null,
           false,
-          false);
+          false,
+          new byte[0]);
     }
   }
 

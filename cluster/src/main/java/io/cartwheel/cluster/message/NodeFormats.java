@@ -37,6 +37,12 @@ import java.util.TreeMap;
 
 /** The binary forms of what nodes say about themselves and the ring. */
 final class NodeFormats {
+  // The bits of a heartbeat's last flags.
+  private static final int IN_SYNC = 1;
+  private static final int SCANNING = 2;
+
+  private static final byte[] NO_PARTITIONS = {};
+
   /** Tags never change; those of removed types are not used again. */
   static final List<Format<?>> ALL =
       List.of(
@@ -144,37 +150,14 @@ final class NodeFormats {
           new Format<>(
               18,
               Heartbeat.class,
-              (out, m) -> {
-                RingCodec.writeName(out, m.from());
-                out.writeLong(m.losses()).writeBytes(m.hintsForYou()).writeBytes(m.handingOn());
-                out.writeBoolean(m.diskLow());
-                out.writeBoolean(m.stopping());
-                out.writeLong(m.ring());
-                writeClock(out, m.clock());
-                out.writeLong(m.load().keys())
-                    .writeLong(m.load().bytes())
-                    .writeLong(m.load().requestsPerSecond());
-                out.writeBytes(m.applicationState()).writeBoolean(m.keyspaces() != null);
-                if (m.keyspaces() != null) {
-                  KeyspaceCodec.writeReport(out, m.keyspaces());
-                }
-                out.writeBoolean(m.isDrained()).writeBoolean(m.isInSync());
-              },
-              in ->
-                  new Heartbeat(
-                      RingCodec.readName(in),
-                      in.readLong(),
-                      in.readBytes(),
-                      in.readBytes(),
-                      in.readBoolean(),
-                      in.readBoolean(),
-                      in.readLong(),
-                      readClock(in),
-                      new Load(in.readLong(), in.readLong(), in.readLong()),
-                      in.readBytes(),
-                      in.readBoolean() ? KeyspaceCodec.readReport(in) : null,
-                      in.readBoolean(),
-                      in.readBoolean())),
+              (out, m) -> writeHeartbeat(out, m, false),
+              in -> readHeartbeat(in, IN_SYNC)),
+          new Format<>(
+                  183,
+                  Heartbeat.class,
+                  (out, m) -> writeHeartbeat(out, m, m.unscanned().length > 0),
+                  in -> readHeartbeat(in, IN_SYNC | SCANNING))
+              .since(3),
           new Format<>(
               31,
               AskEntry.class,
@@ -294,5 +277,43 @@ final class NodeFormats {
     in.readList(from -> Map.entry(from.readString(), from.readString()))
         .forEach(setting -> clusterWide.put(setting.getKey(), setting.getValue()));
     return new SharedSettings(engine, isDurable, clusterWide);
+  }
+
+  private static void writeHeartbeat(ByteWriter out, Heartbeat m, boolean withUnscanned) {
+    RingCodec.writeName(out, m.from());
+    out.writeLong(m.losses()).writeBytes(m.hintsForYou()).writeBytes(m.handingOn());
+    out.writeBoolean(m.diskLow()).writeBoolean(m.stopping()).writeLong(m.ring());
+    writeClock(out, m.clock());
+    out.writeLong(m.load().keys())
+        .writeLong(m.load().bytes())
+        .writeLong(m.load().requestsPerSecond());
+    out.writeBytes(m.applicationState()).writeBoolean(m.keyspaces() != null);
+    if (m.keyspaces() != null) {
+      KeyspaceCodec.writeReport(out, m.keyspaces());
+    }
+    out.writeBoolean(m.isDrained());
+    out.writeByte((m.isInSync() ? IN_SYNC : 0) | (withUnscanned ? SCANNING : 0));
+    if (withUnscanned) {
+      out.writeBytes(m.unscanned());
+    }
+  }
+
+  private static Heartbeat readHeartbeat(ByteReader in, int allowedFlags) {
+    int flags;
+    return new Heartbeat(
+        RingCodec.readName(in),
+        in.readLong(),
+        in.readBytes(),
+        in.readBytes(),
+        in.readBoolean(),
+        in.readBoolean(),
+        in.readLong(),
+        readClock(in),
+        new Load(in.readLong(), in.readLong(), in.readLong()),
+        in.readBytes(),
+        in.readBoolean() ? KeyspaceCodec.readReport(in) : null,
+        in.readBoolean(),
+        ((flags = in.readVarint(allowedFlags)) & IN_SYNC) != 0,
+        (flags & SCANNING) != 0 ? in.readBytes() : NO_PARTITIONS);
   }
 }

@@ -61,7 +61,7 @@ final class AdminServices {
             services.maintenance.handoff,
             services.maintenance.antiEntropy,
             inspector,
-            data.reclaimer::compact);
+            new NodeRing.Upkeep(data.reclaimer::compact, data.scrub::hurry));
   }
 
   private NodeAdmin actions(ControlPlane control, NodeServices services, MetricRegistry metrics) {

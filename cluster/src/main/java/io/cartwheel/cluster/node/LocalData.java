@@ -8,6 +8,7 @@ import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.membership.Membership;
 import io.cartwheel.cluster.memory.MemoryMetrics;
 import io.cartwheel.cluster.replica.ReplicaService;
+import io.cartwheel.cluster.replica.Scrub;
 import io.cartwheel.cluster.replica.hints.HintBudget;
 import io.cartwheel.cluster.replica.rows.RowLimits;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
@@ -32,6 +33,7 @@ final class LocalData {
   final List<Shard> shards;
   final ReplicaSyncState freshness;
   final ReplicaService replica;
+  final Scrub scrub;
 
   private final NodeSettings settings;
   private final NodePorts ports;
@@ -70,6 +72,14 @@ final class LocalData {
     metrics.register(NodeMetrics.NOT_CURRENT, (Gauge<Integer>) freshness::notCurrent);
     membership.heartbeats().reportSync(freshness::areAllCurrent);
     this.replica = replica(disk, shards, hints);
+    membership.heartbeats().reportScan(replica::unscanned);
+    metrics.register(NodeMetrics.UNSCANNED, (Gauge<Integer>) replica.scan()::partitionsLeft);
+    this.scrub =
+        new Scrub(
+            new Scrub.Settings(settings.partitions(), settings.repair().scrubIntervalMillis()),
+            new Scrub.Storage(ports.engine(), disk, control.store),
+            replica,
+            metrics);
   }
 
   private List<Shard> shards(Shard.Node common) {

@@ -288,9 +288,14 @@ public final class NettyNode implements AutoCloseable {
       log.warn("stopping although the drain has not ended in time");
     }
     node.stop(stopped::complete);
-    if (!stopped.await(patienceMillis)) {
-      // Closes the rest anyway: committed rows are safe in any case.
-      node.abandon();
+    long progress = node.stopProgress();
+    while (!stopped.await(patienceMillis)) {
+      if (progress == node.stopProgress()) {
+        // Closes the rest anyway: committed rows are safe in any case.
+        node.abandon();
+        break;
+      }
+      progress = node.stopProgress();
     }
     release();
   }

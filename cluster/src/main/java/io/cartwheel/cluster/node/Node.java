@@ -92,6 +92,7 @@ public final class Node {
     this.admin = new AdminServices(control, data, services, metrics);
     this.shards = services.router(admin::ofShard);
     outbox.routeTo(shards, services.sites);
+    data.replica.summaries().restore(settings.shared().isDurable());
   }
 
   /**
@@ -125,6 +126,7 @@ public final class Node {
             });
     shards.start();
     data.replica.start();
+    data.scrub.start();
   }
 
   /** For tests that inject a message. */
@@ -208,13 +210,15 @@ public final class Node {
 
   /**
    * Takes no more requests of clients, tells the peers, and takes none of theirs a moment later.
-   * Gives those under way the time of one request to end, commits, and drops the connections to the
-   * peers. Returns at once; loops, engine and I/O threads are the caller's to close afterwards.
+   * Gives those under way the time of one request to end, commits, drops the connections to the
+   * peers, and stores the summaries of the rows. Returns at once; loops, engine and I/O threads are
+   * the caller's to close afterwards.
    *
    * @param stopped run when that is done, on an I/O thread; never if the disk fails or hangs
    */
   public void stop(Runnable stopped) {
     services.coordinator.closeToClients();
+    data.replica.summaries().prepareToSave();
     ports
         .control()
         .execute(
@@ -244,12 +248,21 @@ public final class Node {
   }
 
   private void closeLinks(Runnable stopped) {
-    closed = true;
     outbox.close();
     if (services.sites != null) {
       services.sites.close();
     }
-    stopped.run();
+    Runnable end =
+        () -> {
+          closed = true;
+          stopped.run();
+        };
+    data.replica.summaries().save(() -> ports.io().execute(end));
+  }
+
+  /** A number that changes while {@link #stop} is storing the summaries; from any thread. */
+  long stopProgress() {
+    return data.replica.summaries().progress();
   }
 
   /** Tells the shards what membership finds. */

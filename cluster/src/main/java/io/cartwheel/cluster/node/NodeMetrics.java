@@ -11,6 +11,7 @@ import io.cartwheel.cluster.eviction.EvictionMetrics;
 import io.cartwheel.cluster.memory.MemoryMetrics;
 import io.cartwheel.cluster.metric.Metric;
 import io.cartwheel.cluster.reap.ReapMetrics;
+import io.cartwheel.cluster.replica.Scrub;
 import io.cartwheel.cluster.replica.rows.disk.StorageMetrics;
 import io.cartwheel.cluster.site.SiteMetrics;
 import io.cartwheel.cluster.transport.frame.TransportMetrics;
@@ -21,6 +22,7 @@ import java.util.stream.Stream;
 /** All metrics of a node. */
 public final class NodeMetrics {
   static final String NOT_CURRENT = "ring.partitions.not-current";
+  static final String UNSCANNED = "ring.partitions.unscanned";
   static final String WITHOUT_VOTE = "ring.partitions.without-vote";
   static final String CONFLICTS = "conflicting.keys";
   static final String CLOCK_AHEAD = "clock.ahead.ms";
@@ -35,6 +37,7 @@ public final class NodeMetrics {
               NOT_CURRENT,
               "partitions of this node that may have missed a write and wait to be"
                   + " compared with their other owners"),
+          gauge(UNSCANNED, "partitions that this node has yet to scan after its start"),
           gauge(
               WITHOUT_VOTE,
               "partitions in which this node does not count for linearizable keys until it has copied both other owners"),
@@ -66,6 +69,7 @@ public final class NodeMetrics {
               MemoryMetrics.ALL,
               RepairMetrics.ALL,
               ReapMetrics.ALL,
+              Scrub.METRICS,
               SiteMetrics.ALL,
               EvictionMetrics.ALL,
               BusMetrics.ALL,

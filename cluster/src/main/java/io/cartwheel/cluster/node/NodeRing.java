@@ -23,7 +23,10 @@ final class NodeRing implements RingView {
   private final HintsView hints;
   private final RepairView repair;
   private final Inspector inspector;
-  private final Runnable compact;
+  private final Upkeep upkeep;
+
+  /** Each begins some work on this node's storage. */
+  record Upkeep(Runnable compact, Runnable scrub) {}
 
   NodeRing(
       String clusterName,
@@ -34,7 +37,7 @@ final class NodeRing implements RingView {
       HintsView hints,
       RepairView repair,
       Inspector inspector,
-      Runnable compact) {
+      Upkeep upkeep) {
     this.clusterName = clusterName;
     this.ring = ring;
     this.membership = membership;
@@ -43,7 +46,7 @@ final class NodeRing implements RingView {
     this.hints = hints;
     this.repair = repair;
     this.inspector = inspector;
-    this.compact = compact;
+    this.upkeep = upkeep;
   }
 
   @Override
@@ -113,7 +116,12 @@ final class NodeRing implements RingView {
 
   @Override
   public void compact() {
-    compact.run();
+    upkeep.compact.run();
+  }
+
+  @Override
+  public void scrub() {
+    upkeep.scrub.run();
   }
 
   @Override

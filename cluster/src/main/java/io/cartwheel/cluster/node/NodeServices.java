@@ -44,6 +44,7 @@ final class NodeServices {
     this.evictor =
         assembly.evictor(
             requests.coordinators, maintenance.reapers, maintenance.expiries, data.disk);
+    data.replica.summaries().enlist(0, evictor.saved());
     this.coordinator =
         new ServingCoordinator(
             new ShardedCoordinator(requests.coordinators, control.ring, control.clock),

@@ -9,6 +9,7 @@ import io.cartwheel.cluster.ring.Position;
 import io.cartwheel.cluster.ring.SharedSettings;
 import io.cartwheel.cluster.transport.handshake.PeerSecurity;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The settings of a node, checked. Immutable.
@@ -204,13 +205,29 @@ public record NodeSettings(
    * @param antiEntropyIntervalMillis between two comparisons with a peer while nothing happens
    * @param reapFloorMillis a dead row is kept at least this long after its death; well above the
    *     request timeout
+   * @param scrubIntervalMillis all stored data is read once within this time; 0 for only on demand
    */
   public record Repair(
       long hintsMaxBytes,
       long hintsMaxAgeMillis,
       int antiEntropyIntervalMillis,
-      long reapFloorMillis) {
+      long reapFloorMillis,
+      long scrubIntervalMillis) {
     public static final Repair DEFAULTS = new Repair(256L << 20, 10_800_000L, 60_000, 60_000);
+
+    /** With a scrub every 14 days. */
+    public Repair(
+        long hintsMaxBytes,
+        long hintsMaxAgeMillis,
+        int antiEntropyIntervalMillis,
+        long reapFloorMillis) {
+      this(
+          hintsMaxBytes,
+          hintsMaxAgeMillis,
+          antiEntropyIntervalMillis,
+          reapFloorMillis,
+          TimeUnit.DAYS.toMillis(14));
+    }
 
     public Repair {
       if (hintsMaxBytes < 0

@@ -93,6 +93,9 @@ public interface RingView {
   /** Begins a compaction of this node's storage, and returns at once. */
   void compact();
 
+  /** Begins to read and check all that this node stores, and returns at once. */
+  void scrub();
+
   /**
    * @param reachable whether this node can reach it now; true for itself
    * @param diskLow whether it accepts no more values because its disk is low on space

@@ -273,7 +273,8 @@ record ShardAssembly(
                   replica.elements(i),
                   isAnyHandingOn);
           ReapShard reaper = new ReapShard(deadRows(), ports, settings.partitions(), reapMetrics);
-          replica.enlist(i, reaper.surveyor());
+          replica.summaries().enlist(i, reaper.schedule());
+          replica.summaries().enlist(i, reaper.cacheTombstones());
           return reaper;
         });
   }

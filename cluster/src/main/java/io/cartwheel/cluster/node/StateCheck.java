@@ -16,6 +16,7 @@ import io.cartwheel.cluster.site.SiteAdmin;
 import io.cartwheel.cluster.state.Condition;
 import io.cartwheel.cluster.state.NodeState;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -100,6 +101,7 @@ final class StateCheck implements NodeState {
       case DISK_LOW ->
           when(ring.isDiskLow(ring.self()), "stores no more values: its disk is nearly full");
       case REFILLING -> when(isRefilling(), "is still fetching its data from the other nodes");
+      case SCANNING -> data.replica.scan().progress();
       case WITHOUT_VOTE ->
           counted(
               "does not count for linearizable keys in ", withoutVote.getCount(), " partitions");
@@ -109,6 +111,14 @@ final class StateCheck implements NodeState {
               membership.heartbeats().clocks().wrong() > 0,
               "finds a member's clock off by more than clock.tolerance");
       case SITE_LAGGING -> laggingSite();
+      case SCRUB_FINDINGS ->
+          counted("has rebuilt ", data.scrub.findings(), " summaries that did not match its rows");
+      case SCRUB_OVERDUE ->
+          when(
+              data.scrub.isOverdue(),
+              "has not completed a scrub for "
+                  + TimeUnit.MILLISECONDS.toHours(data.scrub.ageMillis())
+                  + " hours");
     };
   }
 

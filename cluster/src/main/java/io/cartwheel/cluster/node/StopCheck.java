@@ -49,8 +49,11 @@ final class StopCheck {
   }
 
   private static @Nullable String troubleOf(NodeName member, Ring ring, Membership membership) {
+    int unscanned = membership.heartbeats().unscannedOf(member);
     if (!ring.isReachable(member)) {
       return "is unreachable";
+    } else if (unscanned > 0) {
+      return "is still catching up, with " + unscanned + " partitions to scan";
     } else if (ring.isStopping(member)) {
       return "is drained or stopping";
     } else if (ring.isDiskLow(member)) {

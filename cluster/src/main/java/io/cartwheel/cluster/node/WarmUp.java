@@ -16,7 +16,10 @@ record WarmUp(Ring ring, Disk disk, HashRoots roots, PeerReports reports) {
   /** A node with fewer stored bytes scans them too quickly for a drain to pay. */
   static final long LEAST_BYTES = 16 << 20;
 
-  /** Under overload hints may never end, and the stand-ins need this node's help. */
+  /**
+   * Under overload hints may never end, and the stand-ins need this node's help. The scan has no
+   * such limit: a coordinator without trees cannot get in sync, nor feed other sites.
+   */
   static final int MAX_MILLIS = 60_000;
 
   /** May wait for the disk. */
@@ -31,7 +34,7 @@ record WarmUp(Ring ring, Disk disk, HashRoots roots, PeerReports reports) {
 
   /** Whether this node has caught up, or the cluster cannot spare it. */
   boolean isOverAfter(long millis) {
-    return millis >= MAX_MILLIS
+    return (millis >= MAX_MILLIS && roots.unready().isEmpty())
         || !ring.isWhole()
         || isAnyPeerUnfit()
         || !canBeSpared()

@@ -1,9 +1,12 @@
 package io.cartwheel.cluster.reap;
 
 import io.cartwheel.cluster.replica.rows.RowWalk;
+import io.cartwheel.cluster.replica.rows.Saved;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.version.ByteReader;
+import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.Row;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -13,6 +16,8 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Takes the tombstones of caches to the {@link Reaper} where the {@link Sweeper} would come too
@@ -20,7 +25,7 @@ import java.util.concurrent.TimeUnit;
  * tombstone is due, and again until it is gone. So the work follows the number of evictions, not
  * the size of the store. What is not noted is left to the sweeper. On the shard's loop only.
  */
-final class CacheSweeper {
+final class CacheSweeper implements Saved {
   /** For about two million positions, as many rows as the reaper keeps. */
   private static final int MAX_BYTES = 16 << 20;
 
@@ -70,6 +75,9 @@ final class CacheSweeper {
   /** The latest of them for each partition. Never iterated over. */
   private final Map<Integer, Batch> latest = new LinkedHashMap<>();
 
+  /** The last one that was taken, until it has been read. */
+  private @Nullable Batch visited;
+
   private long bytes;
   private boolean isRunning;
 
@@ -86,27 +94,36 @@ final class CacheSweeper {
     if (shard.ring().table() != null) {
       Owners owners = shard.ring().ownersOf(key);
       if (owners.ownPlace() == 0) {
-        note(owners.partition(), key.position());
+        note(owners.partition(), key.position(), shard.nanos());
+        wake();
       }
     }
   }
 
-  private void note(int partition, long position) {
+  private void note(int partition, long position, long nowNanos) {
     if (bytes >= MAX_BYTES) {
       return;
     }
     Batch batch = latest.get(partition);
     if (batch == null
         || batch.count == Batch.MAX_POSITIONS
-        || shard.nanos() - batch.begunNanos >= floorNanos) {
-      batch = new Batch(partition, shard.nanos());
+        || nowNanos - batch.begunNanos >= floorNanos) {
+      batch = new Batch(partition, nowNanos);
       latest.put(partition, batch);
       batches.add(batch);
     }
     bytes -= batch.sizeBytes();
     batch.add(position);
     bytes += batch.sizeBytes();
-    if (!isRunning) {
+  }
+
+  @Override
+  public void onStart() {
+    wake();
+  }
+
+  private void wake() {
+    if (!isRunning && !batches.isEmpty()) {
       isRunning = true;
       stepLater();
     }
@@ -117,6 +134,7 @@ final class CacheSweeper {
   }
 
   private void step() {
+    visited = null;
     Batch batch = batches.peek();
     if (batch == null) {
       isRunning = false;
@@ -129,6 +147,7 @@ final class CacheSweeper {
       batches.remove();
       latest.remove(batch.partition, batch);
       bytes -= batch.sizeBytes();
+      visited = batch;
       visit(batch);
     }
   }
@@ -166,7 +185,7 @@ final class CacheSweeper {
       Owners owners = shard.ring().ownersOf(found.id());
       if (owners.ownPlace() >= 0 && shard.ring().isCached(found.id())) {
         // A reaping can be given up at any step.
-        note(partition, found.id().position());
+        note(partition, found.id().position(), shard.nanos());
         Row row = found.row().row();
         if (rules.of(row, nowMillis) == DeadRows.Fate.REAP) {
           byCopies
@@ -176,5 +195,29 @@ final class CacheSweeper {
       }
     }
     byCopies.forEach((copies, rows) -> reaper.reap(partition, copies, rows, true));
+  }
+
+  @Override
+  public String name() {
+    return "cache-tombstones";
+  }
+
+  @Override
+  public boolean save(int piece, ByteWriter out) {
+    for (Batch batch : Stream.concat(Stream.ofNullable(visited), batches.stream()).toList()) {
+      out.writeVarint(batch.partition).writeVarint(batch.count);
+      Arrays.stream(batch.positions, 0, batch.count).forEach(out::writeLong);
+    }
+    return true;
+  }
+
+  @Override
+  public void restore(int piece, ByteReader in) {
+    while (in.remaining() > 0) {
+      int partition = in.readVarint(Integer.MAX_VALUE);
+      for (int left = in.readCount(Long.BYTES); left > 0; left--) {
+        note(partition, in.readLong(), shard.clock().monotonicNanos());
+      }
+    }
   }
 }

@@ -109,6 +109,9 @@ public final class ExpiryShard implements ShardService, RowStore.Listener {
   }
 
   private void step() {
+    if (due.isEmpty()) {
+      index.onVisited();
+    }
     index.rebuildIfMostlyGarbage();
     if (ports.isSettlingBusy().getAsBoolean()) {
       shard.loop().schedule(1, this::step);

@@ -1,7 +1,8 @@
 package io.cartwheel.cluster.reap;
 
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.replica.rows.RowSurvey;
+import io.cartwheel.cluster.replica.rows.Saved;
+import io.cartwheel.cluster.replica.rows.Summarizer;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.ShardService;
@@ -15,7 +16,7 @@ public final class ReapShard implements ShardService {
   private final CacheSweeper cacheSweeper;
   private final Reaper reaper;
 
-  /** Registers with the rows. The caller has the {@link #surveyor} take part in the first scan. */
+  /** Registers with the rows. The caller has the {@link #schedule} take part in the first scan. */
   public ReapShard(DeadRows deadRows, ReapPorts ports, int partitions, ReapMetrics metrics) {
     this.schedule = new SweepSchedule(deadRows, ports.shard(), ports.walk(), partitions);
     ports.rows().listen(schedule);
@@ -24,9 +25,14 @@ public final class ReapShard implements ShardService {
     this.cacheSweeper = new CacheSweeper(deadRows, ports, reaper, sweeper);
   }
 
-  /** Finds out which partitions have something due. */
-  public RowSurvey.Surveyor surveyor() {
+  /** Knows which partitions have something due. */
+  public Summarizer schedule() {
     return schedule;
+  }
+
+  /** Knows where the tombstones of caches are. */
+  public Saved cacheTombstones() {
+    return cacheSweeper;
   }
 
   /** A key of a cache has a row without a value. On the shard's loop. */

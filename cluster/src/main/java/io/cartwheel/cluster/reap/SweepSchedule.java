@@ -3,16 +3,20 @@ package io.cartwheel.cluster.reap;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.replica.rows.RowSurvey;
 import io.cartwheel.cluster.replica.rows.RowWalk;
+import io.cartwheel.cluster.replica.rows.Summarizer;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.PrefixMap;
 import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.version.ByteReader;
+import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.Lifetimes;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.Arrays;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * only its index tells whether it needs care, and again when a field expires. Strings that expire
  * are left to the expiry index. On the shard's loop only.
  */
-final class SweepSchedule implements RowStore.Listener, RowSurvey.Surveyor {
+final class SweepSchedule implements RowStore.Listener, Summarizer {
   private static final long NOW = 0;
 
   private static final class OfPartition {
@@ -174,41 +178,107 @@ final class SweepSchedule implements RowStore.Listener, RowSurvey.Surveyor {
     OfPartition of = of(partition);
     count(of, -of.deadRows);
     of.isCounted = false;
-    return new Found(partition) {
+    Found found = new Found();
+    return new RowSurvey.Summary() {
+      @Override
+      public void add(EntryId id, Row row) {
+        found.add(id, row);
+      }
+
+      @Override
+      public void afterLastRow() {
+        found.hasCollections = found.hasCollections || walk.hasOrphans(partition, partitions);
+      }
+
       @Override
       public void complete() {
-        of.deadRows += dead;
+        of.deadRows += found.dead;
         of.isCounted = true;
         deadRows += of.deadRows;
-        of.purgeMillis = Math.min(of.purgeMillis, earliestPurgeMillis);
-        of.tendMillis = hasCollections ? NOW : of.tendMillis;
+        of.purgeMillis = Math.min(of.purgeMillis, found.earliestPurgeMillis);
+        of.tendMillis = found.hasCollections ? NOW : of.tendMillis;
       }
     };
   }
 
   /** What a snapshot of a partition holds. */
-  private abstract class Found implements RowSurvey.Summary {
-    private final int partition;
+  private final class Found {
     long dead;
     long earliestPurgeMillis = Lifetimes.NEVER;
     boolean hasCollections;
 
-    Found(int partition) {
-      this.partition = partition;
-    }
-
-    @Override
-    public void add(EntryId id, Row row) {
+    void add(EntryId id, Row row) {
       hasCollections |= isOfCollection(id, row);
       if (isDead(row)) {
         dead++;
         earliestPurgeMillis = Math.min(earliestPurgeMillis, purgeMillis(id, row));
       }
     }
+  }
 
-    @Override
-    public void afterLastRow() {
-      hasCollections = hasCollections || walk.hasOrphans(partition, partitions);
+  @Override
+  public String name() {
+    return "sweeps";
+  }
+
+  @Override
+  public boolean knows(int partition) {
+    return of(partition).isCounted;
+  }
+
+  @Override
+  public boolean save(int piece, ByteWriter out) {
+    followCaches();
+    out.writeLong(rules.graceMillis()).writeLong(rules.floorMillis());
+    for (OfPartition of : all) {
+      out.writeBoolean(of.isCounted).writeLong(of.deadRows).writeLong(of.purgeMillis);
+      out.writeLong(of == walked ? NOW : of.tendMillis);
     }
+    return true;
+  }
+
+  @Override
+  public void restore(int piece, ByteReader in) {
+    followCaches();
+    long graceMillis = in.readLong();
+    long floorMillis = in.readLong();
+    boolean isSooner = rules.graceMillis() < graceMillis || rules.floorMillis() < floorMillis;
+    for (OfPartition of : all) {
+      of.isCounted = in.readBoolean();
+      count(of, in.readLong());
+      long purgeMillis = in.readLong();
+      of.purgeMillis = isSooner ? NOW : purgeMillis;
+      of.tendMillis = in.readLong();
+    }
+  }
+
+  /** Also makes values due that the expiry index should have removed long ago. */
+  @Override
+  public Check check(int partition) {
+    followCaches();
+    CacheRules rulesBefore = cacheRules;
+    OfPartition of = of(partition);
+    long expectedDead = of.deadRows;
+    long expectedMillis = of == walked || of.tendMillis == NOW ? NOW : of.purgeMillis;
+    long overdueMillis = shard.hybrid().expiry().nowMillis() - rules.floorMillis();
+    Found found = new Found();
+    return new Check() {
+      private boolean hasOverdueValue;
+
+      @Override
+      public void add(EntryId id, Row row) {
+        found.add(id, row);
+        hasOverdueValue |= rules.hasBytesToStrip(row, overdueMillis);
+      }
+
+      @Override
+      public boolean agrees() {
+        followCaches();
+        of.tendMillis = hasOverdueValue ? NOW : of.tendMillis;
+        return found.dead == expectedDead
+            && (expectedMillis <= found.earliestPurgeMillis
+                || !Objects.equals(rulesBefore, cacheRules));
+      }
+    };
   }
 }

@@ -186,7 +186,7 @@ final class Sweeper {
     changing = 1 + slice.collections().size();
     garbage = 0;
     int sliceRows = slice.rows();
-    afterSlice = () -> pause(sliceRows);
+    afterSlice = slice.next() == null ? () -> endWalk(sliceRows) : () -> pause(sliceRows);
     slice.collections().forEach((key, head) -> elements.tend(key, head, this::onTended));
     for (RowWalk.Found found : slice.found()) {
       look(found, nowMillis, toReap);
@@ -204,10 +204,17 @@ final class Sweeper {
     onChanged();
   }
 
+  /** A collection is at rest only once its index is stored as it was seen. */
+  private void endWalk(int sliceRows) {
+    rows.then(
+        Durability.BUFFERED,
+        () -> {
+          schedule.onWalkEnded();
+          pause(sliceRows);
+        });
+  }
+
   private void pause(int sliceRows) {
-    if (from == null) {
-      schedule.onWalkEnded();
-    }
     hasPassFoundGarbage |= garbage > 0;
     isHurrying = garbage > 0 && garbage * ROWS_PER_GARBAGE >= sliceRows;
     // An idle node makes no garbage.

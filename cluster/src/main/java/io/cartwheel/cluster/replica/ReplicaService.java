@@ -19,6 +19,7 @@ import io.cartwheel.cluster.replica.rows.RowLimits;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.replica.rows.RowSurvey;
 import io.cartwheel.cluster.replica.rows.RowWalk;
+import io.cartwheel.cluster.replica.rows.Saved;
 import io.cartwheel.cluster.replica.rows.ShortRows;
 import io.cartwheel.cluster.replica.rows.StoredIds;
 import io.cartwheel.cluster.replica.rows.StoredIndexes;
@@ -46,19 +47,22 @@ import java.util.function.LongConsumer;
  * the shard whose number is p modulo the number of shards.
  */
 public final class ReplicaService {
+  private static final byte[] NONE = {};
+
   private final List<ShardRows> shards = new ArrayList<>();
   private final List<ShardService> liveKeys = new ArrayList<>();
   private final Syncer syncer;
   private final HashRoots roots;
+  private final StartScan scan;
+  private final Summaries summaries;
 
   private record ShardRows(
       EventLoop loop,
       RowStore rows,
       ReplicaShard replica,
       RowSurvey survey,
-      List<RowSurvey.Surveyor> surveyors,
+      ShardSummaries derived,
       StoredIds ids,
-      StoredIndexes indexes,
       LiveCounts counts,
       RowWalk walk,
       Hints hints,
@@ -127,7 +131,12 @@ public final class ReplicaService {
       rows.listen(shortRows);
       rows.readManyAtOnce(shortRows::isShort);
       LiveCounts counts =
-          new LiveCounts(shard.share(), settings.partitions(), loop, shard.ring().keyspaces());
+          new LiveCounts(
+              shard.share(),
+              settings.partitions(),
+              loop,
+              shard.ring().keyspaces(),
+              clock.expiry()::nowMillis);
       rows.listen(counts);
       Hints hints = new Hints(shard, settings.partitions(), rows, disk, budget);
       rows.listen(hints);
@@ -164,6 +173,8 @@ public final class ReplicaService {
           new ConflictIndex(shard, settings.partitions(), survey, disk, limits.conflictBytes());
       rows.listen(conflicts);
       ExpiryIndex expiries = new ExpiryIndex(shard, settings.partitions(), disk, rows, survey);
+      ShardSummaries derived = new ShardSummaries(shard, rows, survey);
+      List.of(counts, ids, shortRows, trees, expiries, conflicts, indexes).forEach(derived::add);
       shards.add(
           new ShardRows(
               loop,
@@ -171,9 +182,8 @@ public final class ReplicaService {
               new ReplicaShard(
                   shard, disk, rows, hints, counts, inSync, settings.oldestMergeMillis()),
               survey,
-              new ArrayList<>(List.of(counts, ids, shortRows, trees, expiries, conflicts)),
+              derived,
               ids,
-              indexes,
               counts,
               new RowWalk(rows, disk, loop),
               hints,
@@ -185,6 +195,9 @@ public final class ReplicaService {
               versions,
               transactions));
     }
+    List<ShardSummaries> derived = shards.stream().map(ShardRows::derived).toList();
+    this.scan = new StartScan(derived, settings.partitions(), of.get(0).clock());
+    this.summaries = new Summaries(derived, scan, disk);
     List<LiveCounts> counts = shards.stream().map(ShardRows::counts).toList();
     LiveKeys keys = new LiveKeys(settings.partitions(), counts, disk);
     of.forEach(shard -> liveKeys.add(keys.part(shard, random.split())));
@@ -200,26 +213,40 @@ public final class ReplicaService {
     caches.addShard(loop, () -> elements.shrink() || rows.records().shrink());
   }
 
-  /** Has one more take part in the scan of a shard's rows; before the start. */
-  public void enlist(int shard, RowSurvey.Surveyor surveyor) {
-    shards.get(shard).surveyors.add(surveyor);
+  public Summaries summaries() {
+    return summaries;
+  }
+
+  List<ShardSummaries> derived() {
+    return shards.stream().map(ShardRows::derived).toList();
+  }
+
+  /** The partitions that have no hash trees yet, as a bitmap; from any thread. */
+  public byte[] unscanned() {
+    return scan.partitionsLeft() == 0 ? NONE : roots.unready().toByteArray();
+  }
+
+  public StartScan scan() {
+    return scan;
   }
 
   /**
-   * Starts to sync once a second, and to scan the stored rows. Surveys that the first shard's
-   * services have asked for by now, at any shard, share that scan. From any thread; call once.
+   * Starts to sync once a second, and to scan the rows that lack a summary. Surveys that the first
+   * shard's services have asked for by now, at any shard, share that scan. From any thread; call
+   * once.
    */
   public void start() {
     syncer.start();
     shards
         .get(0)
         .loop
-        .execute(() -> shards.forEach(shard -> shard.loop.execute(() -> scan(shard))));
+        .execute(
+            () -> shards.forEach(shard -> shard.loop.execute(() -> startShard(shard.derived))));
   }
 
-  private static void scan(ShardRows shard) {
-    shard.indexes.scan();
-    shard.survey.start(shard.surveyors);
+  private void startShard(ShardSummaries shard) {
+    shard.saved.forEach(Saved::onStart);
+    scan.start(shard);
     shard.survey.walker().release();
   }
 
@@ -264,6 +291,7 @@ public final class ReplicaService {
   /** Other keyspaces are in effect; on the shard's loop. */
   public void onKeyspaces(int shard, Keyspaces before, Keyspaces after) {
     ShardRows parts = shards.get(shard);
+    parts.derived.keyspaces = after;
     parts.rows.onKeyspaces(after);
     parts.trees.onKeyspaces(after);
     if (before.anyKey(after, (old, next) -> old.conflicts() != next.conflicts())) {

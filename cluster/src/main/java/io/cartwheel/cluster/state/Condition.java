@@ -19,7 +19,7 @@ public enum Condition {
       Severity.MAINTENANCE,
       "Warming up",
       "warming up after a start",
-      "Wait: it is ready within a minute."),
+      "Wait: it is ready within a minute, or after a crash once it has scanned its rows."),
   DRAINED(
       Severity.MAINTENANCE,
       "Drained",
@@ -90,6 +90,11 @@ public enum Condition {
       "Refilling",
       "filling an empty data directory",
       "Keep the other nodes up until that has ended; RING SYNC shows the progress."),
+  SCANNING(
+      Severity.WARNING,
+      "Scanning",
+      "scanning stored rows after a start",
+      "Keep the other nodes up until that has ended."),
   WITHOUT_VOTE(
       Severity.WARNING,
       "No vote",
@@ -109,7 +114,17 @@ public enum Condition {
       Severity.WARNING,
       "Site lags",
       "holding writes that another site lacks; see RING SITE STATUS",
-      "RING SITE STATUS shows which, and why. Tombstones are kept until it is back or removed.");
+      "RING SITE STATUS shows which, and why. Tombstones are kept until it is back or removed."),
+  SCRUB_FINDINGS(
+      Severity.WARNING,
+      "Scrub findings",
+      "reporting findings of the scrub",
+      "Check its log, disk and memory. A RING SCRUB without findings clears this."),
+  SCRUB_OVERDUE(
+      Severity.WARNING,
+      "Scrub overdue",
+      "behind with the scrub",
+      "It is catching up. If that lasts, relieve its disk, or raise scrub.interval.");
 
   private final Severity severity;
   private final String label;

@@ -1,9 +1,11 @@
 package io.cartwheel.cluster.node;
 
+import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.storage.Durability;
 import io.cartwheel.storage.StorageEngine;
 import io.cartwheel.storage.StorageIterator;
 import io.cartwheel.storage.Table;
+import io.cartwheel.storage.UnavailableException;
 import io.cartwheel.storage.WriteBatch;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,6 +25,9 @@ final class StallingEngine implements StorageEngine {
 
   /** How many walks have begun. */
   final AtomicInteger walks = new AtomicInteger();
+
+  /** Whether walks over rows find the engine unreachable. */
+  volatile boolean refusesWalks;
 
   /** How often a key has been searched for. */
   final AtomicInteger gets = new AtomicInteger();
@@ -63,7 +68,31 @@ final class StallingEngine implements StorageEngine {
   @Override
   public StorageIterator iterate(Table table, byte[] from, byte[] to) {
     walks.incrementAndGet();
-    return engine.iterate(table, from, to);
+    StorageIterator entries = engine.iterate(table, from, to);
+    return new StorageIterator() {
+      @Override
+      public boolean next() {
+        if (refusesWalks && table.equals(NodeStore.ROWS)) {
+          throw new UnavailableException("the test holds the walk up", null);
+        }
+        return entries.next();
+      }
+
+      @Override
+      public byte[] key() {
+        return entries.key();
+      }
+
+      @Override
+      public byte[] value() {
+        return entries.value();
+      }
+
+      @Override
+      public void close() {
+        entries.close();
+      }
+    };
   }
 
   @Override

@@ -92,7 +92,7 @@ class ReaperTest {
             new ReapMetrics(metrics));
     shard.loop.execute(reaper::start);
     shard.loop.execute(
-        () -> shard.survey(ring.table().partitions()).start(List.of(reaper.surveyor())));
+        () -> shard.survey(ring.table().partitions()).start(List.of(reaper.schedule())));
   }
 
   @Test

@@ -32,7 +32,11 @@ public final class ReplicaPieces {
     Hints hints = hints(on, shard, new HintBudget(1 << 20, on.time, on.metrics));
     LiveCounts unsurveyed =
         new LiveCounts(
-            shard.share(), shard.ring().table().partitions(), on.loop, shard.ring().keyspaces());
+            shard.share(),
+            shard.ring().table().partitions(),
+            on.loop,
+            shard.ring().keyspaces(),
+            () -> 0);
     return new ReplicaShard(shard, on.disk, on.rows, hints, unsurveyed, inSync, oldestMergeMillis);
   }
 

@@ -94,4 +94,9 @@ public final class RowProbe {
   public static StoredRow row(byte[] stored) {
     return Disk.decode(stored);
   }
+
+  /** Whether an entry is one of the summaries of a clean stop, or their mark. */
+  public static boolean isSummary(Table table, byte[] key) {
+    return table.equals(NodeStore.EXPIRIES) && key[0] == (byte) 0xf0;
+  }
 }

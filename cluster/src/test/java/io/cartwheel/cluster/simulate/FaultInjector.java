@@ -59,6 +59,7 @@ final class FaultInjector {
 
   private static final int COMMITS_ONE_IN = 6;
   private static final int REQUESTS_ONE_IN = 40;
+  private static final int SUMMARIES_ONE_IN = 6;
 
   private final Plan plan;
   private final SimulatedTime time;
@@ -78,6 +79,7 @@ final class FaultInjector {
 
   private boolean storm;
   private int aimed;
+  private long summaryNanos;
   private boolean ended;
 
   /** Which storm or lull it is: what one has planned the next forgets. */
@@ -283,6 +285,31 @@ final class FaultInjector {
         random.nextLong(random.nextBoolean() ? 1 : 3 * MILLI),
         () -> ifIn(present, () -> strike(fault, target, present)));
     return true;
+  }
+
+  /** Storing or removing the summaries takes moments, so some of those writes attract a crash. */
+  void onSummaryChanged(Machine machine) {
+    boolean isNewBatch = summaryNanos != time.monotonicNanos();
+    summaryNanos = time.monotonicNanos();
+    if (!isNewBatch
+        || !storm
+        || !plan.has(Fault.CRASH)
+        || !mayFail(machine)
+        || random.nextInt(SUMMARIES_ONE_IN) > 0) {
+      return;
+    }
+    long process = machine.process();
+    Runnable crash =
+        () -> {
+          if (machine.process() == process && machine.isRunning()) {
+            log.accept("crash at " + machine + ", as it stops or starts");
+            counts.add(Fault.CRASH);
+            calm.disturb(0);
+            stop(Fault.CRASH, machine, random.nextLong(20, 500));
+          }
+        };
+    int present = season;
+    time.after(random.nextLong(random.nextBoolean() ? 1 : 20 * MILLI), () -> ifIn(present, crash));
   }
 
   private boolean mayFail(Machine machine) {

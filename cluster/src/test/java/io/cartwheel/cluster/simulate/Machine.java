@@ -279,6 +279,9 @@ final class Machine {
             cause -> around.onDiskFailed.run());
     node = started;
     started.start();
+    if (process > 1) {
+      started.ring().scrub();
+    }
   }
 
   private DiskSpace.Reading space() {
@@ -424,7 +427,15 @@ final class Machine {
     return keys;
   }
 
+  /** The scrub compares the summaries, restored or scanned, with the rows. */
+  private void checkSummaries() {
+    if (gauge("scrub.findings") > 0) {
+      throw new Violation(this + " has had summaries that differ from a fresh scan");
+    }
+  }
+
   private void end() {
+    checkSummaries();
     loops.forEach(FakeEventLoop::stop);
     control.stop();
     engine.abandon();
@@ -481,6 +492,7 @@ final class Machine {
 
   /** What should be gone once all is quiet, in words; null where nothing is left. */
   String leftovers() {
+    checkSummaries();
     String left = NodeProbe.leftovers(node);
     long waiting = metrics.counter("storage.waiting").getCount();
     return left == null && waiting > 0 ? waiting + " operations wait for rows" : left;

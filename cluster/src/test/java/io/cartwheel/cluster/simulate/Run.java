@@ -485,6 +485,9 @@ final class Run implements Disks {
             hybridMillis() - RowProbe.hintMadeMillis(before));
       }
     }
+    if (RowProbe.isSummary(table, rowKey)) {
+      faults.onSummaryChanged(machines.get(node));
+    }
     if (!table.equals(RowProbe.ROWS)) {
       return;
     }

@@ -52,7 +52,7 @@ final class DoctorCommand implements Callable<Integer> {
     }
     Map<String, List<Finding>> checks = Doctor.examine(survey, clusterWideSettings.get());
     checks.put("keyspaces", checkPrefixes());
-    System.out.println(isJson ? json(checks) : survey.summary() + "\n\n" + text(checks));
+    System.out.println(isJson ? json(checks) : survey.summary() + "\n\n" + text(checks, survey));
     return count(checks, Severity.FAILURE) == 0 ? 0 : UserError.OTHER;
   }
 
@@ -69,7 +69,7 @@ final class DoctorCommand implements Callable<Integer> {
     }
   }
 
-  private static String text(Map<String, List<Finding>> checks) {
+  private static String text(Map<String, List<Finding>> checks, Survey survey) {
     StringBuilder text = new StringBuilder();
     checks.forEach(
         (check, findings) -> {
@@ -81,8 +81,12 @@ final class DoctorCommand implements Callable<Integer> {
             text.append(row("", "", "-> " + finding.advice()));
           }
         });
-    return "%s\nfailures: %d, warnings: %d"
-        .formatted(text, count(checks, Severity.FAILURE), count(checks, Severity.WARNING));
+    return "%s\n%sfailures: %d, warnings: %d"
+        .formatted(
+            text,
+            survey.oldestScrub(),
+            count(checks, Severity.FAILURE),
+            count(checks, Severity.WARNING));
   }
 
   private static String row(String check, String verdict, String text) {

@@ -110,7 +110,9 @@ public final class NodeReporter implements Inspector.Reporter {
         ring.repair().notCurrent(),
         metric("antientropy.rows"),
         importStatus(),
-        state.byCode());
+        state.byCode(),
+        new Reports.ScrubStatus(
+            metric("scrub.age.ms"), metric("scrub.percent"), metric("scrub.findings")));
   }
 
   private @Nullable Map<String, String> importStatus() {

@@ -39,6 +39,7 @@ final class Reports {
    * @param reasons as {@link NodeState#byCode}
    * @param conflicts keys with siblings of which it is the first reachable owner
    * @param importStatus the first line of RING IMPORT STATUS; null if it has run no import
+   * @param scrub null from a node up to release 1.1.0
    */
   record NodeStatus(
       String version,
@@ -53,7 +54,8 @@ final class Reports {
       int partitionsNotCurrent,
       long rowsRepaired,
       @Nullable Map<String, String> importStatus,
-      @Nullable Map<String, String> reasons) {
+      @Nullable Map<String, String> reasons,
+      @Nullable ScrubStatus scrub) {
     NodeState state() {
       return ReportedState.withUnready(
           reasons == null ? this::ofEarlierRelease : NodeState.ofCodes(reasons), unavailable);
@@ -66,6 +68,9 @@ final class Reports {
       return holds ? "is " + condition.summary() : null;
     }
   }
+
+  /** As the metrics of the scrub. */
+  record ScrubStatus(long ageMillis, long percent, long findings) {}
 
   record SlowCommand(String node, long timeMillis, long micros, List<Bytes> words, String client) {}
 

@@ -35,7 +35,7 @@ final class StateFindings {
 
   private static String checkOf(Condition condition) {
     return switch (condition) {
-      case DISK_LOW, STORAGE_STALLED, STORAGE_UNREACHABLE -> "disk";
+      case DISK_LOW, STORAGE_STALLED, STORAGE_UNREACHABLE, SCRUB_FINDINGS, SCRUB_OVERDUE -> "disk";
       case KEYS_BLOCKED, WITHOUT_VOTE -> "linearizable";
       case SITE_FILLING, SITE_INCOMPLETE, SITE_REMOVED, SITE_LAGGING -> "sites";
       case SETTINGS_DIFFER -> "settings";

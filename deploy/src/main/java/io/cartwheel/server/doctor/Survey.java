@@ -14,6 +14,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The state of a cluster, as its nodes report it.
@@ -91,6 +92,20 @@ public record Survey(List<Fields> ring, List<NodeReport> nodes, Map<String, Stri
     return "cluster %s: %d of %d nodes answered"
         .formatted(
             nodes.get(0).info().text("cluster_name"), nodes.size(), nodes.size() + silent.size());
+  }
+
+  /** One line on the node whose scrub ended longest ago; empty if none has a scrub. */
+  public String oldestScrub() {
+    return nodes.stream()
+        .filter(node -> !node.info().text("scrub_age_ms").isEmpty())
+        .max(Comparator.comparingLong(node -> node.info().number("scrub_age_ms")))
+        .map(
+            node ->
+                "oldest scrub: %d h, at %s\n"
+                    .formatted(
+                        TimeUnit.MILLISECONDS.toHours(node.info().number("scrub_age_ms")),
+                        node.name()))
+        .orElse("");
   }
 
   /** The lines of the ring without the nodes that wait to join. */

@@ -283,6 +283,12 @@ public final class SettingTable {
               100,
               DAY_MILLIS,
               "time between two routine hash tree comparisons with a peer"),
+          duration(
+              "scrub.interval",
+              "14d",
+              0,
+              YEAR_MILLIS,
+              "time within which the scrub reads and checks all stored data; 0 for only at RING SCRUB"),
           clusterWide(
               duration(
                   "reap.floor",

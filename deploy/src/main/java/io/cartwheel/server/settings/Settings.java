@@ -284,7 +284,8 @@ public final class Settings {
             (Long) Setting.value(values, "hints.max-bytes"),
             (Long) Setting.value(values, "hints.max-age"),
             number("antientropy.interval"),
-            (Long) Setting.value(values, "reap.floor")));
+            (Long) Setting.value(values, "reap.floor"),
+            (Long) Setting.value(values, "scrub.interval")));
   }
 
   /** What the node tells its peers. Taken from {@link #shown}, which has no secrets. */

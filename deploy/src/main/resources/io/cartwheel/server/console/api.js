@@ -15,6 +15,7 @@
  * @property {number} partitionsNotCurrent
  * @property {number} rowsRepaired
  * @property {Record<string, string> | null} importStatus
+ * @property {{ageMillis: number, percent: number, findings: number} | null} scrub
  */
 
 /**

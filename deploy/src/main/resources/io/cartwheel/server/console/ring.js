@@ -120,6 +120,7 @@ function nodeTable(cluster, selected, filter) {
           : "–",
       ),
       h("td", {}, diskMeter(node)),
+      h("td", number, scrubAge(node)),
       h("td", number, node.status ? duration(1000 * node.status.upSeconds) : "–"),
       h("td", {}, muted(node.status?.version ?? "–")),
     );
@@ -127,13 +128,24 @@ function nodeTable(cluster, selected, filter) {
   const headings = [
     ["Node", "State", ...(hasRacks ? ["Rack"] : [])].map((name) => h("th", {}, name)),
     ["Partitions", "Keys", "Data"].map((name) => h("th", number, name)),
-    [h("th", {}, "Load"), h("th", {}, "Disk"), h("th", number, "Uptime"), h("th", {}, "Version")],
+    [h("th", {}, "Load"), h("th", {}, "Disk"), h("th", number, "Scrub age")],
+    [h("th", number, "Uptime"), h("th", {}, "Version")],
   ];
   return rows.length > 0 ? table("Nodes", headings.flat(), rows) : emptyState("No node matches");
 }
 
 /** @type {(label: string, value: number, max: number, text: string, tone?: string) => HTMLElement} */
 const meter = (label, value, max, text, tone) => h("span", { class: "meter" }, bar(label, value, max, tone), text);
+
+/** @param {ClusterNode} node */
+function scrubAge({ status }) {
+  if (!status?.scrub) {
+    return "–";
+  }
+  const { ageMillis, percent, findings } = status.scrub;
+  const title = `The current round is at ${percent} %. Findings: ${count(findings)}.`;
+  return h("span", { title }, duration(ageMillis));
+}
 
 /** @param {ClusterNode} node */
 function diskMeter({ status, diskLow }) {

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class ClusterHealthTest {
   private static final NodeStatus WELL =
-      new NodeStatus("1", 1, null, 0, 1, 1, false, 0, 0, 0, 0, null, null);
+      new NodeStatus("1", 1, null, 0, 1, 1, false, 0, 0, 0, 0, null, null, null);
 
   private static ClusterNode node(String name, String role, boolean isUp, boolean diskLow) {
     return new ClusterNode(name, "", role, isUp, diskLow, 1, 0, 0, 0, isUp ? WELL : null, null);
@@ -72,7 +72,8 @@ class ClusterHealthTest {
         DrainAdmin.WARMING_UP + "| warming up after a start."
       })
   void drainedNode_isAWarning_atItselfAndAtOthers(String state, String text) {
-    NodeStatus drained = new NodeStatus("1", 1, state, 0, 1, 1, false, 0, 0, 0, 0, null, null);
+    NodeStatus drained =
+        new NodeStatus("1", 1, state, 0, 1, 1, false, 0, 0, 0, 0, null, null, null);
     List<ClusterNode> nodes = nodes(2, 0);
     nodes.add(new ClusterNode("n2", "", "member", true, false, 1, 0, 0, 0, drained, null));
     ClusterHealth expected = new ClusterHealth(Level.WARNING, "Node n2 is " + text, List.of());
@@ -99,7 +100,7 @@ class ClusterHealthTest {
   private static ClusterNode nodeWith(Condition condition) {
     NodeStatus status =
         new NodeStatus(
-            "1", 1, null, 0, 1, 1, false, 0, 0, 0, 0, null, Map.of(condition.code(), "why"));
+            "1", 1, null, 0, 1, 1, false, 0, 0, 0, 0, null, Map.of(condition.code(), "why"), null);
     return new ClusterNode("x", "", "member", true, false, 1, 0, 0, 0, status, null);
   }
 

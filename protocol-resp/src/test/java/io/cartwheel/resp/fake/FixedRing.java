@@ -44,6 +44,7 @@ public final class FixedRing implements RingView {
   public final Map<NodeName, byte[]> applicationStates = new ConcurrentHashMap<>();
 
   public int compactions;
+  public int scrubs;
   public volatile ConflictsView conflicts =
       (database, cursor, limit, done) ->
           done.accept(new Result<>(new ConflictPage(List.of(), ConflictPage.END), null));
@@ -218,6 +219,11 @@ public final class FixedRing implements RingView {
   @Override
   public void compact() {
     compactions++;
+  }
+
+  @Override
+  public void scrub() {
+    scrubs++;
   }
 
   @Override

@@ -173,7 +173,7 @@ class EveryCommandRightsTest {
     for (String category : List.of("admin", "dangerous")) {
       grant("~* +@all -@" + category);
       for (String change :
-          "JOIN n,LEAVE n,REMOVE n,REPLACE a b,WEIGHT n 1,COMMIT,CLEAR,HINTS PAUSE,REPAIR,COMPACT,IMPORT STOP"
+          "JOIN n,LEAVE n,REMOVE n,REPLACE a b,WEIGHT n 1,COMMIT,CLEAR,HINTS PAUSE,REPAIR,COMPACT,SCRUB,IMPORT STOP"
               .split(",", -1)) {
         assertTrue(user.ask(("RING " + change).split(" ")).startsWith("-NOPERM"), change);
       }

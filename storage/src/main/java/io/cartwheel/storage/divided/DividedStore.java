@@ -138,6 +138,11 @@ final class DividedStore implements BackingStore {
   }
 
   @Override
+  public List<Runnable> fileChecks(Table table, byte @Nullable [] from, byte @Nullable [] to) {
+    return stores.stream().flatMap(store -> store.fileChecks(table, from, to).stream()).toList();
+  }
+
+  @Override
   public long compactionRoomBytes() {
     return stores.stream().mapToLong(BackingStore::compactionRoomBytes).sum();
   }

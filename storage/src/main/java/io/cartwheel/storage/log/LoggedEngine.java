@@ -323,6 +323,12 @@ public final class LoggedEngine implements StorageEngine {
   }
 
   @Override
+  public List<Runnable> fileChecks(Table table, byte @Nullable [] from, byte @Nullable [] to) {
+    requireUsable();
+    return engine.fileChecks(table, from, to);
+  }
+
+  @Override
   public long compactionRoomBytes() {
     requireUsable();
     return engine.compactionRoomBytes() + DELETES_ROOM_BYTES;

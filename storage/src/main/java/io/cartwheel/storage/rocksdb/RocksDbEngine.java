@@ -378,6 +378,16 @@ final class RocksDbEngine implements StorageEngine {
   }
 
   @Override
+  public List<Runnable> fileChecks(Table table, byte @Nullable [] from, byte @Nullable [] to) {
+    gate.enter();
+    try {
+      return TableFileChecks.of(db, gate, table, from, to);
+    } finally {
+      gate.leave();
+    }
+  }
+
+  @Override
   public long compactionRoomBytes() {
     return space.compactionRoomBytes();
   }

@@ -3,6 +3,7 @@ package io.cartwheel.cluster.replica.conflicts;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.replica.rows.RowSurvey;
+import io.cartwheel.cluster.replica.rows.Summarizer;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.replica.rows.disk.KeyIterator;
 import io.cartwheel.cluster.ring.ConflictPage;
@@ -13,6 +14,8 @@ import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Position;
 import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.version.ByteReader;
+import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
@@ -33,7 +36,7 @@ import java.util.function.IntPredicate;
  *
  * <p>Safe for use by all threads. Only a row with several siblings takes the lock when it changes.
  */
-public final class ConflictIndex implements RowStore.Listener, RowSurvey.Surveyor {
+public final class ConflictIndex implements RowStore.Listener, Summarizer {
   /** The most keys or rows that are looked at for one page. */
   private static final int MAX_VISITS = 4_096;
 
@@ -47,6 +50,9 @@ public final class ConflictIndex implements RowStore.Listener, RowSurvey.Surveyo
   private final long maxBytes;
   private final ConflictSet conflicts;
   private final BitSet incomplete = new BitSet();
+
+  /** The partitions that have been surveyed or restored, whether or not their keys fit. */
+  private final BitSet known = new BitSet();
 
   /** Surveys that are under way or asked for. A repeated one begins only when there is none. */
   private int surveysLeft;
@@ -149,6 +155,7 @@ public final class ConflictIndex implements RowStore.Listener, RowSurvey.Surveyo
 
   private synchronized void onSurveyComplete() {
     incomplete.set(surveyed, hasSurveyOverflowed);
+    known.set(surveyed);
     surveyed = NONE;
     changedSinceSnapshot = new HashSet<>();
     surveysLeft--;
@@ -246,5 +253,45 @@ public final class ConflictIndex implements RowStore.Listener, RowSurvey.Surveyo
 
   private long nowMillis() {
     return shard.hybrid().expiry().nowMillis();
+  }
+
+  @Override
+  public String name() {
+    return "conflicts";
+  }
+
+  @Override
+  public int pieces() {
+    return shard.share().size(partitions);
+  }
+
+  @Override
+  public synchronized boolean knows(int partition) {
+    return known.get(partition);
+  }
+
+  @Override
+  public synchronized boolean save(int place, ByteWriter out) {
+    int partition = shard.share().partitionAt(place);
+    List<ConflictSet.Conflict> own =
+        conflicts.from(Position.firstOf(partition, partitions)).stream()
+            .limit(conflicts.countIn(partition))
+            .toList();
+    out.writeBoolean(incomplete.get(partition)).writeVarint(own.size());
+    for (ConflictSet.Conflict one : own) {
+      out.writeInt(one.key().database()).writeBytes(one.key().bytes()).writeLong(one.endMillis());
+    }
+    return known.get(partition);
+  }
+
+  @Override
+  public synchronized void restore(int place, ByteReader in) {
+    int partition = shard.share().partitionAt(place);
+    incomplete.set(partition, in.readBoolean());
+    for (int left = in.readCount(1); left > 0; left--) {
+      add(new Key(in.readInt(), in.readBytes()), in.readLong());
+    }
+    known.set(partition);
+    surveysLeft--;
   }
 }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * setting {@code conflicts}, so they are counted again when it changes. On the shard's loop only.
  */
 final class HiddenCounts implements RowStore.Listener, RowSurvey.Surveyor {
-  private record Counts(Keyspaces keyspaces, PartitionCounts keys) {
+  record Counts(Keyspaces keyspaces, PartitionCounts keys) {
     void change(EntryId key, Row before, Row after) {
       long wasUntil = hiddenUntil(key, before);
       long isUntil = hiddenUntil(key, after);
@@ -121,5 +121,17 @@ final class HiddenCounts implements RowStore.Listener, RowSurvey.Surveyor {
         }
       }
     };
+  }
+
+  /** Null unless they are complete, and by the present keyspaces. */
+  @SuppressWarnings("ReferenceEquality")
+  @Nullable Counts of(int place) {
+    Counts of = counts[place];
+    return of != null && complete.get(place) && of.keyspaces == keyspaces ? of : null;
+  }
+
+  void restore(int place, PartitionCounts keys) {
+    counts[place] = new Counts(keyspaces, keys);
+    complete.set(place);
   }
 }

@@ -1,5 +1,7 @@
 package io.cartwheel.cluster.replica.count;
 
+import io.cartwheel.cluster.version.ByteReader;
+import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.Deadlines;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
@@ -163,5 +165,34 @@ final class LiveCount {
   /** A bucket of width w ends at a multiple of w and begins after the one before. */
   private long endOf(long liveUntil) {
     return -Math.floorDiv(-liveUntil, widthMillis) * widthMillis;
+  }
+
+  /** Whether nothing is counted, not even less than nothing. */
+  boolean isEmpty() {
+    return forever == 0 && buckets == 0;
+  }
+
+  /** Whether rows that live at this time have been dropped, by a clock that was ahead. */
+  boolean isAheadOf(long nowMillis) {
+    return droppedUpTo > nowMillis;
+  }
+
+  void write(ByteWriter out) {
+    out.writeVarint(maxBuckets).writeVarint(widthMillis).writeLong(forever).writeLong(droppedUpTo);
+    out.writeVarint(buckets);
+    for (int i = 0; i < buckets; i++) {
+      out.writeLong(ends[i]).writeLong(counts[i]);
+    }
+  }
+
+  static LiveCount read(ByteReader in) {
+    LiveCount count = new LiveCount(in.readVarint(MAX_BUCKETS));
+    count.widthMillis = in.readVarint();
+    count.forever = in.readLong();
+    count.droppedUpTo = in.readLong();
+    for (int left = in.readVarint(MAX_BUCKETS); left > 0; left--) {
+      count.addToBucket(in.readLong(), in.readLong());
+    }
+    return count;
   }
 }

@@ -3,17 +3,22 @@ package io.cartwheel.cluster.replica.count;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.replica.rows.RowSurvey;
+import io.cartwheel.cluster.replica.rows.Summarizer;
 import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.KeyCount;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.Share;
+import io.cartwheel.cluster.version.ByteReader;
+import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,19 +29,25 @@ import org.jspecify.annotations.Nullable;
  * however its keyspace reads it; the entries of its elements do not count. The sums leave out
  * {@linkplain HiddenCounts hidden keys}. On the shard's loop only.
  */
-public final class LiveCounts implements RowStore.Listener, RowSurvey.Surveyor {
+public final class LiveCounts implements RowStore.Listener, Summarizer {
   private final Share share;
   private final int partitions;
   private final EventLoop loop;
   private final HiddenCounts hidden;
+  private final LongSupplier expiryClock;
 
   /** By place in the share; null until the partition's snapshot has been taken. */
   private final @Nullable PartitionCounts[] counts;
 
-  /** Partitions of this shard below this index have been counted to the end. */
-  private int counted;
+  /** The places that have been counted to the end. */
+  private final BitSet counted = new BitSet();
 
-  public LiveCounts(Share share, int partitions, EventLoop loop, Keyspaces keyspaces) {
+  /**
+   * @param expiryClock the time by which keys expire
+   */
+  public LiveCounts(
+      Share share, int partitions, EventLoop loop, Keyspaces keyspaces, LongSupplier expiryClock) {
+    this.expiryClock = expiryClock;
     this.hidden = new HiddenCounts(share, partitions, keyspaces);
     this.share = share;
     this.partitions = partitions;
@@ -131,7 +142,7 @@ public final class LiveCounts implements RowStore.Listener, RowSurvey.Surveyor {
   }
 
   private @Nullable PartitionCounts complete(int place) {
-    return place < counted ? counts[place] : null;
+    return counted.get(place) ? counts[place] : null;
   }
 
   EventLoop loop() {
@@ -142,6 +153,7 @@ public final class LiveCounts implements RowStore.Listener, RowSurvey.Surveyor {
   public RowSurvey.Summary begin(int partition) {
     PartitionCounts count = new PartitionCounts();
     counts[share.placeOf(partition)] = count;
+    counted.clear(share.placeOf(partition));
     PartitionCounts sum = new PartitionCounts();
     RowSurvey.Summary ofHidden = hidden.begin(partition);
     return new RowSurvey.Summary() {
@@ -157,7 +169,73 @@ public final class LiveCounts implements RowStore.Listener, RowSurvey.Surveyor {
       public void complete() {
         count.add(sum);
         ofHidden.complete();
-        counted++;
+        counted.set(share.placeOf(partition));
+      }
+    };
+  }
+
+  @Override
+  public String name() {
+    return "counts";
+  }
+
+  @Override
+  public int pieces() {
+    return counts.length;
+  }
+
+  @Override
+  public boolean knows(int partition) {
+    return counted.get(share.placeOf(partition));
+  }
+
+  @Override
+  public boolean save(int place, ByteWriter out) {
+    PartitionCounts all = complete(place);
+    HiddenCounts.Counts ofHidden = hidden.of(place);
+    if (all == null || ofHidden == null) {
+      return false;
+    }
+    all.write(out);
+    ofHidden.keys().write(out);
+    return true;
+  }
+
+  @Override
+  public void restore(int place, ByteReader in) {
+    PartitionCounts all = PartitionCounts.read(in);
+    PartitionCounts ofHidden = PartitionCounts.read(in);
+    long nowMillis = expiryClock.getAsLong();
+    if (!all.isAheadOf(nowMillis) && !ofHidden.isAheadOf(nowMillis)) {
+      counts[place] = all;
+      counted.set(place);
+      hidden.restore(place, ofHidden);
+    }
+  }
+
+  /** Takes each key out of a copy of the counts. */
+  @Override
+  public @Nullable Check check(int partition) {
+    PartitionCounts all = complete(share.placeOf(partition));
+    HiddenCounts.Counts ofHidden = hidden.of(share.placeOf(partition));
+    if (all == null || ofHidden == null) {
+      return null;
+    }
+    PartitionCounts rest = all.copy();
+    HiddenCounts.Counts hiddenRest =
+        new HiddenCounts.Counts(ofHidden.keyspaces(), ofHidden.keys().copy());
+    return new Check() {
+      @Override
+      public void add(EntryId id, Row row) {
+        if (id instanceof Key) {
+          rest.change(id.database(), LiveCount.liveUntil(row), LiveCount.DEAD, -1);
+          hiddenRest.change(id, row, Row.EMPTY);
+        }
+      }
+
+      @Override
+      public boolean agrees() {
+        return rest.isEmpty() && hiddenRest.keys().isEmpty();
       }
     };
   }

@@ -2,6 +2,8 @@ package io.cartwheel.cluster.replica.count;
 
 import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.KeyCount;
+import io.cartwheel.cluster.version.ByteReader;
+import io.cartwheel.cluster.version.ByteWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,8 +19,8 @@ final class PartitionCounts {
     /** The stored keys, tombstones included. */
     private long rows;
 
-    OfDatabase(int maxBuckets) {
-      this.live = new LiveCount(maxBuckets);
+    OfDatabase(LiveCount live) {
+      this.live = live;
     }
   }
 
@@ -54,7 +56,9 @@ final class PartitionCounts {
     OfDatabase counts = byDatabase.get(database);
     if (counts == null) {
       counts =
-          new OfDatabase(Math.max(MIN_BUCKETS, LiveCount.MAX_BUCKETS / (byDatabase.size() + 1)));
+          new OfDatabase(
+              new LiveCount(
+                  Math.max(MIN_BUCKETS, LiveCount.MAX_BUCKETS / (byDatabase.size() + 1))));
       byDatabase.put(database, counts);
     }
     return counts;
@@ -87,5 +91,37 @@ final class PartitionCounts {
     }
     OfDatabase counts = byDatabase.get(database);
     return counts == null || counts.live.isZeroAt(millis);
+  }
+
+  boolean isEmpty() {
+    return byDatabase.values().stream().allMatch(of -> of.rows == 0 && of.live.isEmpty());
+  }
+
+  /** As {@link LiveCount#isAheadOf}. */
+  boolean isAheadOf(long nowMillis) {
+    return byDatabase.values().stream().anyMatch(of -> of.live.isAheadOf(nowMillis));
+  }
+
+  PartitionCounts copy() {
+    ByteWriter out = new ByteWriter();
+    write(out);
+    return read(new ByteReader(out.finish()));
+  }
+
+  void write(ByteWriter out) {
+    out.writeVarint(byDatabase.size());
+    byDatabase.forEach((database, of) -> of.live.write(out.writeInt(database).writeLong(of.rows)));
+  }
+
+  static PartitionCounts read(ByteReader in) {
+    PartitionCounts counts = new PartitionCounts();
+    for (int left = in.readCount(1); left > 0; left--) {
+      int database = in.readInt();
+      long rows = in.readLong();
+      OfDatabase of = new OfDatabase(LiveCount.read(in));
+      of.rows = rows;
+      counts.byDatabase.put(database, of);
+    }
+    return counts;
   }
 }

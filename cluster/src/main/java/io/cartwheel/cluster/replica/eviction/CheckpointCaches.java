@@ -2,6 +2,7 @@ package io.cartwheel.cluster.replica.eviction;
 
 import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
+import io.cartwheel.cluster.replica.rows.disk.SummaryStore;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.StorageKey;
@@ -26,6 +27,7 @@ public final class CheckpointCaches {
    */
   public static void drop(StorageEngine engine, Keyspaces keyspaces) {
     if (keyspaces.all().stream().anyMatch(CheckpointCaches::isReplicatedCache)) {
+      SummaryStore.discard(engine);
       drop(engine, keyspaces, NodeStore.ROWS, 0);
       drop(engine, keyspaces, NodeStore.PAGES, Long.BYTES);
     }

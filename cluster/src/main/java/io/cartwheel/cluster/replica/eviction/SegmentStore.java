@@ -5,6 +5,8 @@ import io.cartwheel.cluster.replica.rows.commit.SecondaryIndex;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.version.ByteReader;
+import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.storage.Durability;
 import io.cartwheel.storage.StorageException;
 import io.cartwheel.storage.StorageIterator;
@@ -18,8 +20,8 @@ import java.util.function.Consumer;
 
 /**
  * Stores the full segments of all eviction queues, in the table of the expiry index and behind its
- * records. They go into the home shard's commits, and are of no use to a later process. On the home
- * shard's loop only.
+ * records. They go into the home shard's commits, and serve a later process only after a clean
+ * stop. On the home shard's loop only.
  */
 public final class SegmentStore implements SecondaryIndex {
   /** The keys of the expiry index begin with a shard's number, which is not negative. */
@@ -33,12 +35,17 @@ public final class SegmentStore implements SecondaryIndex {
   private final Disk disk;
   private final Map<Long, byte[]> toPut = new TreeMap<>();
   private final List<byte[]> toDelete = new ArrayList<>();
+
+  /** Tells these segments from those that a crash has left. */
+  private long generation;
+
   private long lastId;
 
   public SegmentStore(Shard home, RowStore rows, Disk disk) {
     this.home = home;
     this.rows = rows;
     this.disk = disk;
+    this.generation = home.incarnation();
   }
 
   /** Returns the segment's id. */
@@ -77,7 +84,24 @@ public final class SegmentStore implements SecondaryIndex {
     return segment;
   }
 
-  /** Deletes the segments of earlier processes, in the background. */
+  /** Writes what a process needs to go on with these segments. */
+  public void write(ByteWriter out) {
+    out.writeLong(generation).writeLong(lastId).writeList(toDelete, ByteWriter::writeBytes);
+    out.writeVarint(toPut.size());
+    toPut.forEach((id, segment) -> out.writeLong(id).writeBytes(segment));
+  }
+
+  /** Before any segment is put. */
+  public void read(ByteReader in) {
+    generation = in.readLong();
+    lastId = in.readLong();
+    toDelete.addAll(in.readList(ByteReader::readBytes));
+    for (int left = in.readCount(1); left > 0; left--) {
+      toPut.put(in.readLong(), in.readBytes());
+    }
+  }
+
+  /** Deletes the segments of other generations, in the background. */
   public void deleteLeftovers() {
     deleteRange(new byte[] {PREFIX}, keyOf(0));
     deleteRange(keyOf(Long.MAX_VALUE), END);
@@ -108,7 +132,7 @@ public final class SegmentStore implements SecondaryIndex {
   private byte[] keyOf(long id) {
     return ByteBuffer.allocate(1 + 2 * Long.BYTES)
         .put(PREFIX)
-        .putLong(home.incarnation())
+        .putLong(generation)
         .putLong(id)
         .array();
   }

@@ -3,16 +3,20 @@ package io.cartwheel.cluster.replica.expiry;
 import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.replica.rows.RowSurvey;
+import io.cartwheel.cluster.replica.rows.Summarizer;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.version.ByteReader;
+import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.Lifetimes;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.Durability;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -25,11 +29,11 @@ import java.util.function.Consumer;
  * row's {@linkplain #windowStart window}. An entry from before the window is obsolete, because a
  * later write has added another one, and it is discarded when it comes.
  *
- * <p>The index is rebuilt from the rows by the survey at each start, so it needs neither a
- * migration nor to survive a crash; the entries of the last process serve until then. It is also
- * rebuilt when it is mostly obsolete, as after many keys with a long time to live were deleted.
+ * <p>A clean stop saves the entries that are only in memory. Otherwise the next start rebuilds the
+ * index from the rows, and the entries of the last process serve until then. It is also rebuilt
+ * when it is mostly obsolete, as after many keys with a long time to live were deleted.
  */
-public final class ExpiryIndex implements RowStore.Listener, RowSurvey.Surveyor {
+public final class ExpiryIndex implements RowStore.Listener, Summarizer {
   /** Less garbage is not worth a rebuild. */
   private static final long MIN_GARBAGE_BYTES = 256 << 10;
 
@@ -43,8 +47,17 @@ public final class ExpiryIndex implements RowStore.Listener, RowSurvey.Surveyor 
   private final int partitions;
   private boolean isRebuilding = true;
 
-  /** The survey has taken the snapshots of the partitions up to this one. */
-  private int surveyedUpTo = -1;
+  /** The partitions of which this generation's survey has taken the snapshot. */
+  private final BitSet counted = new BitSet();
+
+  /** Those of them that it has read to the end. */
+  private final BitSet indexed = new BitSet();
+
+  /** Entries that the wheel has let go, and whose rows may not have been visited yet. */
+  private List<Due> unvisited = List.of();
+
+  /** The last process's entries that were only in memory, until the node starts. */
+  private List<Due> restored = List.of();
 
   /** What one entry for each expiring key would take. */
   private long neededBytes;
@@ -86,7 +99,7 @@ public final class ExpiryIndex implements RowStore.Listener, RowSurvey.Surveyor 
     long was = Lifetimes.firstMillis(before.row());
     long is = Lifetimes.firstMillis(after.row());
     if ((was == Lifetimes.NEVER) != (is == Lifetimes.NEVER)
-        && key.partition(partitions) <= surveyedUpTo) {
+        && counted.get(key.partition(partitions))) {
       neededBytes += is == Lifetimes.NEVER ? -Due.sizeBytes(key) : Due.sizeBytes(key);
     }
     if (is == Lifetimes.NEVER) {
@@ -111,7 +124,16 @@ public final class ExpiryIndex implements RowStore.Listener, RowSurvey.Surveyor 
    * although more are due. One call at a time.
    */
   public void poll(Consumer<List<Due>> then) {
-    wheel.poll(entries -> then.accept(entries.stream().filter(this::isOfThisShard).toList()));
+    wheel.poll(
+        entries -> {
+          unvisited = entries.stream().filter(this::isOfThisShard).toList();
+          then.accept(unvisited);
+        });
+  }
+
+  /** The rows of all polled entries have been visited, and their changes committed. */
+  public void onVisited() {
+    unvisited = List.of();
   }
 
   /** The last process may have had another number of shards. */
@@ -140,7 +162,8 @@ public final class ExpiryIndex implements RowStore.Listener, RowSurvey.Surveyor 
         && garbageBytes > Math.max(MIN_GARBAGE_BYTES, neededBytes)
         && garbageBytes > rowBytes / ROW_BYTES_PER_GARBAGE_BYTE) {
       isRebuilding = true;
-      surveyedUpTo = -1;
+      counted.clear();
+      indexed.clear();
       neededBytes = 0;
       rowBytes = 0;
       wheel.beginGeneration();
@@ -150,17 +173,17 @@ public final class ExpiryIndex implements RowStore.Listener, RowSurvey.Surveyor 
 
   @Override
   public RowSurvey.Summary begin(int partition) {
-    surveyedUpTo = partition;
-    return new PartitionSummary(partition + shard.share().shards() >= partitions);
+    counted.set(partition);
+    return new PartitionSummary(partition);
   }
 
   private final class PartitionSummary implements RowSurvey.Summary {
-    private final boolean isLast;
+    private final int partition;
     private final List<Due> found = new ArrayList<>();
     private long bytes;
 
-    PartitionSummary(boolean isLast) {
-      this.isLast = isLast;
+    PartitionSummary(int partition) {
+      this.partition = partition;
     }
 
     @Override
@@ -190,10 +213,58 @@ public final class ExpiryIndex implements RowStore.Listener, RowSurvey.Surveyor 
     @Override
     public void complete() {
       rowBytes += bytes;
-      if (isLast) {
-        wheel.flush();
-        wheel.dropOldGenerations(() -> isRebuilding = false);
-      }
+      indexed.set(partition);
+      endRebuildIfComplete();
     }
+  }
+
+  private void endRebuildIfComplete() {
+    if (isRebuilding
+        && !indexed.isEmpty()
+        && indexed.cardinality() == shard.share().size(partitions)) {
+      wheel.flush();
+      wheel.dropOldGenerations(() -> isRebuilding = false);
+    }
+  }
+
+  @Override
+  public String name() {
+    return "expiries";
+  }
+
+  @Override
+  public boolean knows(int partition) {
+    return indexed.get(partition);
+  }
+
+  /** A rebuild goes on after the start. Its unfinished partition gets some entries twice. */
+  @Override
+  public boolean save(int piece, ByteWriter out) {
+    out.writeBoolean(isRebuilding).writeBytes(indexed.toByteArray());
+    wheel.write(out.writeLong(neededBytes).writeLong(rowBytes));
+    unvisited.forEach(entry -> entry.write(out));
+    restored.forEach(entry -> entry.write(out));
+    return true;
+  }
+
+  @Override
+  public void restore(int piece, ByteReader in) {
+    isRebuilding = in.readBoolean();
+    indexed.or(BitSet.valueOf(in.readBytes()));
+    counted.or(indexed);
+    neededBytes = in.readLong();
+    rowBytes = in.readLong();
+    wheel.read(in);
+    restored = new ArrayList<>();
+    while (in.remaining() > 0) {
+      restored.add(Due.read(in));
+    }
+  }
+
+  @Override
+  public void onStart() {
+    restored.forEach(wheel::add);
+    restored = List.of();
+    endRebuildIfComplete();
   }
 }

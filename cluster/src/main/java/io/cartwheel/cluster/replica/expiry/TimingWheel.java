@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Entries cannot be removed one by one. Instead the owner {@linkplain #beginGeneration begins a
  * generation}, adds again all that it needs, and {@linkplain #dropOldGenerations drops the rest}. A
- * crash loses the buffer, so each process begins a generation too.
+ * crash loses the buffer, so the next process begins a generation too.
  */
 final class TimingWheel implements SecondaryIndex {
   /** Buckets are 64 ms wide at level 0, then 4 s, 4 minutes, 5 hours, 12 days and 2 years. */
@@ -339,5 +339,21 @@ final class TimingWheel implements SecondaryIndex {
     }
     bufferedBytes = 0;
     isFlushing = false;
+  }
+
+  /** Writes what a process needs to go on with this generation; the buffered entries come last. */
+  void write(ByteWriter out) {
+    List<ByteWriter> buckets =
+        levels.stream().flatMap(level -> level.buffered.values().stream()).toList();
+    out.writeLong(generation).writeLong(sequence);
+    out.writeLong(generationBytes - buckets.stream().mapToLong(ByteWriter::size).sum());
+    buckets.forEach(bucket -> out.writeRaw(bucket.buffer(), 0, bucket.size()));
+  }
+
+  /** Reads what {@link #write} has written, up to the entries, which the caller adds again. */
+  void read(ByteReader in) {
+    generation = in.readLong();
+    sequence = in.readLong();
+    generationBytes = in.readLong();
   }
 }

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.replica.hashtree;
 
+import java.util.BitSet;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
@@ -36,5 +37,14 @@ public final class HashRoots {
       root ^= byCopies.get(n);
     }
     return root;
+  }
+
+  /** The partitions that are not {@linkplain #isReady ready}. */
+  public BitSet unready() {
+    BitSet unready = new BitSet();
+    for (int partition = 0; partition < roots.length(); partition++) {
+      unready.set(partition, !isReady(partition));
+    }
+    return unready;
   }
 }

@@ -1,8 +1,12 @@
 package io.cartwheel.cluster.replica.hashtree;
 
 import io.cartwheel.cluster.ring.Position;
+import io.cartwheel.cluster.version.ByteReader;
+import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
+import java.util.Arrays;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -102,5 +106,25 @@ public final class HashTree {
 
   long leaf(int leaf) {
     return leaves == null ? 0 : leaves[leaf];
+  }
+
+  boolean isEmpty() {
+    return leaves == null || Arrays.stream(leaves).allMatch(leaf -> leaf == 0);
+  }
+
+  void write(ByteWriter out) {
+    out.writeVarint(IntStream.range(0, LEAVES).filter(leaf -> leaf(leaf) != 0).count());
+    for (int leaf = 0; leaf < LEAVES; leaf++) {
+      if (leaf(leaf) != 0) {
+        out.writeVarint(leaf).writeLong(leaf(leaf));
+      }
+    }
+  }
+
+  /** Adds what another tree has written. */
+  void read(ByteReader in) {
+    for (int left = in.readVarint(LEAVES); left > 0; left--) {
+      toggle(in.readVarint(LEAVES - 1), in.readLong());
+    }
   }
 }

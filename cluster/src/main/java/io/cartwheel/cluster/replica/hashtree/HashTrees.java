@@ -2,13 +2,17 @@ package io.cartwheel.cluster.replica.hashtree;
 
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.replica.rows.RowSurvey;
+import io.cartwheel.cluster.replica.rows.Summarizer;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.version.ByteReader;
+import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * at a time, and the old ones serve meanwhile. On the shard's loop only, except for {@link
  * HashRoots}.
  */
-public final class HashTrees implements RowStore.Listener, RowSurvey.Surveyor {
+public final class HashTrees implements RowStore.Listener, Summarizer {
   private final Share share;
   private final int partitions;
   private final HashRoots roots;
@@ -146,12 +150,65 @@ public final class HashTrees implements RowStore.Listener, RowSurvey.Surveyor {
       @Override
       public void complete() {
         fresh.toggle(sum);
-        built += trees[place] == null ? 1 : 0;
-        trees[place] = fresh;
         building[place] = null;
-        roots.publish(partition, fresh.roots());
+        install(place, fresh);
         isRebuilding = false;
         rebuildNext();
+      }
+    };
+  }
+
+  private void install(int place, PartitionTrees complete) {
+    built += trees[place] == null ? 1 : 0;
+    trees[place] = complete;
+    roots.publish(share.partitionAt(place), complete.roots());
+  }
+
+  @Override
+  public String name() {
+    return "trees";
+  }
+
+  @Override
+  public int pieces() {
+    return trees.length;
+  }
+
+  @Override
+  public boolean knows(int partition) {
+    return trees[share.placeOf(partition)] != null;
+  }
+
+  @Override
+  public boolean save(int place, ByteWriter out) {
+    PartitionTrees ofPartition = trees[place];
+    if (ofPartition == null || isOutdated(place)) {
+      return false;
+    }
+    ofPartition.write(out);
+    return true;
+  }
+
+  @Override
+  public void restore(int place, ByteReader in) {
+    install(place, PartitionTrees.read(in, keyspaces));
+  }
+
+  /** Takes each row out of a copy of the trees. */
+  @Override
+  public Check check(int partition) {
+    PartitionTrees kept = Objects.requireNonNull(trees[share.placeOf(partition)]);
+    PartitionTrees rest = new PartitionTrees(kept.keyspaces());
+    rest.toggle(kept);
+    return new Check() {
+      @Override
+      public void add(EntryId id, Row row) {
+        toggle(rest, id, HashTree.hash(id.hash(), row));
+      }
+
+      @Override
+      public boolean agrees() {
+        return rest.areEmpty();
       }
     };
   }

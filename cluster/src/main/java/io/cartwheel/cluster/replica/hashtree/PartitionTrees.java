@@ -3,6 +3,9 @@ package io.cartwheel.cluster.replica.hashtree;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
+import io.cartwheel.cluster.version.ByteReader;
+import io.cartwheel.cluster.version.ByteWriter;
+import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /** The hash trees of one partition: one for each n of the keyspaces that they were built by. */
@@ -64,5 +67,28 @@ final class PartitionTrees {
       }
     }
     return leaves;
+  }
+
+  boolean areEmpty() {
+    return Arrays.stream(trees).allMatch(tree -> tree == null || tree.isEmpty());
+  }
+
+  void write(ByteWriter out) {
+    for (int n = 0; n < trees.length; n++) {
+      if (trees[n] != null && !trees[n].isEmpty()) {
+        trees[n].write(out.writeVarint(n));
+      }
+    }
+  }
+
+  /** From all remaining bytes, written by trees in which every key had the same n. */
+  static PartitionTrees read(ByteReader in, Keyspaces keyspaces) {
+    PartitionTrees read = new PartitionTrees(keyspaces);
+    while (in.remaining() > 0) {
+      int n = in.readVarint(read.trees.length - 1);
+      read.trees[n].read(in);
+      read.roots.set(n, read.trees[n].root());
+    }
+    return read;
   }
 }

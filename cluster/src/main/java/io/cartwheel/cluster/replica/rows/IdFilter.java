@@ -1,5 +1,8 @@
 package io.cartwheel.cluster.replica.rows;
 
+import io.cartwheel.cluster.version.ByteReader;
+import io.cartwheel.cluster.version.ByteWriter;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
@@ -121,5 +124,44 @@ final class IdFilter {
       bits |= 1L << (mixed >>> (i * 6));
     }
     return bits;
+  }
+
+  void write(ByteWriter out) {
+    out.writeVarint(maxWords).writeVarint(borrowedBytes).writeVarint(left);
+    out.writeList(
+        parts,
+        (to, part) -> {
+          to.writeVarint(part.length);
+          Arrays.stream(part).forEach(to::writeLong);
+        });
+  }
+
+  static IdFilter read(ByteReader in) {
+    IdFilter filter = new IdFilter(in.readVarint() * Long.BYTES);
+    filter.borrowedBytes = in.readVarint();
+    filter.left = in.readVarint(Integer.MAX_VALUE);
+    filter.parts = in.readList(IdFilter::readPart);
+    filter.words = filter.parts.stream().mapToLong(part -> part.length).sum();
+    return filter;
+  }
+
+  private static long[] readPart(ByteReader in) {
+    long[] part = new long[in.readCount(Long.BYTES)];
+    Arrays.setAll(part, word -> in.readLong());
+    return part;
+  }
+
+  /**
+   * Lets a filter that was read grow to other bytes of its own.
+   *
+   * @return false if it takes more already, or has remembered nothing for want of room
+   */
+  boolean fitTo(long maxBytes) {
+    long allowedWords = maxBytes / Long.BYTES + borrowedBytes / Long.BYTES;
+    if (words > allowedWords || (maxWords < FIRST_WORDS && allowedWords >= FIRST_WORDS)) {
+      return false;
+    }
+    maxWords = allowedWords;
+    return true;
   }
 }

@@ -361,6 +361,18 @@ public final class RowStore {
     commit.atBoundary(task);
   }
 
+  /**
+   * Ends all commits, for a stop. From then on the listeners know exactly the rows that the engine
+   * has: what is staged later is neither stored nor told to them.
+   */
+  public void seal(Runnable sealed) {
+    commit.seal(
+        () -> {
+          listeners.clear();
+          sealed.run();
+        });
+  }
+
   /** Runs {@code task} when every change so far is on the disk, whatever its keyspace asks. */
   public void whenOnDisk(Runnable task) {
     commit.thenOnDisk(task);

@@ -6,7 +6,9 @@ import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.version.Row;
+import io.cartwheel.storage.StorageException;
 import io.cartwheel.storage.StorageIterator;
+import io.cartwheel.storage.UnavailableException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -15,6 +17,8 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 
 /**
  * Shows the stored rows of a shard's partitions to those who keep something in memory about them. A
@@ -56,6 +60,8 @@ public final class RowSurvey {
   private static final int SLICE_ROWS = 4_096;
   private static final int SLICE_BYTES = 8 << 20;
   private static final int SLICE_KEY_BYTES = 1 << 20;
+
+  private static final long AGAIN_MILLIS = 200;
 
   /** Those who wait for one partition. */
   private record Wanted(Set<Surveyor> surveyors, List<Runnable> then) {}
@@ -117,45 +123,85 @@ public final class RowSurvey {
     }
   }
 
+  /** Shows a partition beside the other surveys, slowly, to those who change nothing by it. */
+  public void showApart(
+      int partition, List<? extends Surveyor> surveyors, Walker.Pass reader, Runnable then) {
+    inTurn(
+        reader,
+        () -> partition,
+        snapshot ->
+            new Reading(snapshot, begin(partition, surveyors), reader, Walker.Pace.STEADY, then)
+                .readSlice());
+  }
+
+  /** Takes a snapshot between two commits, in a reader's turn; again if the engine is away. */
+  private void inTurn(Walker.Pass reader, IntSupplier partition, Consumer<StorageIterator> then) {
+    Runnable take =
+        () -> {
+          int chosen = partition.getAsInt();
+          StorageIterator snapshot;
+          try {
+            snapshot =
+                disk.snapshot(
+                    StorageKey.startOf(chosen, partitions), StorageKey.endOf(chosen, partitions));
+          } catch (UnavailableException away) {
+            reader.onRead(0, 0);
+            loop.schedule(AGAIN_MILLIS, () -> inTurn(reader, partition, then));
+            return;
+          } catch (StorageException failure) {
+            disk.fail(failure);
+            return;
+          }
+          then.accept(snapshot);
+        };
+    reader.awaitTurn(() -> rows.atBoundary(take));
+  }
+
+  private static List<Summary> begin(int partition, Collection<? extends Surveyor> surveyors) {
+    return surveyors.stream().map(surveyor -> surveyor.begin(partition)).toList();
+  }
+
   private void surveyNext() {
     isRunning = !wanted.isEmpty();
     if (isRunning) {
-      pass.awaitTurn(() -> rows.atBoundary(this::beginNext));
+      inTurn(pass, this::nextPartition, this::beginNext);
     }
   }
 
-  private void beginNext() {
+  private int nextPartition() {
     Integer later = wanted.higherKey(lastPartition);
-    lastPartition = later != null ? later : wanted.firstKey();
+    return later != null ? later : wanted.firstKey();
+  }
+
+  private void beginNext(StorageIterator snapshot) {
+    lastPartition = nextPartition();
     Wanted next = Objects.requireNonNull(wanted.remove(lastPartition));
     Runnable then =
         () -> {
           next.then.forEach(Runnable::run);
           surveyNext();
         };
-    new Reading(lastPartition, next.surveyors, pass, Walker.Pace.PROMPT, then).readSlice();
+    new Reading(snapshot, begin(lastPartition, next.surveyors), pass, Walker.Pace.PROMPT, then)
+        .readSlice();
   }
 
   /** One snapshot on its way to its summaries. */
   private final class Reading {
-    private final List<Summary> summaries = new ArrayList<>();
+    private final List<Summary> summaries;
     private final StorageIterator snapshot;
     private final Walker.Pass reader;
     private final Walker.Pace pace;
     private final Runnable then;
     private boolean isExhausted;
 
-    /** Between two commits. */
     Reading(
-        int partition,
-        Collection<? extends Surveyor> surveyors,
+        StorageIterator snapshot,
+        List<Summary> summaries,
         Walker.Pass reader,
         Walker.Pace pace,
         Runnable then) {
-      surveyors.forEach(surveyor -> summaries.add(surveyor.begin(partition)));
-      this.snapshot =
-          disk.snapshot(
-              StorageKey.startOf(partition, partitions), StorageKey.endOf(partition, partitions));
+      this.snapshot = snapshot;
+      this.summaries = summaries;
       this.reader = reader;
       this.pace = pace;
       this.then = then;

@@ -1,6 +1,8 @@
 package io.cartwheel.cluster.replica.rows;
 
 import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.version.ByteReader;
+import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.BitSet;
@@ -9,9 +11,9 @@ import java.util.BitSet;
  * Knows which partitions have only short rows. Of those, many may be read at once; how long a row
  * is shows only when it is in memory, and as many of the longest would not fit. It goes by
  * partitions because an engine reads a row's neighbours with it. One that has had a long row counts
- * as such until the process ends. On the shard's loop only.
+ * as such until the next scan. On the shard's loop only.
  */
-public final class ShortRows implements RowStore.Listener, RowSurvey.Surveyor {
+public final class ShortRows implements RowStore.Listener, Summarizer {
   /** No short row is longer. */
   static final int MAX_BYTES = 128 << 10;
 
@@ -58,5 +60,27 @@ public final class ShortRows implements RowStore.Listener, RowSurvey.Surveyor {
 
   private static boolean isLong(Row row) {
     return row.sizeBytes() > MAX_BYTES;
+  }
+
+  @Override
+  public String name() {
+    return "short-rows";
+  }
+
+  @Override
+  public boolean knows(int partition) {
+    return surveyed.get(partition);
+  }
+
+  @Override
+  public boolean save(int piece, ByteWriter out) {
+    out.writeBytes(surveyed.toByteArray()).writeBytes(withLongRow.toByteArray());
+    return true;
+  }
+
+  @Override
+  public void restore(int piece, ByteReader in) {
+    surveyed.or(BitSet.valueOf(in.readBytes()));
+    withLongRow.or(BitSet.valueOf(in.readBytes()));
   }
 }

@@ -3,10 +3,13 @@ package io.cartwheel.cluster.replica.rows;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Share;
+import io.cartwheel.cluster.version.ByteReader;
+import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A row that is deleted stays in its partition's filter. Once that has more of those than of
  * others, it is made anew. On the shard's loop only.
  */
-public final class StoredIds implements RowStore.Listener, RowSurvey.Surveyor {
+public final class StoredIds implements RowStore.Listener, Summarizer {
   /** A filter with fewer deleted rows is not worth the reading. */
   private static final long LEAST_DELETED = 32;
 
@@ -143,6 +146,66 @@ public final class StoredIds implements RowStore.Listener, RowSurvey.Surveyor {
         spareBytes.addAndGet(of.filter == null ? 0 : of.filter.borrowedBytes());
         of.filter = found;
         of.later = null;
+      }
+    };
+  }
+
+  @Override
+  public String name() {
+    return "ids";
+  }
+
+  @Override
+  public int pieces() {
+    return ids.size();
+  }
+
+  @Override
+  public boolean knows(int partition) {
+    return ids.get(share.placeOf(partition)).filter != null;
+  }
+
+  @Override
+  public boolean save(int place, ByteWriter out) {
+    OfPartition of = ids.get(place);
+    IdFilter filter = of.filter;
+    if (filter != null) {
+      filter.write(out.writeLong(of.rows).writeLong(of.deleted));
+    }
+    return filter != null;
+  }
+
+  @Override
+  public void restore(int place, ByteReader in) {
+    long rows = in.readLong();
+    long deleted = in.readLong();
+    IdFilter filter = IdFilter.read(in);
+    if (filter.borrowedBytes() <= spareBytes.get() && filter.fitTo(maxBytesOfPartition)) {
+      spareBytes.addAndGet(-filter.borrowedBytes());
+      OfPartition of = ids.get(place);
+      of.rows = rows;
+      of.deleted = deleted;
+      of.filter = filter;
+    }
+  }
+
+  @Override
+  public Check check(int partition) {
+    OfPartition of = ids.get(share.placeOf(partition));
+    IdFilter filter = Objects.requireNonNull(of.filter);
+    return new Check() {
+      private long rowsLeft = of.rows;
+      private boolean hasAll = true;
+
+      @Override
+      public void add(EntryId id, Row row) {
+        rowsLeft--;
+        hasAll &= filter.mayHave(id.hash());
+      }
+
+      @Override
+      public boolean agrees() {
+        return hasAll && rowsLeft == 0;
       }
     };
   }

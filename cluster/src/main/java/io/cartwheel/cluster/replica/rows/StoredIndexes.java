@@ -5,6 +5,8 @@ import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.ring.StorageKey;
+import io.cartwheel.cluster.version.ByteReader;
+import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.storage.StorageIterator;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,10 +17,10 @@ import org.jspecify.annotations.Nullable;
  * index of a new key or a string. {@link StoredIds} cannot tell: elements may arrive before their
  * head, and an index may outlive all rows of its key.
  *
- * <p>The filter is built by a scan of the index pages after a start, and again once many indexes
+ * <p>The filter is built by a scan of the index pages after a crash, and again once many indexes
  * have been deleted. On the shard's loop only.
  */
-public final class StoredIndexes {
+public final class StoredIndexes implements Saved {
   /** The pages that one task on an I/O thread reads. */
   static final int SLICE_PAGES = 512;
 
@@ -140,5 +142,33 @@ public final class StoredIndexes {
     // Skips the other pages of the last key, which may be millions.
     StorageKey next = StorageKey.endOf(last + 1);
     return new Slice(positions, next.compareTo(to) < 0 ? next : null);
+  }
+
+  @Override
+  public String name() {
+    return "indexes";
+  }
+
+  @Override
+  public boolean save(int piece, ByteWriter out) {
+    if (filter != null) {
+      filter.write(out.writeLong(found).writeLong(deleted));
+    }
+    return filter != null;
+  }
+
+  @Override
+  public void restore(int piece, ByteReader in) {
+    found = in.readLong();
+    deleted = in.readLong();
+    IdFilter read = IdFilter.read(in);
+    filter = read.fitTo(maxBytes) ? read : null;
+  }
+
+  @Override
+  public void onStart() {
+    if (filter == null) {
+      scan();
+    }
   }
 }

@@ -39,7 +39,7 @@ public final class RingCommands {
                     + " | TRANSFERS | HINTS [PAUSE | RESUME | DROP node [CONFIRM]]"
                     + " | EXPLAIN key [field] | CONFLICTS [cursor [COUNT count]]"
                     + " | HOTKEYS [COUNT count]"
-                    + " | SYNC | REPAIR [node] | COMPACT | IMPORT action | KEYSPACE action"
+                    + " | SYNC | REPAIR [node] | COMPACT | SCRUB | IMPORT action | KEYSPACE action"
                     + " | DRAIN | UNDRAIN | OKTOSTOP [node] | UPGRADE action | SITE action | HELP")
             .subcommands(
                 List.of(
@@ -127,6 +127,11 @@ public final class RingCommands {
                         .build(
                             "Starts giving this node's unused disk space back.",
                             local(RingCommands::compact)),
+                    change("scrub", 2)
+                        .complexity("O(1); the scrub goes on after")
+                        .build(
+                            "Starts reading and checking all that this node stores.",
+                            local(RingCommands::scrub)),
                     change("unblock", 2)
                         .complexity("O(N), N the number of locks")
                         .build(
@@ -235,6 +240,9 @@ public final class RingCommands {
                                 "Show that import; end it, with DRAIN once it has caught up; or compare all keys with its source.",
                                 "UNBLOCK",
                                 "Free this node's linearizable keys that wait for removed or emptied nodes, whose last transactions may be lost.",
+                                "SCRUB",
+                                "Read and check all that this node stores, in the background;"
+                                    + " scrub_percent in INFO ring shows how far that is.",
                                 "COMPACT",
                                 "Give the disk space of this node's deleted data back, in the background;"
                                     + " storage_compacting in INFO ring is 1 until that is done."))))
@@ -251,6 +259,11 @@ public final class RingCommands {
 
   private static Reply compact(Call call) {
     call.services().ring().compact();
+    return Reply.OK;
+  }
+
+  private static Reply scrub(Call call) {
+    call.services().ring().scrub();
     return Reply.OK;
   }
 

@@ -234,6 +234,13 @@ class RingCommandsTest {
   }
 
   @Test
+  void scrub_beginsAScrub_andTakesNoArguments() {
+    assertEquals("+OK\r\n", console.line("RING SCRUB"));
+    assertTrue(console.line("RING SCRUB b").startsWith("-ERR wrong number of arguments"));
+    assertEquals(1, console.ring.scrubs);
+  }
+
+  @Test
   void compact_beginsACompaction_andTakesNoArguments() {
     assertEquals("+OK\r\n", console.line("RING COMPACT"));
     assertTrue(console.line("RING COMPACT b").startsWith("-ERR wrong number of arguments"));

@@ -51,6 +51,7 @@ public final class GroupCommit {
 
   private boolean stagedToSync;
   private boolean commitComes;
+  private boolean isSealed;
   private List<Runnable> afterCommit = new ArrayList<>();
   private final List<Runnable> atBoundary = new ArrayList<>();
 
@@ -158,6 +159,21 @@ public final class GroupCommit {
     }
   }
 
+  /** Commits once more, and never again; runs {@code sealed} in between. */
+  public void seal(Runnable sealed) {
+    atBoundary.add(
+        0,
+        () -> {
+          if (table.staged().isEmpty()) {
+            isSealed = true;
+            sealed.run();
+          } else {
+            seal(sealed);
+          }
+        });
+    willCome();
+  }
+
   /** Whether the row as it is now may be shown at once. */
   public boolean isShown(EntryId id) {
     return table.findStaged(id) == null && !unsynced.has(id);
@@ -229,6 +245,9 @@ public final class GroupCommit {
   }
 
   private void commit() {
+    if (isSealed) {
+      return;
+    }
     if (!haveIndexesCaughtUp()) {
       awaitIndex();
       return;

@@ -343,6 +343,10 @@ public final class Disk {
     onIo(work, loop, Runnable::run);
   }
 
+  public SummaryStore summaries() {
+    return new SummaryStore(engine);
+  }
+
   public WriteBatch newBatch() {
     return engine.newBatch();
   }

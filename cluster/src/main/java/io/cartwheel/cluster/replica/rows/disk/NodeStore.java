@@ -34,8 +34,8 @@ public final class NodeStore implements Memory {
   public static final Table PAGES = new Table("pages");
 
   /**
-   * The keys that expire, by time, and the eviction queues. Derived from the rows, and rebuilt at
-   * each start.
+   * The keys that expire, by time, the eviction queues, and the summaries of a clean stop. All
+   * derived from the rows, and rebuilt by a start that finds no {@linkplain SummaryStore mark}.
    */
   public static final Table EXPIRIES = new Table("expiries");
 
