@@ -19,12 +19,14 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The lines of one shard, on the heap only. When a key changes here, whether by a write, a hint or
  * a repair, the oldest place of each of its lines is called; and again when that call has been
- * answered, unless nothing is left. So a push costs one call, however many wait.
+ * answered, unless nothing is left. So a push costs one call, however many wait. If the called
+ * client finds many elements and many clients, it steps back, and a {@link Wave} serves them.
  *
  * <p>A node does not report that the oldest client of a place has timed out or was served from
  * another key, since that would take a message for each of the client's keys. So a rank may be too
@@ -46,6 +48,9 @@ final class BlockedClients implements BlockingQueues {
    * ranks all the time. Beyond this rate a called place is served even if another is older.
    */
   static final int CORRECTIONS_PER_SECOND = 20;
+
+  /** Fewer clients are served as quickly one by one as in a wave. */
+  private static final int WAVE_CLIENTS = 4;
 
   /** While partitions move, all keys are looked at no more often than this. */
   private static final int REVIEW_MILLIS = 200;
@@ -70,8 +75,15 @@ final class BlockedClients implements BlockingQueues {
 
     private EventLoop.@Nullable Timer patience;
 
+    /** Nobody is called while one is under way. */
+    private @Nullable Wave wave;
+
     Queue(Line line) {
       this.line = line;
+    }
+
+    long clients() {
+      return entries.stream().mapToLong(entry -> entry.clients).sum();
     }
 
     void endCallOf(Place place) {
@@ -99,6 +111,7 @@ final class BlockedClients implements BlockingQueues {
 
   private final EventLoop loop;
   private final BiConsumer<NodeName, List<Long>> call;
+  private final Wave.Places places;
   private final long patienceMillis;
   private final Map<EntryId, Map<Line, Queue>> byKey = new LinkedHashMap<>();
   private final Map<Place, Entry> byPlace = new LinkedHashMap<>();
@@ -120,10 +133,12 @@ final class BlockedClients implements BlockingQueues {
   BlockedClients(
       EventLoop loop,
       BiConsumer<NodeName, List<Long>> call,
+      Wave.Places places,
       int replicaTimeoutMillis,
       long budgetBytes) {
     this.loop = loop;
     this.call = call;
+    this.places = places;
     this.patienceMillis = (long) PATIENCE * replicaTimeoutMillis;
     this.freeBytes = budgetBytes;
   }
@@ -134,19 +149,31 @@ final class BlockedClients implements BlockingQueues {
     if (queue == null) {
       return true;
     }
+    if (queue.wave != null) {
+      return supply >= queue.clients() + queue.wave.clients() + PLENTY;
+    }
+    if (startsWave(queue, claim, supply)) {
+      return false;
+    }
     boolean keepsItsCall =
         claim.place().equals(queue.called) && corrections >= CORRECTIONS_PER_SECOND;
     if (claim.isCalled() && (keepsItsCall || !queue.isStirred)) {
       return true;
     }
-    long clients = 0;
     boolean isOldest = true;
     for (Entry entry : queue.entries) {
-      clients += entry.clients;
       boolean speaksForIt = claim.isCalled() && entry.place.equals(claim.place());
       isOldest &= speaksForIt || claim.arrivalMicros() <= entry.rankMicros;
     }
-    return isOldest || supply >= clients + PLENTY;
+    return isOldest || supply >= queue.clients() + PLENTY;
+  }
+
+  private boolean startsWave(Queue queue, Claim claim, long supply) {
+    return claim.isCalled()
+        && queue.wave == null
+        && supply >= WAVE_MINIMUM
+        && Math.max(queue.clients(), claim.othersWaiting() + 1) >= WAVE_CLIENTS
+        && places.canAdmit();
   }
 
   @Override
@@ -170,11 +197,14 @@ final class BlockedClients implements BlockingQueues {
       return;
     }
     Queue queue = entry.queue;
+    if (outcome.finding() == Finding.PASSED && startsWave(queue, claim, outcome.supply())) {
+      startWave(queue, outcome.supply());
+    }
     entry.sweeps = sweeps;
     entry.clients = claim.othersWaiting() + (waits ? 1 : 0);
     if (claim.isCalled()) {
       entry.rankMicros = waits ? claim.arrivalMicros() : claim.nextMicros();
-      if (outcome.finding() == Finding.PASSED && corrections++ == 0) {
+      if (outcome.finding() == Finding.PASSED && queue.wave == null && corrections++ == 0) {
         loop.schedule(1_000, () -> corrections = 0);
       }
       queue.endCallOf(claim.place());
@@ -183,6 +213,33 @@ final class BlockedClients implements BlockingQueues {
     }
     queue.visitor = request;
     setStirred(queue, outcome.finding() != Finding.EMPTY);
+  }
+
+  private void startWave(Queue queue, long supply) {
+    Wave.Listener line =
+        new Wave.Listener() {
+          @Override
+          public void onRanked(Place place, int admitted, long rankMicros) {
+            Entry entry = byPlace.get(place);
+            if (entry != null) {
+              entry.rankMicros = rankMicros;
+              entry.clients = Math.max(1, entry.clients - admitted);
+            }
+          }
+
+          @Override
+          public void onVacant(Place place) {
+            dismissAll(Stream.ofNullable(byPlace.get(place)).toList());
+          }
+
+          @Override
+          public void onEnded() {
+            queue.wave = null;
+            setStirred(queue, queue.isStirred);
+          }
+        };
+    queue.wave = new Wave(loop, places, supply, patienceMillis, line);
+    queue.wave.start(queue.entries.stream().map(entry -> entry.place).toList());
   }
 
   @Override
@@ -300,7 +357,10 @@ final class BlockedClients implements BlockingQueues {
   private void callDue() {
     Map<NodeName, List<Long>> tickets = new LinkedHashMap<>();
     for (Queue queue : due) {
-      if (queue.isStirred && queue.called == null && !queue.entries.isEmpty()) {
+      if (queue.isStirred
+          && queue.called == null
+          && queue.wave == null
+          && !queue.entries.isEmpty()) {
         Place oldest =
             Collections.min(queue.entries, Comparator.comparingLong(one -> one.rankMicros)).place;
         queue.called = oldest;

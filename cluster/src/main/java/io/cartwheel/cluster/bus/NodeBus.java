@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.bus;
 
 import com.codahale.metrics.MetricRegistry;
+import io.cartwheel.cluster.collection.BlockingQueues;
 import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.memory.MemoryUse;
 import io.cartwheel.cluster.memory.NodeMemory;
@@ -137,6 +138,30 @@ public final class NodeBus implements ClusterBus {
     return parts.get(Share.shardOf(key.partition(settings.partitions), parts.size()));
   }
 
+  private record RemotePlaces(Shard shard) implements Wave.Places {
+    @Override
+    public boolean canAdmit() {
+      return shard.ring().clusterVersion() >= EventMessages.Admit.SINCE;
+    }
+
+    @Override
+    public Runnable admit(
+        BlockingQueues.Place place, long admittedMicros, int count, Consumer<List<Long>> done) {
+      long call =
+          shard
+              .calls()
+              .ask(
+                  place.node(),
+                  id -> new EventMessages.Admit(id, place.ticket(), admittedMicros, count),
+                  (from, reply) -> {
+                    if (reply instanceof EventMessages.Admitted admitted) {
+                      done.accept(admitted.arrivalsMicros());
+                    }
+                  });
+      return () -> shard.calls().close(call);
+    }
+  }
+
   private final class ShardNotices implements ShardService, RowStore.Listener {
     private final Shard shard;
     private final EventStreams streams;
@@ -152,6 +177,7 @@ public final class NodeBus implements ClusterBus {
           new BlockedClients(
               shard.loop(),
               (node, tickets) -> streams.tell(node, new ClusterEvent.Called(tickets)),
+              new RemotePlaces(shard),
               settings.replicaTimeoutMillis,
               budgetBytes / 2);
       this.events = new KeyEvents(interests, streams, lines, NodeBus.this::invalidate);
@@ -176,6 +202,8 @@ public final class NodeBus implements ClusterBus {
         tracked.onTrack(from, asked);
       } else if (message instanceof EventMessages.Notify batch) {
         inbox.onNotify(from, batch);
+      } else if (message instanceof EventMessages.Admit asked) {
+        onAdmit(from, asked);
       } else if (message instanceof SiteMessages.Publish remote) {
         ClusterEvent published =
             new ClusterEvent.Published(remote.channel(), remote.payload(), remote.sharded());
@@ -185,6 +213,16 @@ public final class NodeBus implements ClusterBus {
         return false;
       }
       return true;
+    }
+
+    private void onAdmit(NodeName from, EventMessages.Admit asked) {
+      Consumer<List<Long>> reply =
+          arrivals ->
+              shard
+                  .loop()
+                  .execute(
+                      () -> shard.send(from, new EventMessages.Admitted(asked.id(), arrivals)));
+      inbox.listener().onAdmitted(asked.ticket(), asked.admittedMicros(), asked.count(), reply);
     }
 
     @Override

@@ -21,10 +21,16 @@ public interface BlockingQueues {
   int RENEWAL_MILLIS = 5_000;
 
   /**
-   * With so many more elements than waiting clients nobody need queue. A line serves one client in
-   * a round trip: it would stay the bottleneck if all who were served had to join it again.
+   * With so many more elements than waiting clients nobody need queue. A line would stay the
+   * bottleneck if all who were served had to join it again.
    */
   int PLENTY = 32;
+
+  /**
+   * With so many elements, the waiting clients are served together. With fewer they are served one by
+   * one, which also gives the oldest client the first element.
+   */
+  int WAVE_MINIMUM = 16;
 
   /**
    * Whether a client may take from a key now. Changes nothing.
@@ -72,14 +78,18 @@ public interface BlockingQueues {
   enum Finding {
     /** Nothing is there, or nothing is left. */
     EMPTY,
-    /** There are elements, but an older client comes first. */
+    /** There are elements, but an older client comes first, or many are served together. */
     PASSED,
     /** The client has been served, and elements are left. */
     MORE
   }
 
-  /** A claim and what has come of it. */
-  record Outcome(Claim claim, Line line, Finding finding) {}
+  /**
+   * A claim and what has come of it.
+   *
+   * @param supply how many elements are left
+   */
+  record Outcome(Claim claim, Line line, Finding finding, long supply) {}
 
   /**
    * What has come of a request.

@@ -1,5 +1,7 @@
 package io.cartwheel.cluster.message;
 
+import io.cartwheel.cluster.message.EventMessages.Admit;
+import io.cartwheel.cluster.message.EventMessages.Admitted;
 import io.cartwheel.cluster.message.EventMessages.Notified;
 import io.cartwheel.cluster.message.EventMessages.Notify;
 import io.cartwheel.cluster.message.EventMessages.Track;
@@ -63,7 +65,29 @@ final class ClusterEventFormats {
               103,
               Tracked.class,
               (out, m) -> out.writeLong(m.id()),
-              in -> new Tracked(in.readLong())));
+              in -> new Tracked(in.readLong())),
+          new Format<>(
+                  104,
+                  Admit.class,
+                  (out, m) ->
+                      out.writeLong(m.id())
+                          .writeLong(m.ticket())
+                          .writeLong(m.admittedMicros())
+                          .writeVarint(m.count()),
+                  in ->
+                      new Admit(
+                          in.readLong(),
+                          in.readLong(),
+                          in.readLong(),
+                          in.readVarint(Integer.MAX_VALUE)))
+              .since(Admit.SINCE),
+          new Format<>(
+                  105,
+                  Admitted.class,
+                  (out, m) ->
+                      out.writeLong(m.id()).writeList(m.arrivalsMicros(), ByteWriter::writeLong),
+                  in -> new Admitted(in.readLong(), in.readList(ByteReader::readLong)))
+              .since(Admit.SINCE));
 
   private ClusterEventFormats() {}
 

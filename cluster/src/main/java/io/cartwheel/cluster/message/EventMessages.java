@@ -29,6 +29,22 @@ public final class EventMessages {
   public record Track(long id, int partition, long epoch, EntryId entry, long nowMillis)
       implements Request {}
 
+  /**
+   * Lets the oldest blocked clients of one place take an element each, and asks who waits there
+   * after that.
+   *
+   * @param ticket as in {@link ClusterEvent.Called}
+   * @param admittedMicros the latest arrival that is admitted; 0 admits nobody
+   * @param count of the arrivals that the reply may list
+   */
+  public record Admit(long id, long ticket, long admittedMicros, int count) implements Message {
+    /** The first cluster version that has it. */
+    public static final int SINCE = 3;
+  }
+
+  /** The admitted clients have had their turn. Lists the arrivals of the oldest that still wait. */
+  public record Admitted(long id, List<Long> arrivalsMicros) implements Reply {}
+
   /** The sender will tell. */
   public record Tracked(long id) implements Reply {}
 }

@@ -27,6 +27,7 @@ public sealed interface Message
         AdminMessages.Checkpoint,
         AdminMessages.Inspect,
         EventMessages.Notify,
+        EventMessages.Admit,
         SystemMessages.SystemPull,
         SystemMessages.SystemPush,
         ExchangeMessages.CompareRoots,
@@ -112,6 +113,7 @@ public sealed interface Message
           SystemMessages.SystemStored,
           EventMessages.Notified,
           EventMessages.Tracked,
+          EventMessages.Admitted,
           AdminMessages.CheckpointTold,
           AdminMessages.Inspected,
           VoteMessages.Abstention {

@@ -4,6 +4,7 @@ import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.RequestId;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -90,6 +91,17 @@ public interface ClusterBus {
      * io.cartwheel.cluster.collection.BlockingQueues}.
      */
     default void onCalled(List<Long> tickets) {}
+
+    /**
+     * The blocked clients of a place that have arrived by this time may each take an element.
+     *
+     * @param done told, once they have had their turn, when the oldest {@code count} clients that
+     *     still wait there have arrived; from any thread
+     */
+    default void onAdmitted(
+        long ticket, long admittedMicros, int count, Consumer<List<Long>> done) {
+      done.accept(List.of());
+    }
 
     /** Changes and calls may have gone untold: whatever was read may be out of date. */
     default void onLost() {}

@@ -16,6 +16,7 @@ import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.cluster.version.VersionVector;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -33,8 +34,22 @@ class BlockedClientsTest {
       new BlockedClients(
           time.newLoop(),
           (node, tickets) -> called.addAll(tickets),
+          new NoWaves(),
           TIMEOUT_MILLIS,
           ROOM_PLACES * BlockedClients.PLACE_BYTES);
+
+  private static final class NoWaves implements Wave.Places {
+    @Override
+    public boolean canAdmit() {
+      return false;
+    }
+
+    @Override
+    public Runnable admit(
+        BlockingQueues.Place place, long admittedMicros, int count, Consumer<List<Long>> done) {
+      throw new AssertionError("a wave");
+    }
+  }
 
   @Test
   void ofHundreds_oneIsCalledForEachElement() {
@@ -182,7 +197,7 @@ class BlockedClientsTest {
   private void visit(BlockingQueues.Claim claim, BlockingQueues.Finding finding, boolean waits) {
     lines.onVisit(
         new BlockingQueues.Visit(
-            List.of(new BlockingQueues.Outcome(claim, LINE, finding)), waits, List.of()),
+            List.of(new BlockingQueues.Outcome(claim, LINE, finding, 0)), waits, List.of()),
         TRY);
   }
 

@@ -9,6 +9,7 @@ import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.RequestId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -156,5 +157,10 @@ public final class PushRouter implements ClusterBus.Listener {
   @Override
   public void onCalled(List<Long> tickets) {
     waitQueues.call(tickets);
+  }
+
+  @Override
+  public void onAdmitted(long ticket, long admittedMicros, int count, Consumer<List<Long>> done) {
+    waitQueues.admit(ticket, admittedMicros, count, done);
   }
 }

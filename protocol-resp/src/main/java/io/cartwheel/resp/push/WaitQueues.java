@@ -4,14 +4,11 @@ import io.cartwheel.cluster.collection.BlockingQueues;
 import io.cartwheel.cluster.ring.NodeName;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.Objects;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
@@ -27,21 +24,21 @@ import org.jspecify.annotations.Nullable;
  * <p>Safe for use by all threads.
  */
 public final class WaitQueues {
-  /**
-   * A little less than the period of renewal, so that a lone client renews at each of its ticks.
-   */
-  private static final long FRESH_MICROS = BlockingQueues.RENEWAL_MILLIS * 900L;
-
   /** The weight of a client that waits for one key; every number up to 16 divides it. */
   private static final long WHOLE_CLIENT = 720_720;
+
+  /** Among more clients than these, a newcomer awaits another's request rather than peek. */
+  private static final int CROWD = 8;
 
   /**
    * A request that a client is to send.
    *
    * @param keys indexes into the lines that it has joined, ascending; all of one slot
    * @param claims one for each of the keys
+   * @param isAdmitted whether the coordinator has already said that it is the client's turn
    */
-  public record Attempt(List<Integer> keys, List<BlockingQueues.Claim> claims) {}
+  public record Attempt(
+      List<Integer> keys, List<BlockingQueues.Claim> claims, boolean isAdmitted) {}
 
   /** How a command relates to others that wait for the same keys. */
   public enum Sharing {
@@ -56,65 +53,9 @@ public final class WaitQueues {
     ANY_KEY
   }
 
-  private static final class Queue {
-    private final BlockingQueues.Line line;
-    private final BlockingQueues.Place place;
-    private final boolean isShared;
-    private final NavigableSet<Member> idle =
-        new TreeSet<>(Comparator.comparingLong(member -> member.arrivalMicros));
-
-    /** The sum of their {@link Member#weight}s. */
-    private long idleWeight;
-
-    /** The idle ones, and those that have a request under way for any key. */
-    private int members;
-
-    /** Whether a call has come that no client has been given yet; then none is idle. */
-    private boolean isCalled;
-
-    /** Whether the coordinator may have the place, which must then be released in the end. */
-    private boolean mayHavePlace;
-
-    /** Whether the last reply said that newcomers should ask the coordinator themselves. */
-    private boolean isOpen;
-
-    /** When the coordinator last confirmed the place; 0 for never. */
-    private long confirmedMicros;
-
-    /** Whether the last reply served a client, so that the next is likely to be served, too. */
-    private boolean hasServed;
-
-    /** How many requests for this key are under way, and who awaits the first of their replies. */
-    private int requests;
-
-    private final List<Runnable> followers = new ArrayList<>(0);
-
-    Queue(BlockingQueues.Line line, BlockingQueues.Place place, boolean isShared) {
-      this.line = line;
-      this.place = place;
-      this.isShared = isShared;
-    }
-
-    boolean isFresh(long nowMicros) {
-      return Math.abs(nowMicros - confirmedMicros) < FRESH_MICROS;
-    }
-
-    void setIdle(Member member, boolean isIdle) {
-      if (isIdle ? idle.add(member) : idle.remove(member)) {
-        idleWeight += isIdle ? member.weight() : -member.weight();
-      }
-    }
-
-    void onRequestEnded() {
-      requests--;
-      followers.forEach(Runnable::run);
-      followers.clear();
-    }
-  }
-
   private final LongSupplier wallMicros;
-  private final Map<BlockingQueues.Line, Queue> joinable = new HashMap<>();
-  private final Map<Long, Queue> byTicket = new LinkedHashMap<>();
+  private final Map<BlockingQueues.Line, WaitQueue<Member>> joinable = new HashMap<>();
+  private final Map<Long, WaitQueue<Member>> byTicket = new LinkedHashMap<>();
   private long lastTicket;
   private long lastArrivalMicros;
 
@@ -131,11 +72,11 @@ public final class WaitQueues {
   public synchronized Member join(
       NodeName self, List<BlockingQueues.Line> lines, Sharing sharing, Consumer<Attempt> wake) {
     boolean isShared = sharing != Sharing.NONE;
-    List<Queue> queues = new ArrayList<>(lines.size());
+    List<WaitQueue<Member>> queues = new ArrayList<>(lines.size());
     for (BlockingQueues.Line line : lines) {
-      Queue queue = isShared ? joinable.get(line) : null;
+      WaitQueue<Member> queue = isShared ? joinable.get(line) : null;
       if (queue == null) {
-        queue = new Queue(line, new BlockingQueues.Place(self, ++lastTicket), isShared);
+        queue = new WaitQueue<>(line, new BlockingQueues.Place(self, ++lastTicket), isShared);
         byTicket.put(lastTicket, queue);
         offer(queue);
       }
@@ -143,7 +84,9 @@ public final class WaitQueues {
       queues.add(queue);
     }
     lastArrivalMicros = Math.max(lastArrivalMicros + 1, nowMicros());
-    return new Member(queues, sharing, lastArrivalMicros, wake);
+    Member member = new Member(queues, sharing, lastArrivalMicros, wake);
+    queues.forEach(queue -> queue.clients.put(member.arrivalMicros, member));
+    return member;
   }
 
   /** A coordinator calls these places. Those that have been released meanwhile are ignored. */
@@ -151,23 +94,37 @@ public final class WaitQueues {
     callQueues(tickets.stream().map(byTicket::get).filter(Objects::nonNull).toList());
   }
 
+  /** As {@link io.cartwheel.cluster.request.ClusterBus.Listener#onAdmitted}. */
+  synchronized void admit(long ticket, long admittedMicros, int count, Consumer<List<Long>> done) {
+    WaitQueue<Member> queue = byTicket.get(ticket);
+    if (queue == null) {
+      done.accept(List.of());
+      return;
+    }
+    queue.awaitsWave = admittedMicros == 0;
+    WaitQueue<Member>.Admission admission = queue.new Admission(count, done);
+    List.copyOf(queue.clients.headMap(admittedMicros, true).values())
+        .forEach(member -> member.admit(admission));
+    admission.onTurnEnded();
+  }
+
   /** Calls or places may have been lost. */
   synchronized void callAll() {
     callQueues(List.copyOf(byTicket.values()));
   }
 
-  private void callQueues(List<Queue> queues) {
+  private void callQueues(List<WaitQueue<Member>> queues) {
     queues.forEach(queue -> queue.isCalled = true);
     queues.forEach(this::dispatch);
   }
 
-  private void dispatch(Queue queue) {
+  private void dispatch(WaitQueue<Member> queue) {
     if (queue.isCalled && !queue.idle.isEmpty()) {
-      queue.idle.first().wakeFor(queue);
+      queue.idle.firstEntry().getValue().wakeFor(queue);
     }
   }
 
-  private void offer(Queue queue) {
+  private void offer(WaitQueue<Member> queue) {
     if (queue.isShared) {
       joinable.putIfAbsent(queue.line, queue);
     }
@@ -182,7 +139,7 @@ public final class WaitQueues {
    * them, and is then {@linkplain #park idle} between attempts. It has one attempt at a time.
    */
   public final class Member {
-    private final List<Queue> queues;
+    private final List<WaitQueue<Member>> queues;
     private final long arrivalMicros;
     private final Consumer<Attempt> wake;
 
@@ -197,11 +154,23 @@ public final class WaitQueues {
     /** The last key at which it has awaited another client's reply. */
     private int followedAt = -1;
 
+    /** The keys that a peek has found empty, which the first pass need not ask for. */
+    private final BitSet seenEmpty = new BitSet(0);
+
+    /** Set from when a wave admits the client until it has had that turn. */
+    private WaitQueue<Member>.@Nullable Admission admission;
+
+    private boolean isAdmissionUsed;
+    private boolean isIdle;
+    private boolean isScout;
     private boolean hasSkipped;
     private @Nullable Attempt attempt;
 
     private Member(
-        List<Queue> queues, Sharing sharing, long arrivalMicros, Consumer<Attempt> wake) {
+        List<WaitQueue<Member>> queues,
+        Sharing sharing,
+        long arrivalMicros,
+        Consumer<Attempt> wake) {
       this.queues = queues;
       this.arrivalMicros = arrivalMicros;
       this.wake = wake;
@@ -223,19 +192,77 @@ public final class WaitQueues {
     public boolean follows(Runnable resume) {
       synchronized (WaitQueues.this) {
         long nowMicros = nowMicros();
-        for (; cursor < queues.size() && maySkip(queues.get(nextKey()), nowMicros); cursor++) {
-          hasSkipped = true;
+        while (cursor < queues.size() && skips(nextKey(), nowMicros)) {
+          cursor++;
         }
-        if (queues.size() == 1 || cursor == queues.size() || cursor == followedAt) {
+        if (queues.size() == 1 || cursor == queues.size() || !mayFollow(nextKey())) {
           return false;
         }
-        Queue queue = queues.get(nextKey());
-        if (queue.requests == 0 || queue.hasServed || queue.isCalled) {
-          return false;
-        }
-        followedAt = cursor;
-        queue.followers.add(resume);
+        followedAt = nextKey();
+        queues.get(followedAt).followers.add(resume);
         return true;
+      }
+    }
+
+    private boolean mayFollow(int key) {
+      WaitQueue<Member> queue = queues.get(key);
+      return key != followedAt && queue.requests > 0 && !queue.hasServed && !queue.isCalled;
+    }
+
+    /**
+     * The keys that the first pass has yet to ask for, if it pays to peek at them together: they
+     * are in several slots, and the first is not known to have elements. Otherwise none.
+     */
+    public List<Integer> keysToPeek() {
+      synchronized (WaitQueues.this) {
+        long nowMicros = nowMicros();
+        List<Integer> keys =
+            IntStream.range(cursor, queues.size())
+                .filter(key -> !maySkip(queues.get(key), nowMicros))
+                .boxed()
+                .toList();
+        if (keys.stream().allMatch(key -> slotOf(key) == slotOf(keys.get(0)))) {
+          return List.of();
+        }
+        WaitQueue<Member> first = queues.get(keys.get(0));
+        boolean follows = first.members > CROWD && mayFollow(keys.get(0));
+        return follows || first.isOpen || first.isCalled ? List.of() : keys;
+      }
+    }
+
+    public void onSeenEmpty(int key) {
+      synchronized (WaitQueues.this) {
+        seenEmpty.set(key);
+      }
+    }
+
+    /**
+     * Takes the place at a key in parallel with the client's own attempts. The scout is a member
+     * with that key alone. It only probes, and then leaves.
+     *
+     * @param isToBlock whether the client is about to wait; if not, only others would use the place
+     * @return null if the place is not needed, or is held or being taken
+     */
+    public @Nullable Member scout(int key, boolean isToBlock) {
+      synchronized (WaitQueues.this) {
+        WaitQueue<Member> queue = queues.get(key);
+        boolean isNeeded = isToBlock ? seenEmpty.get(key) : queue.members > 1 && !queue.hasServed;
+        if (!isNeeded || queue.isCovered(nowMicros())) {
+          return null;
+        }
+        Member scout = new Member(List.of(queue), Sharing.IN_ORDER, arrivalMicros, never -> {});
+        scout.isScout = true;
+        queue.members++;
+        queue.isScouted = true;
+        scout.begin(List.of(0), false);
+        return scout;
+      }
+    }
+
+    /** Of a scout. */
+    public BlockingQueues.Claim claim() {
+      synchronized (WaitQueues.this) {
+        return Objects.requireNonNull(attempt).claims.get(0);
       }
     }
 
@@ -245,23 +272,32 @@ public final class WaitQueues {
         long nowMicros = nowMicros();
         List<Integer> keys = new ArrayList<>(1);
         for (; cursor < queues.size(); cursor++) {
-          if (maySkip(queues.get(nextKey()), nowMicros)) {
-            hasSkipped = true;
-          } else if (keys.isEmpty() || (!asksSingly && slotOf(cursor) == slotOf(keys.get(0)))) {
-            keys.add(nextKey());
-          } else {
+          if (skips(nextKey(), nowMicros)) {
+            continue;
+          }
+          if (!keys.isEmpty() && (asksSingly || slotOf(cursor) != slotOf(keys.get(0)))) {
             break;
           }
+          keys.add(nextKey());
         }
-        return keys.isEmpty() ? null : begin(keys);
+        return keys.isEmpty() ? null : begin(keys, false);
       }
+    }
+
+    private boolean skips(int key, long nowMicros) {
+      if (seenEmpty.get(key) && !queues.get(key).isCalled) {
+        return true;
+      }
+      boolean skips = maySkip(queues.get(key), nowMicros);
+      hasSkipped |= skips;
+      return skips;
     }
 
     /**
      * The key is empty, or has a few elements for which this client would have to queue anyway. A
      * command on one key always asks: that is cheap, and reports a wrong type at once.
      */
-    private boolean maySkip(Queue queue, long nowMicros) {
+    private boolean maySkip(WaitQueue<Member> queue, long nowMicros) {
       return queues.size() > 1 && queue.isFresh(nowMicros) && !queue.isOpen && !queue.isCalled;
     }
 
@@ -281,7 +317,7 @@ public final class WaitQueues {
         Attempt ended = Objects.requireNonNull(attempt);
         attempt = null;
         for (int i = 0; i < ended.keys.size(); i++) {
-          Queue queue = queues.get(ended.keys.get(i));
+          WaitQueue<Member> queue = queues.get(ended.keys.get(i));
           BlockingQueues.Claim claim = ended.claims.get(i);
           queue.isOpen = open.get(i);
           queue.hasServed = !waits;
@@ -303,19 +339,68 @@ public final class WaitQueues {
      */
     public Attempt turnTo(int preferred) {
       synchronized (WaitQueues.this) {
-        List<Queue> left = Objects.requireNonNull(attempt).keys.stream().map(queues::get).toList();
-        left.forEach(Queue::onRequestEnded);
+        List<WaitQueue<Member>> left =
+            Objects.requireNonNull(attempt).keys.stream().map(queues::get).toList();
+        left.forEach(WaitQueue::onRequestEnded);
         callQueues(left);
-        return begin(List.of(preferred));
+        return begin(List.of(preferred), false);
       }
     }
 
-    /** The client waits for a call. */
+    /**
+     * The client waits for a call. A key that it has only peeked at is called if it has no place.
+     */
     public void park() {
       synchronized (WaitQueues.this) {
-        queues.forEach(queue -> queue.setIdle(this, true));
+        long nowMicros = nowMicros();
+        seenEmpty.stream()
+            .mapToObj(queues::get)
+            .forEach(queue -> queue.isCalled |= !queue.isCovered(nowMicros));
+        seenEmpty.clear();
+        setIdle(true);
+        if (isAdmissionUsed) {
+          endAdmission();
+        } else if (admission != null) {
+          wakeAdmitted(admission.queue());
+        }
         queues.forEach(WaitQueues.this::dispatch);
       }
+    }
+
+    private void setIdle(boolean idle) {
+      isIdle = idle;
+      for (WaitQueue<Member> queue : queues) {
+        if (idle) {
+          queue.setIdle(arrivalMicros, this, weight());
+        } else {
+          queue.setBusy(arrivalMicros, weight());
+        }
+      }
+    }
+
+    /** A client that is busy has its turn when it parks; one wave at a time. */
+    private void admit(WaitQueue<Member>.Admission wave) {
+      if (admission == null) {
+        admission = wave;
+        wave.onAdmitted();
+        if (isIdle) {
+          wakeAdmitted(wave.queue());
+        }
+      }
+    }
+
+    private void wakeAdmitted(WaitQueue<Member> queue) {
+      isAdmissionUsed = true;
+      setIdle(false);
+      wake.accept(begin(List.of(queues.indexOf(queue)), true));
+    }
+
+    private void endAdmission() {
+      if (admission != null) {
+        admission.onTurnEnded();
+      }
+      admission = null;
+      isAdmissionUsed = false;
     }
 
     /** Has its places renewed, unless they were lately: a coordinator may have forgotten them. */
@@ -341,15 +426,20 @@ public final class WaitQueues {
     public Map<Integer, BlockingQueues.Place> leave() {
       synchronized (WaitQueues.this) {
         for (int i = 0; attempt != null && i < attempt.keys.size(); i++) {
-          Queue queue = queues.get(attempt.keys.get(i));
+          WaitQueue<Member> queue = queues.get(attempt.keys.get(i));
           queue.mayHavePlace = true;
           queue.isCalled |= attempt.claims.get(i).isCalled();
           queue.onRequestEnded();
         }
         Map<Integer, BlockingQueues.Place> released = new LinkedHashMap<>(0);
         for (int key = 0; key < queues.size(); key++) {
-          Queue queue = queues.get(key);
-          queue.setIdle(this, false);
+          WaitQueue<Member> queue = queues.get(key);
+          if (isScout) {
+            queue.onScouted(nowMicros());
+          } else {
+            queue.setBusy(arrivalMicros, weight());
+            queue.clients.remove(arrivalMicros);
+          }
           if (--queue.members == 0) {
             joinable.remove(queue.line, queue);
             byTicket.remove(queue.place.ticket());
@@ -358,34 +448,40 @@ public final class WaitQueues {
             }
           }
         }
+        endAdmission();
         queues.forEach(WaitQueues.this::dispatch);
         return released;
       }
     }
 
     /** A client that prefers some keys gets all called keys of the slot, and chooses among them. */
-    private void wakeFor(Queue called) {
+    private void wakeFor(WaitQueue<Member> called) {
       int slot = called.line.key().slot();
-      queues.forEach(queue -> queue.setIdle(this, false));
+      setIdle(false);
       wake.accept(
           begin(
               IntStream.range(0, queues.size())
-                  .filter(key -> queues.get(key).isCalled && slotOf(key) == slot)
+                  .filter(key -> queues.get(key).isCalled || queues.get(key).awaitsWave)
+                  .filter(key -> slotOf(key) == slot)
                   .filter(key -> !takesAnyKey || queues.get(key) == called)
                   .boxed()
-                  .toList()));
+                  .toList(),
+              false));
     }
 
-    private Attempt begin(List<Integer> keys) {
-      attempt = new Attempt(keys, keys.stream().map(key -> claim(queues.get(key))).toList());
+    private Attempt begin(List<Integer> keys, boolean isAdmitted) {
+      attempt =
+          new Attempt(
+              keys, keys.stream().map(key -> claimAt(queues.get(key))).toList(), isAdmitted);
       return attempt;
     }
 
-    private BlockingQueues.Claim claim(Queue queue) {
+    private BlockingQueues.Claim claimAt(WaitQueue<Member> queue) {
       boolean isCalled = queue.isCalled;
       queue.isCalled = false;
+      queue.awaitsWave &= !isCalled;
       queue.requests++;
-      long nextMicros = queue.idle.isEmpty() ? nowMicros() : queue.idle.first().arrivalMicros;
+      long nextMicros = queue.idle.isEmpty() ? nowMicros() : queue.idle.firstKey();
       if (isCalled && queue.members == 1) {
         // The request gives the place up if it is served, so nobody may join meanwhile.
         nextMicros = BlockingQueues.Claim.NOBODY;

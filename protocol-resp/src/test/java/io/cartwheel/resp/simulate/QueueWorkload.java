@@ -16,6 +16,8 @@ final class QueueWorkload implements Workload {
   /** Far less than the interval of the polling that makes up for a lost wake-up. */
   private static final long MAX_WAIT_MILLIS = 500;
 
+  private static final int CROWD = 40;
+
   private final Simulation simulation;
   private final List<String> queues;
   private final boolean moves;
@@ -49,12 +51,19 @@ final class QueueWorkload implements Workload {
     this.destination = simulation.setup.key("work", "done");
     this.timeout = simulation.any(List.of("0", "0", "0.15"));
     simulation.clients.add(2, this::produce);
-    simulation.clients.addWorkers(simulation.random.nextInt(1, 5), this::work);
+    simulation.clients.addWorkers(hasCrowd() ? CROWD : simulation.random.nextInt(1, 5), this::work);
+  }
+
+  /** Whether there are enough workers and jobs for them to be served in waves. */
+  private boolean hasCrowd() {
+    return simulation.setup.seed() % 5 == 3;
   }
 
   private void produce(Connection connection, Runnable done) {
     List<Integer> ids =
-        IntStream.range(jobs.size(), jobs.size() + simulation.any(List.of(1, 1, 3)))
+        IntStream.range(
+                jobs.size(),
+                jobs.size() + simulation.any(List.of(1, 1, hasCrowd() ? CROWD / 2 : 3)))
             .boxed()
             .toList();
     Call push = new Call("RPUSH", simulation.any(queues), ids);

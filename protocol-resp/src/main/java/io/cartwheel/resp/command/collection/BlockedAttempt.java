@@ -32,12 +32,20 @@ final class BlockedAttempt {
     this.claims = claims;
     this.keys = keys;
     this.hasWaited = hasWaited;
+    boolean isCalled = claims.stream().anyMatch(BlockingQueues.Claim::isCalled);
+    boolean awaitsWave = false;
     for (int key = 0; key < claims.size(); key++) {
       BlockingQueues.Claim claim = claims.get(key);
       // A group's backlog is not known before the action has run, so its newcomers do not queue.
       boolean competes = demand.mode() == Demand.Mode.GROUP ? claim.isCalled() : supply(key) > 0;
       passed.set(
-          key, competes && !keys.get(key).execution().isTurnOf(claim, line(key), supply(key)));
+          key,
+          competes
+              && (awaitsWave
+                  || !keys.get(key).execution().isTurnOf(claim, line(key), supply(key))));
+      // A wave may be about to serve the client from this key, which it prefers to those that
+      // follow.
+      awaitsWave |= isCalled && passed.get(key) && supply(key) >= BlockingQueues.WAVE_MINIMUM;
     }
   }
 
@@ -78,7 +86,8 @@ final class BlockedAttempt {
           new BlockingQueues.Outcome(
               claims.get(key),
               line(key),
-              passed.get(key) ? BlockingQueues.Finding.PASSED : finding));
+              passed.get(key) ? BlockingQueues.Finding.PASSED : finding,
+              supply(key)));
       boolean hasOtherType = keys.get(key).type() != Draft.NONE && !hasWantedType(key);
       open.set(key, isRefused || hasOtherType || backlogged.get(key) || admitsNewcomers(key));
     }

@@ -26,8 +26,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A command that may block, at the client's node. It joins the node's {@link WaitQueues}, which say
  * which keys to try: first in the command's order, and then, if it has found nothing, whenever one
- * is called. The queues are kept by the keys' coordinators, so each attempt concerns one slot.
- * Across slots, two kinds of command also run as a transaction on all their keys:
+ * is called. The queues are kept by the keys' coordinators, so each attempt concerns one slot. A
+ * pop finds out beforehand which slots are empty ({@link KeySurvey}). Across slots, two kinds of
+ * command also run as a transaction on all their keys:
  *
  * <ul>
  *   <li>A read of streams does so first, because its reply has the entries of all of them.
@@ -69,6 +70,9 @@ final class BlockedCommand {
   private final WaitQueues.Member member;
   private CollectionUpdate command;
 
+  /** Null unless it is a pop on keys of several slots. */
+  private final @Nullable KeySurvey survey;
+
   /** Null until the first pass is over. */
   private Blocking.@Nullable Wait wait;
 
@@ -102,6 +106,10 @@ final class BlockedCommand {
                 (isMove() ? keys.subList(0, 1) : keys).stream().map(demand::line).toList(),
                 demand.sharing(),
                 attempt -> blocking.execute(() -> onCalled(attempt)));
+    this.survey =
+        isAcrossSlots && demand.mode() == Demand.Mode.POP
+            ? new KeySurvey(call, keys, command, member)
+            : null;
   }
 
   /**
@@ -135,6 +143,9 @@ final class BlockedCommand {
 
   /** Begins or continues the first pass, and waits after it. */
   private void proceed() {
+    if (survey != null && survey.tryPeek(this::proceedUnlessOver)) {
+      return;
+    }
     if (member.follows(() -> call.client().blocking().execute(this::proceedUnlessOver))) {
       return;
     }
@@ -143,7 +154,7 @@ final class BlockedCommand {
       send(attempt);
     } else if (call.client().blocking().isClosed()) {
       answer(Reply.NULL_ARRAY);
-    } else {
+    } else if (survey == null || !survey.tryTakePlaces(this::proceedUnlessOver)) {
       if (wait == null) {
         beginWait(demand.timeoutMillis());
       }
@@ -177,7 +188,12 @@ final class BlockedCommand {
   }
 
   private void onCalled(WaitQueues.Attempt attempt) {
-    if (wait != null && !wait.isOver()) {
+    if (wait == null || wait.isOver()) {
+      return;
+    }
+    if (attempt.isAdmitted()) {
+      take(attempt);
+    } else {
       send(attempt);
     }
   }
@@ -245,7 +261,7 @@ final class BlockedCommand {
     }
   }
 
-  /** A probe has said that it is this client's turn. */
+  /** A probe or a wave has said that it is this client's turn. */
   private void take(WaitQueues.Attempt attempt) {
     List<Integer> probed = attempt.keys();
     int end = probed.get(probed.size() - 1) + 1;
@@ -284,6 +300,7 @@ final class BlockedCommand {
     if (result instanceof UpdateResult.Blocked blocked) {
       command = command.withWords(blocked.argv(), parser);
       wasPassed |= blocked.wasPassed();
+      call.client().blocking().setBacklog(null);
       proceedUnlessOver();
     } else {
       answer(result.reply());

@@ -47,6 +47,7 @@ public record CollectionCommand(Action.Parser parser, boolean isQuery) implement
         BatchUpdate.OPCODE,
         BlockedAttemptUpdate.opcode(parsers::get),
         ProbeUpdate.OPCODE,
+        PeekUpdate.OPCODE,
         LeaveUpdate.OPCODE);
   }
 

@@ -1,6 +1,7 @@
 package io.cartwheel.resp.command.session;
 
 import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -70,6 +71,7 @@ public final class Blocking {
 
   private final Runnable onBegun;
   private boolean isClosed;
+  private @Nullable Key backlog;
 
   /**
    * @param onBegun run when a wait has begun
@@ -109,6 +111,18 @@ public final class Blocking {
   /** Whether the client is gone, so that nothing is to be awaited or taken for it. */
   public boolean isClosed() {
     return isClosed;
+  }
+
+  /**
+   * The key in which the connection's pops have lately found plenty of elements, if any. The next
+   * pop that prefers it goes there without peeking at its other keys.
+   */
+  public @Nullable Key backlog() {
+    return backlog;
+  }
+
+  public void setBacklog(@Nullable Key key) {
+    backlog = key;
   }
 
   /** Whether a command waits. From any thread. */

@@ -1,0 +1,144 @@
+package io.cartwheel.resp.command.collection;
+
+import io.cartwheel.cluster.collection.BlockingQueues;
+import io.cartwheel.cluster.collection.ElementKind;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.resp.command.Call;
+import io.cartwheel.resp.command.plan.Failures;
+import io.cartwheel.resp.command.update.CommandUpdate;
+import io.cartwheel.resp.command.update.UpdateResult;
+import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.push.WaitQueues;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+
+/**
+ * Spares a blocking pop on keys of several slots one attempt after the other at its empty keys. It
+ * first <em>peeks</em> at all keys at once, with quorum reads, and the pop then skips those that
+ * were empty. If the client has to wait, <em>scouts</em> take its places at those keys, also all at
+ * once. Neither takes an element. On the connection's loop.
+ */
+final class KeySurvey {
+  /** Bounds the requests that one command has under way; further keys are tried one by one. */
+  private static final int MAX_KEYS = 64;
+
+  private final Call call;
+  private final List<Key> keys;
+  private final CollectionUpdate command;
+  private final WaitQueues.Member member;
+
+  /** Indexes into {@link #keys}; none until the peeks have begun. */
+  private List<Integer> peeked = List.of();
+
+  /** The peeked keys that are not known to be empty, and those whose peeks are unanswered. */
+  private final BitSet candidates = new BitSet(0);
+
+  private final BitSet unanswered = new BitSet(0);
+  private boolean hasChosen;
+  private boolean hasScouted;
+  private int scouts;
+
+  KeySurvey(Call call, List<Key> keys, CollectionUpdate command, WaitQueues.Member member) {
+    this.call = call;
+    this.keys = keys;
+    this.command = command;
+    this.member = member;
+  }
+
+  /**
+   * Peeks, unless it has done so or that would not pay.
+   *
+   * @param then run as soon as the first key that is not empty is known, or that there is none
+   */
+  boolean tryPeek(Runnable then) {
+    List<Integer> wanted = peeked.isEmpty() ? member.keysToPeek() : List.of();
+    if (wanted.isEmpty()
+        || Objects.equals(keys.get(wanted.get(0)), call.client().blocking().backlog())
+        || call.clusterVersion() < PeekUpdate.SINCE) {
+      return false;
+    }
+    peeked = wanted.subList(0, Math.min(wanted.size(), MAX_KEYS));
+    peeked.forEach(candidates::set);
+    peeked.forEach(unanswered::set);
+    peeked.forEach(key -> scout(key, false, () -> {}));
+    Demand demand = Objects.requireNonNull(command.action().demand());
+    PeekUpdate peek = new PeekUpdate(demand.kind() == ElementKind.ITEM);
+    peeked.forEach(key -> send(peek, key, result -> onPeeked(key, result, then)));
+    return true;
+  }
+
+  /** A key whose peek has failed stays a candidate, so the attempt there reports any error. */
+  private void onPeeked(int key, UpdateResult result, Runnable then) {
+    long size = result.reply() instanceof Reply.Int count ? count.value() : 1;
+    unanswered.clear(key);
+    if (size == 0) {
+      candidates.clear(key);
+      member.onSeenEmpty(key);
+    } else if (size >= BlockingQueues.PLENTY && key == peeked.get(0)) {
+      call.client().blocking().setBacklog(keys.get(key));
+    }
+    if (!hasChosen && (candidates.isEmpty() || !unanswered.get(candidates.nextSetBit(0)))) {
+      hasChosen = true;
+      then.run();
+    }
+  }
+
+  /**
+   * Takes the places that the client lacks because it has only peeked.
+   *
+   * @param then run when they are taken; not if this returns false because there is none to take
+   */
+  boolean tryTakePlaces(Runnable then) {
+    if (hasScouted) {
+      return false;
+    }
+    hasScouted = true;
+    // Counts itself, because a scout may be answered at once.
+    scouts = 1;
+    for (int key : peeked) {
+      scouts++;
+      scout(
+          key,
+          true,
+          () -> {
+            if (--scouts == 0) {
+              then.run();
+            }
+          });
+    }
+    return --scouts > 0;
+  }
+
+  private void scout(int key, boolean isToBlock, Runnable done) {
+    WaitQueues.Member scout = member.scout(key, isToBlock);
+    if (scout == null) {
+      done.run();
+      return;
+    }
+    BlockedAttemptUpdate attempt =
+        new BlockedAttemptUpdate(command.onKeys(List.of(key)), List.of(scout.claim()), false);
+    send(
+        new ProbeUpdate(attempt),
+        key,
+        result -> {
+          if (result instanceof UpdateResult.WithKeys open
+              && open.result() instanceof UpdateResult.Blocked) {
+            scout.onAnswered(true, open.flags());
+          }
+          for (BlockingQueues.Place place : scout.leave().values()) {
+            send(new LeaveUpdate(List.of(place)), key, left -> {});
+          }
+          done.run();
+        });
+  }
+
+  private void send(CommandUpdate update, int key, Consumer<UpdateResult> then) {
+    update.send(
+        call.services().coordinator(),
+        List.of(keys.get(key)),
+        0,
+        result -> call.client().run(() -> then.accept(Failures.orFailed(result))));
+  }
+}
