@@ -27,8 +27,8 @@ public interface BlockingQueues {
   int PLENTY = 32;
 
   /**
-   * With so many elements, the waiting clients are served together. With fewer they are served one by
-   * one, which also gives the oldest client the first element.
+   * With so many elements, the waiting clients are served together. With fewer they are served one
+   * by one, which also gives the oldest client the first element.
    */
   int WAVE_MINIMUM = 16;
 

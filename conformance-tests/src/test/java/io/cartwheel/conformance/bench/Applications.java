@@ -4,12 +4,10 @@ import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
 
 import io.cartwheel.conformance.bench.load.Application;
+import io.cartwheel.conformance.bench.load.Callers;
 import io.cartwheel.conformance.bench.load.Capacity;
-import io.cartwheel.conformance.bench.load.ClosedLoop;
 import io.cartwheel.conformance.bench.load.ClosedLoop.Load;
 import io.cartwheel.conformance.bench.load.ClosedLoop.Result;
-import io.cartwheel.conformance.bench.load.ClosedLoop.Shape;
-import io.cartwheel.conformance.bench.load.ClosedLoop.Until;
 import io.cartwheel.conformance.bench.report.Figure;
 import io.cartwheel.conformance.bench.report.Plot;
 import io.cartwheel.conformance.bench.report.Report;
@@ -34,7 +32,6 @@ import org.HdrHistogram.Histogram;
  */
 final class Applications implements Experiment {
   private static final String FSYNC = "everysec";
-  private static final int FILL_PIPELINE = 16;
   private static final double TAIL_PERCENTILE = 99.9;
   private static final double MICROS_PER_MILLI = 1_000;
 
@@ -45,13 +42,19 @@ final class Applications implements Experiment {
   /** One deployment under one application. */
   private static final class Contender {
     final Loaded loaded;
+    final Callers callers;
     final Load mix;
     final Samples samples = new Samples();
     final Histogram latencyMicros = new Histogram(3);
 
-    Contender(Loaded loaded, Load mix) {
+    Contender(Loaded loaded, Callers callers, Load mix) {
+      this.callers = callers;
       this.loaded = loaded;
       this.mix = mix;
+    }
+
+    String name() {
+      return loaded.deployment.name() + ", " + callers.name();
     }
 
     double tailMillis() {
@@ -78,8 +81,8 @@ final class Applications implements Experiment {
         Figure.whole(options.keys())
             + " items, and values of 100 bytes. "
             + Capacity.CONNECTIONS
-            + " connections, spread over the nodes, each send one command and wait for its reply."
-            + " An operation is one command. Rate, share of the first row's rate and CPU time of all"
+            + " callers each send one command and wait for its reply. Their connections are spread over the nodes."
+            + " An operation is one command. Rate, share of the first deployment's rate and CPU time of all"
             + " processes are medians of "
             + options.rounds()
             + " rounds; p99.9 is that of all rounds, at this full load. Disk and resident memory are"
@@ -128,10 +131,17 @@ final class Applications implements Experiment {
 
   private void measure(Application application, List<Loaded> all, boolean areCold)
       throws IOException {
+    for (Callers callers : options.callers()) {
+      measure(application, all, callers, areCold && callers.equals(options.callers().get(0)));
+    }
+  }
+
+  private void measure(Application application, List<Loaded> all, Callers callers, boolean areCold)
+      throws IOException {
     List<Contender> contenders = new ArrayList<>();
     for (Loaded loaded : all) {
       Contender contender =
-          new Contender(loaded, application.mix(options.keys(), new SplittableRandom(2)));
+          new Contender(loaded, callers, application.mix(options.keys(), new SplittableRandom(2)));
       contenders.add(contender);
       progress.accept(name(application, loaded.deployment) + ", warm-up");
       WarmUp.run(
@@ -143,7 +153,7 @@ final class Applications implements Experiment {
       progress.accept(application.label() + ", round " + round);
       takeTurns(application, contenders);
     }
-    measured.put(application, contenders);
+    measured.computeIfAbsent(application, any -> new ArrayList<>()).addAll(contenders);
   }
 
   private Loaded fill(Application application, Deployment deployment, Servers servers)
@@ -151,12 +161,7 @@ final class Applications implements Experiment {
     progress.accept(name(application, deployment) + ", loading");
     long diskBefore = servers.diskBytes();
     long memoryBefore = servers.residentBytes();
-    Result result =
-        ClosedLoop.run(
-            new Shape(servers.ports(), Capacity.CONNECTIONS, FILL_PIPELINE),
-            application.fill(options.keys()),
-            Until.commands(application.commandsToFill(options.keys())));
-    noteErrors(application, deployment, result);
+    noteErrors(application, deployment, application.store(options.keys(), servers.ports()));
     servers.awaitReplicas();
     double copies = (double) options.keys() * deployment.copies();
     return new Loaded(
@@ -181,8 +186,7 @@ final class Applications implements Experiment {
 
   private Result runMix(Application application, Contender contender, long millis)
       throws IOException {
-    Shape shape = new Shape(contender.loaded.servers.ports(), Capacity.CONNECTIONS, 1);
-    Result result = ClosedLoop.run(shape, contender.mix, Until.millis(millis));
+    Result result = contender.callers.run(contender.loaded.servers.ports(), contender.mix, millis);
     noteErrors(application, contender.loaded.deployment, result);
     contender.loaded.servers.awaitReplicas();
     return result;
@@ -214,7 +218,7 @@ final class Applications implements Experiment {
                 "JIT %"));
     for (Contender contender : measured.get(application)) {
       table.row(
-          contender.loaded.deployment.name(),
+          contender.name(),
           List.of(
               Figure.whole(contender.samples.perSecond()),
               Figure.ratio(contender.samples.ratio()),
@@ -235,7 +239,7 @@ final class Applications implements Experiment {
     for (List<Contender> contenders : measured.values()) {
       for (Contender contender : contenders) {
         series
-            .computeIfAbsent(contender.loaded.deployment.name(), absent -> new ArrayList<>())
+            .computeIfAbsent(contender.name(), absent -> new ArrayList<>())
             .add(figure.applyAsDouble(contender));
       }
     }

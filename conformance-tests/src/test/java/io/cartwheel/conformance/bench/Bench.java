@@ -4,7 +4,11 @@ import io.cartwheel.conformance.bench.Arguments.WrongUsageException;
 import io.cartwheel.conformance.bench.report.Report;
 import io.cartwheel.conformance.bench.server.Launcher;
 import io.cartwheel.conformance.bench.server.Sandbox;
+import io.cartwheel.conformance.injection.DelayLine.Delay;
+import io.cartwheel.conformance.injection.LinkProxy;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.ZoneId;
@@ -87,7 +91,13 @@ public final class Bench {
     try (Sandbox sandbox = new Sandbox(out.resolve("data"))) {
       Report report = new Report(out, title());
       report.text(machine(sandbox));
-      Launcher launcher = new Launcher(sandbox, home, progress);
+      if (options.delayMillis() > 0) {
+        report.text(
+            "Messages between nodes are delayed by "
+                + options.delayMillis()
+                + " ms in each direction, in proxies whose CPU time is not counted.");
+      }
+      Launcher launcher = launcher(sandbox, home);
       for (String part : options.parts()) {
         progress.begin(part, options.parts().indexOf(part) + 1, options.parts().size());
         run(part, experiment(part, sandbox, launcher), report);
@@ -107,6 +117,21 @@ public final class Bench {
     return failures.isEmpty();
   }
 
+  private Launcher launcher(Sandbox sandbox, Path build) {
+    return new Launcher(
+        sandbox, build, progress, options.delayMillis() > 0 ? this::slowLink : null);
+  }
+
+  private Runnable slowLink(int from, int to) {
+    InetAddress loopback = InetAddress.getLoopbackAddress();
+    LinkProxy proxy =
+        new LinkProxy(new InetSocketAddress(loopback, from), new InetSocketAddress(loopback, to));
+    Delay delay = new Delay(options.delayMillis(), 0, 0);
+    proxy.outward(delay);
+    proxy.inward(delay);
+    return proxy::close;
+  }
+
   private void run(String part, Experiment experiment, Report report) {
     try {
       experiment.run(report).forEach(failure -> failures.add(part + ": " + failure));
@@ -117,7 +142,7 @@ public final class Bench {
 
   private Experiment experiment(String part, Sandbox sandbox, Launcher launcher) {
     FixedRates loops = new FixedRates(options, progress);
-    Launcher commit = new Launcher(sandbox, OTHER_BUILD, progress);
+    Launcher commit = launcher(sandbox, OTHER_BUILD);
     return switch (part) {
       case "throughput" -> new Throughput(options, sandbox, launcher, progress);
       case "latency" -> new TailLatency(options, sandbox, launcher, loops);
@@ -130,7 +155,10 @@ public final class Bench {
               : new CommandCosts(options, sandbox, launcher, progress);
       case "collections" -> new CollectionCosts(options, sandbox, launcher, progress);
       case "transactions" -> new Transactions(options, launcher, progress);
-      case "applications" -> new Applications(options, launcher, progress);
+      case "applications" ->
+          options.against()
+              ? new ApplicationComparison(options, launcher, commit, progress)
+              : new Applications(options, launcher, progress);
       case "queues" ->
           new JobQueues(
               options,

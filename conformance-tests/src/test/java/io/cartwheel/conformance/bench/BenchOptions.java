@@ -1,6 +1,8 @@
 package io.cartwheel.conformance.bench;
 
 import io.cartwheel.conformance.bench.load.Application;
+import io.cartwheel.conformance.bench.load.Callers;
+import io.cartwheel.conformance.bench.load.Capacity;
 import io.cartwheel.conformance.bench.load.Workload;
 import io.cartwheel.conformance.bench.server.Deployment;
 import io.cartwheel.conformance.bench.server.Launcher;
@@ -15,7 +17,9 @@ import java.util.stream.Stream;
  * @param parts names of experiments
  * @param engines that one part compares
  * @param applications that one part runs
+ * @param callers how the applications connect
  * @param nodes sizes of clusters
+ * @param delayMillis of each message between nodes; 0 for none
  * @param fsync when clusters sync
  * @param valueBytes sizes of values
  * @param keys of small values
@@ -34,7 +38,9 @@ record BenchOptions(
     List<String> parts,
     List<String> engines,
     List<Application> applications,
+    List<Callers> callers,
     List<Integer> nodes,
+    int delayMillis,
     List<String> fsync,
     List<Integer> valueBytes,
     int keys,
@@ -84,6 +90,13 @@ record BenchOptions(
           "tls",
           "peers",
           "large");
+
+  /**
+   * The others compare with clusters whose links could not be delayed, or start nodes themselves.
+   */
+  private static final List<String> PARTS_WITH_DELAY =
+      List.of("commands", "collections", "transactions", "applications", "queues");
+
   static final List<String> ENGINES =
       List.of("rocksdb", "bdb", "mvstore", "memory-log", "memory", "jdbc");
   static final List<String> FSYNC = List.of("everysec", "always", "no");
@@ -103,16 +116,19 @@ record BenchOptions(
                              footprint (these), engines, commands, collections, transactions,
                              applications, queues, consistency, cache, hitrates, json, production, tls,
                              peers, large
-        --against COMMIT     builds that commit, runs commands (or --only queues) on it and on the checkout
-                             in turns, and prints the ratios of rate and CPU time
+        --against COMMIT     builds that commit, runs commands (or --only applications, queues) on it and
+                             on the checkout in turns, and prints the ratios of rate and CPU time
+        --delay MS           of messages between nodes, in each direction; for commands, collections,
+                             transactions, queues and, unless --only chooses, applications (none)
         --libraries L[,...]  what queues runs: bullmq, sidekiq, celery (all)
         --jobs J             that a queue runs before it is measured (3000)
         --spread             queues also measures with clients at all nodes
         --duration S         of the fixed rate in production (600)
         --engines NAME[,...] what that part compares: rocksdb, bdb, mvstore, memory-log, memory,
                              jdbc (all)
-        --applications A[,..] what that part runs: sessions, limiter, queue, leaderboard, ycsb-a,
-                             ycsb-b (all)
+        --applications A[,..] what that part runs: sessions, limiter, queue, reliable-queue, hot-pages,
+                             leaderboard, ycsb-a, ycsb-b (all)
+        --connections C[,..] that the 50 callers of an application share (50,1)
         --nodes N[,...]      sizes of clusters (1,3); parts that need one take the largest
         --fsync MODE[,...]   when those of the first part sync: everysec, always, no (all)
         --value-bytes B[,..] sizes of the values (100,4096)
@@ -144,8 +160,8 @@ record BenchOptions(
       collections   hashes, sets, sorted sets, lists and streams beside SET and GET; the space of a hash of
                     ten times --keys fields beside that of as many strings
       transactions  a MULTI on a queue that all clients share, in two slots against one slot
-      applications  a session store, a rate limiter, a job queue, a leaderboard, and YCSB's mixes A and B,
-                    beside Redis with its append-only file and Kvrocks, which micromamba fetches for it
+      applications  a session store, a rate limiter, job queues, hot pages, a leaderboard, and YCSB's mixes
+                    A and B, beside Redis with its append-only file and Kvrocks, which micromamba fetches for it
       queues        BullMQ, Sidekiq and Celery, beside Redis with its append-only file and two replicas
       consistency   each consistency level beside etcd, and the longest wait after a kill
       cache         SET into a full cache, beside plain SET
@@ -177,6 +193,8 @@ record BenchOptions(
                 "--against",
                 "--engines",
                 "--applications",
+                "--connections",
+                "--delay",
                 "--nodes",
                 "--fsync",
                 "--value-bytes",
@@ -196,7 +214,11 @@ record BenchOptions(
         parts(given, quick),
         given.choices("--engines", ENGINES, ENGINES),
         applications(given),
+        given.numbers("--connections", List.of(Capacity.CONNECTIONS, 1)).stream()
+            .map(Callers::new)
+            .toList(),
         given.numbers("--nodes", List.of(1, 3)),
+        given.number("--delay", 0),
         given.choices("--fsync", FSYNC, quick ? List.of("everysec") : FSYNC),
         given.numbers("--value-bytes", quick ? List.of(100) : List.of(100, 4096)),
         given.number("--keys", quick ? 10_000 : 100_000),
@@ -218,11 +240,15 @@ record BenchOptions(
   }
 
   private static List<String> parts(Arguments given, boolean quick) {
-    if (!given.has("--against")) {
+    if (given.has("--against")) {
       return given.choices(
-          "--only", PARTS, PARTS.subList(0, PARTS.indexOf(quick ? "footprint" : "engines")));
+          "--only", List.of("commands", "applications", "queues"), List.of("commands"));
     }
-    return given.choices("--only", List.of("commands", "queues"), List.of("commands"));
+    if (given.has("--delay")) {
+      return given.choices("--only", PARTS_WITH_DELAY, List.of("applications"));
+    }
+    return given.choices(
+        "--only", PARTS, PARTS.subList(0, PARTS.indexOf(quick ? "footprint" : "engines")));
   }
 
   private static List<Application> applications(Arguments given) {

@@ -22,6 +22,8 @@ class BenchOptionsTest {
       strings = {
         "--frob",
         "--against main --only tls",
+        "--delay 1 --only peers",
+        "--delay 0.5",
         "--only latency,speed",
         "--nodes 0",
         "--nodes 1,x",
@@ -47,7 +49,7 @@ class BenchOptionsTest {
             .results()
             .map(option -> option.group(1) + (option.group(2) == null ? "" : " 1"))
             .toList();
-    assertEquals(19, options.size());
+    assertEquals(21, options.size());
     for (String option : options) {
       // A number is wrong for some, but none is unknown.
       try {

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -165,9 +166,33 @@ class BenchTest {
         run("--only applications --nodes 1 --seconds 0.02 --keys 300 --rounds 1 --out " + out);
 
     assertHasRows(ended, "sessions", "limiter", "queue", "leaderboard", "ycsb-a", "ycsb-b");
-    assertHasRows(ended, "redis-server, AOF everysec", "1 node, fsync everysec");
+    assertHasRows(ended, "reliable-queue", "hot-pages");
+    assertHasRows(
+        ended,
+        "redis-server, AOF everysec, 50 connections",
+        "1 node, fsync everysec, 1 connection");
     assertTrue(ended.output.contains("Kvrocks"), ended.output);
     assertTrue(Files.exists(out.resolve("applications-share.png")));
+  }
+
+  @Test
+  void delay_slowsDownBothBuildsOfAComparison() throws Exception {
+    Ended ended =
+        run(
+            "--against cc8aa438 --only applications --applications hot-pages --connections 1 --nodes 3 --delay 25 --keys 300"
+                + briefly());
+
+    assertHasRows(ended, "hot-pages, 1 connection", "commit", "checkout");
+    // Each of the 50 callers waits for a round trip of 50 ms at least.
+    List<String> rates =
+        Pattern.compile("(?m)^\\| (?:commit|checkout) +\\| +([\\d,]+)")
+            .matcher(ended.output)
+            .results()
+            .map(row -> row.group(1))
+            .toList();
+    assertEquals(2, rates.size(), ended.output);
+    rates.forEach(
+        rate -> assertTrue(Integer.parseInt(rate.replace(",", "")) <= 1_000, ended.output));
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.cartwheel.conformance.bench.load;
 
 import io.cartwheel.conformance.bench.load.ClosedLoop.Load;
+import java.io.IOException;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
@@ -47,10 +48,8 @@ public enum Application {
 
     @Override
     public Load mix(int items, SplittableRandom random) {
-      String script =
-          "local n = redis.call('INCR', KEYS[1]) redis.call('EXPIRE', KEYS[1], ARGV[1]) return n";
       return (connection, number, out) ->
-          out.command("EVAL", script, "1", "rate:" + random.nextInt(items), LIFE_SECONDS);
+          out.command("EVAL", COUNT, "1", "rate:" + random.nextInt(items), LIFE_SECONDS);
     }
   },
 
@@ -70,6 +69,48 @@ public enum Application {
           case 0 -> out.command("LPUSH", JOBS, value(random));
           case 1 -> out.command("LMOVE", JOBS, active, "RIGHT", "LEFT");
           default -> out.command("LPOP", active);
+        }
+      };
+    }
+  },
+
+  RELIABLE_QUEUE(
+      "a job in a list without a hash tag",
+      "in turn a script that adds a job, `BRPOPLPUSH`, and a script that finishes a job") {
+    @Override
+    List<String[]> create(int item, SplittableRandom random) {
+      return List.<String[]>of(words("LPUSH", "tasks:waiting", value(random)));
+    }
+
+    @Override
+    public Load mix(int items, SplittableRandom random) {
+      String add = "redis.call('LPUSH', KEYS[2], ARGV[1]) return redis.call('INCR', KEYS[1])";
+      String finish =
+          "if redis.call('RPOP', KEYS[1]) then return redis.call('INCR', KEYS[2]) end return 0";
+      return (connection, number, out) -> {
+        switch ((int) (number % 3)) {
+          case 0 -> out.command("EVAL", add, "2", "tasks:added", "tasks:waiting", value(random));
+          case 1 -> out.command("BRPOPLPUSH", "tasks:waiting", "tasks:active", "1");
+          default -> out.command("EVAL", finish, "2", "tasks:active", "tasks:finished");
+        }
+      };
+    }
+  },
+
+  HOT_PAGES("a cached page", "95 % `GET`, 5 % a script that counts a visit; Zipf's distribution") {
+    @Override
+    List<String[]> create(int item, SplittableRandom random) {
+      return List.<String[]>of(words("SET", "page:" + item, value(random)));
+    }
+
+    @Override
+    public Load mix(int items, SplittableRandom random) {
+      IntSupplier pages = Keys.zipf(items, random);
+      return (connection, number, out) -> {
+        if (random.nextInt(100) < 95) {
+          out.command("GET", "page:" + pages.getAsInt());
+        } else {
+          out.command("EVAL", COUNT, "1", "visits:" + random.nextInt(items), LIFE_SECONDS);
         }
       };
     }
@@ -127,8 +168,12 @@ public enum Application {
   /** Longer than any run, so that the number of keys stays. */
   private static final String LIFE_SECONDS = "86400";
 
+  private static final String COUNT =
+      "local n = redis.call('INCR', KEYS[1]) redis.call('EXPIRE', KEYS[1], ARGV[1]) return n";
+
   private static final String JOBS = "{jobs}";
   private static final String BOARD = "scores";
+  private static final int FILL_PIPELINE = 16;
   private static final int YCSB_FIELDS = 10;
 
   /** They make 100 bytes of Base64. */
@@ -153,16 +198,19 @@ public enum Application {
   /** What it sends once the items are stored. */
   public abstract Load mix(int items, SplittableRandom random);
 
-  /** How many commands of {@link #fill} store all items. */
-  public long commandsToFill(int items) {
-    return (long) items * create(0, new SplittableRandom(0)).size();
+  /** Stores all items. */
+  public ClosedLoop.Result store(int items, List<Integer> ports) throws IOException {
+    return ClosedLoop.run(
+        new ClosedLoop.Shape(ports, Capacity.CONNECTIONS, FILL_PIPELINE),
+        fill(items),
+        ClosedLoop.Until.commands((long) items * create(0, new SplittableRandom(0)).size()));
   }
 
   /**
    * Stores one item after the other, and then only pings. Each pipeline must have a whole number of
    * items, since their commands have to stay in order.
    */
-  public Load fill(int items) {
+  private Load fill(int items) {
     SplittableRandom random = new SplittableRandom(1);
     var commands =
         IntStream.range(0, items).boxed().flatMap(one -> create(one, random).stream()).iterator();

@@ -42,8 +42,14 @@ public final class ClosedLoop {
   /**
    * @param ports of 127.0.0.1; connections are spread over them
    * @param pipeline commands that a connection sends at once
+   * @param isShared whether each reply is followed by the next command at once, as when {@code
+   *     pipeline} callers share a connection
    */
-  public record Shape(List<Integer> ports, int connections, int pipeline) {}
+  public record Shape(List<Integer> ports, int connections, int pipeline, boolean isShared) {
+    public Shape(List<Integer> ports, int connections, int pipeline) {
+      this(ports, connections, pipeline, false);
+    }
+  }
 
   /**
    * When no more is sent; what comes first.
@@ -156,7 +162,10 @@ public final class ClosedLoop {
     private final ReplyScanner scanner = new ReplyScanner(this::onReply);
     private long number;
     private int awaited;
-    private long sentNanos;
+    private boolean isBusy;
+
+    /** Of the awaited commands, by their numbers modulo the pipeline's length. */
+    private final long[] sentNanos = new long[shape.pipeline()];
 
     Connection(int index, Selector selector) throws IOException {
       this.index = index;
@@ -168,23 +177,31 @@ public final class ClosedLoop {
     }
 
     void begin() {
-      busy++;
+      setBusy(true);
       sendNext();
+    }
+
+    private void setBusy(boolean now) {
+      busy += (now ? 1 : 0) - (isBusy ? 1 : 0);
+      isBusy = now;
     }
 
     private void sendNext() {
       if (!goesOn()) {
-        busy--;
+        setBusy(awaited > 0);
         return;
       }
       output.clear();
-      for (int i = 0; i < shape.pipeline(); i++) {
-        load.write(index, number, output);
-        number++;
+      int count = shape.pipeline() - awaited;
+      for (int i = 0; i < count; i++) {
+        load.write(index, number + i, output);
       }
-      sent += shape.pipeline();
-      awaited = shape.pipeline();
-      sentNanos = System.nanoTime();
+      long nowNanos = System.nanoTime();
+      for (int i = 0; i < count; i++) {
+        sentNanos[(int) (number++ % sentNanos.length)] = nowNanos;
+      }
+      sent += count;
+      awaited += count;
       try {
         flush();
       } catch (IOException e) {
@@ -223,9 +240,10 @@ public final class ClosedLoop {
         return;
       }
       input.flip();
-      boolean waited = awaited > 0;
+      int before = awaited;
       scanner.feed(input);
-      if (waited && awaited == 0) {
+      if (awaited < before
+          && (awaited == 0 || (shape.isShared() && !output.unsent().hasRemaining()))) {
         sendNext();
       }
     }
@@ -234,10 +252,11 @@ public final class ClosedLoop {
       if (awaited == 0) {
         throw new IllegalStateException("a reply to nothing");
       }
+      long begun = sentNanos[(int) ((number - awaited) % sentNanos.length)];
       awaited--;
       replies++;
       lastReplyNanos = System.nanoTime();
-      latencyMicros.recordValue(Math.min(MAX_LATENCY_MICROS, (lastReplyNanos - sentNanos) / 1_000));
+      latencyMicros.recordValue(Math.min(MAX_LATENCY_MICROS, (lastReplyNanos - begun) / 1_000));
       if (error != null) {
         count(error, 1);
       }
@@ -246,7 +265,7 @@ public final class ClosedLoop {
     private void lose(String reason) {
       if (channel.isOpen()) {
         count(reason, Math.max(1, awaited));
-        busy -= awaited > 0 ? 1 : 0;
+        setBusy(false);
         awaited = 0;
         try {
           channel.close();

@@ -6,6 +6,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
@@ -23,13 +25,20 @@ public final class Launcher {
   private final Startup startup;
   private final Path command;
   private final Consumer<String> progress;
+  private final SlowLinks links;
   private boolean isBuilt;
+
+  public Launcher(Sandbox sandbox, Path home, Consumer<String> progress) {
+    this(sandbox, home, progress, null);
+  }
 
   /**
    * @param home the checkout whose Cartwheel is started
    * @param progress is told of each start
+   * @param links between the nodes that {@link #start} starts; null for direct ones
    */
-  public Launcher(Sandbox sandbox, Path home, Consumer<String> progress) {
+  public Launcher(Sandbox sandbox, Path home, Consumer<String> progress, SlowLinks links) {
+    this.links = links;
     this.sandbox = sandbox;
     this.startup = new Startup(sandbox);
     this.progress = progress;
@@ -43,9 +52,15 @@ public final class Launcher {
    */
   public Servers start(Deployment deployment) throws IOException {
     progress.accept(deployment.name() + " starts");
-    return deployment.isCartwheel()
-        ? cluster(deployment)
-        : new OtherServers(sandbox, startup).start(deployment);
+    if (!deployment.isCartwheel()) {
+      return new OtherServers(sandbox, startup).start(deployment);
+    }
+    if (links == null || deployment.nodes() == 1) {
+      return cluster(deployment);
+    }
+    build();
+    return new DistantCluster(command.toAbsolutePath(), startup, links)
+        .start(deployment.nodes(), environment(deployment), sandbox.newDirectory());
   }
 
   public static boolean hasKvrocks() {
@@ -116,13 +131,7 @@ public final class Launcher {
             "--dir",
             directory.resolve("cluster").toString());
     builder.command().addAll(List.of(options));
-    builder.environment().put(FSYNC, deployment.fsync());
-    if (!deployment.engine().isEmpty()) {
-      builder.environment().put(ENGINE, deployment.engine());
-    }
-    deployment
-        .settings()
-        .forEach((setting, value) -> builder.environment().put(variable(setting), value));
+    builder.environment().putAll(environment(deployment));
     Path printed = directory.resolve("printed");
     Process local = startup.start(builder, printed);
     startup.await(local, printed, () -> Files.readString(printed).contains(READY));
@@ -136,6 +145,15 @@ public final class Launcher {
               nodes.add(ProcessHandle.of(Long.parseLong(node.group(2))).orElseThrow());
             });
     return new Servers(ports, nodes, directory, () -> startup.end(local, directory));
+  }
+
+  private static Map<String, String> environment(Deployment deployment) {
+    Map<String, String> variables = new TreeMap<>(Map.of(FSYNC, deployment.fsync()));
+    if (!deployment.engine().isEmpty()) {
+      variables.put(ENGINE, deployment.engine());
+    }
+    deployment.settings().forEach((setting, value) -> variables.put(variable(setting), value));
+    return variables;
   }
 
   private static String variable(String setting) {
