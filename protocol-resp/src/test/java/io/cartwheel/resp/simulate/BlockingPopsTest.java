@@ -206,7 +206,7 @@ class BlockingPopsTest {
 
     simulation.await("all jobs", () -> taken.size() == 240);
     long roundTrips = roundTrips(push.endedNanos, Call.last(taken).endedNanos);
-    System.out.println("@@ " + level + " " + roundTrips);
+    assertTrue(roundTrips <= 9 * WAVE_ROUND_TRIPS.get(level), roundTrips + " round trips");
     assertEquals(240, taken.stream().map(Call::texts).distinct().count());
   }
 

@@ -50,6 +50,14 @@ public final class CommitRecord {
               .anyMatch(row -> keyspaces.isLinearizable(row.entry()));
     }
 
+    long largestSliceBytes() {
+      long bytes = 0;
+      for (int i = 0; i < slices.size(); i++) {
+        bytes = Math.max(bytes, slices.get(i).sizeBytes());
+      }
+      return bytes;
+    }
+
     boolean hasRows() {
       return !slices.get(0).rows().isEmpty();
     }

@@ -7,7 +7,6 @@ import io.cartwheel.cluster.coordinate.write.replicate.QuorumWrite;
 import io.cartwheel.cluster.message.BulkMessages;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.TransactionMessages.Apply;
-import io.cartwheel.cluster.message.TransactionMessages.Slice;
 import io.cartwheel.cluster.message.TransactionMessages.Verdict;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
@@ -15,8 +14,6 @@ import io.cartwheel.cluster.ring.QuorumPolicy;
 import io.cartwheel.cluster.version.RequestId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -166,8 +163,7 @@ public final class RecordDelivery extends Operation {
           RecordDelivery.this.shard.ring().owners(share.partition(), share.copies()),
           share.copies());
       this.share = share;
-      this.sliceBytes =
-          Collections.max(share.slices(), Comparator.comparingLong(Slice::sizeBytes)).sizeBytes();
+      this.sliceBytes = share.largestSliceBytes();
       this.deadline =
           shard
               .time()

@@ -243,10 +243,10 @@ final class BatchAttempt implements Run.Host {
    * Whether a new attempt would have more: with one witness, one failure could leave it in doubt.
    */
   private boolean lacksWitnesses() {
-    long reachable =
-        attempt.witnesses().stream()
-            .filter(node -> !node.equals(shard.self()) && shard.ring().isReachable(node))
-            .count();
+    int reachable = 0;
+    for (NodeName node : attempt.witnesses()) {
+      reachable += !node.equals(shard.self()) && shard.ring().isReachable(node) ? 1 : 0;
+    }
     return reachable < WitnessChoice.WITNESSES && reachable < WitnessChoice.of(shard.ring()).size();
   }
 
