@@ -15,13 +15,18 @@ import org.jspecify.annotations.Nullable;
  * site says otherwise, so that caches keep their limits during a cut.
  */
 final class CacheAgreement {
-  private static final PrefixMap<Boolean> NO_KEYS = PrefixMap.of(false, List.of());
+  static final PrefixMap<Boolean> NO_KEYS = PrefixMap.of(false, List.of());
 
   /** In a report, marks a keyspace that lies within a cache and is none. */
   private static final String DURABLE = "!";
 
+  /**
+   * @param wasAlone whether this cluster had no other site to agree with
+   */
+  private record Agreed(PrefixMap<Boolean> keys, boolean wasAlone) {}
+
   private final SiteReports reports;
-  private volatile @Nullable PrefixMap<Boolean> agreed;
+  private volatile @Nullable Agreed agreed;
 
   CacheAgreement(SiteReports reports) {
     this.reports = reports;
@@ -29,9 +34,10 @@ final class CacheAgreement {
 
   /** From any thread. */
   PrefixMap<Boolean> evictable(SiteDirectory directory) {
-    PrefixMap<Boolean> known = agreed;
+    Agreed known = agreed;
     if (known != null) {
-      return known;
+      // A joining cluster's earlier caches say nothing about the keys that it is about to receive.
+      return known.wasAlone && directory.isUnfilled() ? NO_KEYS : known.keys;
     }
     SiteProfile stored = directory.ownProfile();
     return stored == null ? NO_KEYS : stored.evictable();
@@ -53,7 +59,7 @@ final class CacheAgreement {
       SiteProfile stored = directory.ownProfile();
       next = stored == null ? next : next.combine(stored.evictable(), Boolean::logicalAnd);
     }
-    agreed = next;
+    agreed = new Agreed(next, directory.others().isEmpty());
   }
 
   /** What the connected nodes of a site report; several while its keyspaces change. */

@@ -9,8 +9,7 @@ public record OwnSite(SiteView view) {
    * checking that it is empty, and may turn out to be a cluster in service.
    */
   public boolean lacksData() {
-    SiteDirectory directory = view.directory();
-    return view.isFilling() || (directory.isCandidate() && !directory.givenSeeds().isEmpty());
+    return view.isFilling() || view.directory().isWaitingToJoin();
   }
 
   /**

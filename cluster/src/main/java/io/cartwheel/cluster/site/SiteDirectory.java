@@ -154,6 +154,11 @@ record SiteDirectory(
     return versions.activeAt(site.id()) < versions.shared();
   }
 
+  /** Whether this cluster was given JOIN, and has yet to receive the directory. */
+  boolean isWaitingToJoin() {
+    return isCandidate() && !givenSeeds().isEmpty();
+  }
+
   @Nullable SiteProfile ownProfile() {
     return profiles.get(ownId);
   }

@@ -94,7 +94,11 @@ public final class SiteView implements LinkedSites {
 
   @Override
   public PrefixMap<Boolean> evictable() {
-    return isLinked() ? caches.evictable(directory()) : ALL_KEYS;
+    if (isLinked()) {
+      return caches.evictable(directory());
+    }
+    // Another member can pass on the sites' rows before this one has their directory.
+    return directory().isWaitingToJoin() ? CacheAgreement.NO_KEYS : ALL_KEYS;
   }
 
   /** The latest watermark known, also from before this process; 0 for none. */

@@ -8,7 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.format.VersionRange;
+import io.cartwheel.cluster.message.SiteMessages;
 import io.cartwheel.cluster.ring.KeyspaceOptions;
+import io.cartwheel.cluster.site.Site;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,6 +46,23 @@ class SiteCachesTest extends TwoSites {
 
     limit(west, "c:", "1gb");
     assertTrue(left(west, "c:") <= 5);
+  }
+
+  @Test
+  void joiningSite_evictsNothing_untilItHasHeardEverySite() {
+    east = sites.add(1, 1);
+    fill("c:");
+    SimulatedCluster joining = sites.start(1, 1);
+    limit(joining, "c:", "5kb");
+    sites.isLost = message -> message instanceof SiteMessages.Report of && of.caches().isEmpty();
+    assertNull(sites.invite(joining));
+    assertNull(sites.join(joining));
+    joining.awaitLasting(() -> SiteClients.stores(joining, "c:0"), "the first rows");
+    pass(3_000);
+    sites.heal();
+    SimulatedSites.awaitState(joining, Site.State.ACTIVE);
+    sites.sync();
+    assertEquals(KEYS, left(east, "c:"));
   }
 
   @Test
