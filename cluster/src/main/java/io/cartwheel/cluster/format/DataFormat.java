@@ -42,6 +42,8 @@ public enum DataFormat {
 
   /** Times in those operations; 2 adds relative expiries, and a step that reports its instant. */
   UPDATE_TIMES(1, 1, 2),
+  /** The operation that asks how many blocking pops may share a batch; 0 if it is unknown. */
+  SUPPLY_QUERY(0, 0, 1),
   /** The stored members, partition table and keyspaces. */
   RING(5),
   /** A keyspace in the stored ring and in gossip; 2 adds options, if it has any. */

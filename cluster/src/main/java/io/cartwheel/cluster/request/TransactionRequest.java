@@ -13,10 +13,18 @@ import java.util.function.Consumer;
  *     run is aborted, so it must have no effect but on the run. Runs never overlap
  * @param values how the body uses those keys
  * @param permit which the caller holds when it submits the request
+ * @param awaitsBlockedKeys false if it is to fail with {@link #BLOCKED} rather than wait for one
  * @param <R> the result
  */
 public record TransactionRequest<R>(
-    List<Key> keys, int w, Consumer<TransactionRun<R>> body, ValueNeed values, Permit permit) {
+    List<Key> keys,
+    int w,
+    Consumer<TransactionRun<R>> body,
+    ValueNeed values,
+    Permit permit,
+    boolean awaitsBlockedKeys) {
+  public static final Failure BLOCKED = new Failure.Busy("a key is blocked");
+
   /**
    * A scarce resource that the body needs, such as a thread. A transaction gives it back while it
    * waits for a blocked key, and may fail without it. Called on any thread.
@@ -46,6 +54,6 @@ public record TransactionRequest<R>(
 
   public TransactionRequest(
       List<Key> keys, int w, Consumer<TransactionRun<R>> body, ValueNeed values) {
-    this(keys, w, body, values, Permit.NONE);
+    this(keys, w, body, values, Permit.NONE, true);
   }
 }

@@ -4,9 +4,11 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.Tier;
+import io.cartwheel.conformance.kit.KeyspaceAdmin;
 import io.cartwheel.conformance.kit.RealRedis;
 import io.cartwheel.conformance.kit.SharedCluster;
 import io.cartwheel.conformance.kit.TestCluster;
+import io.cartwheel.conformance.kit.TestNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +26,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -45,10 +48,13 @@ import org.junit.jupiter.api.io.TempDir;
 class RandomCommandsTest {
   private static final long LEAST_COMMANDS =
       Long.getLong("cartwheel.commands", Tier.size(0, 100_000, 1_000_000));
-  private static final int USUAL_ROUNDS = 54;
+  private static final int USUAL_ROUNDS = 72;
   private static final long FIRST_SEED = Long.getLong("seed", Tier.firstSeed(1));
   private static final int ROUNDS_AT_ONCE = 16;
   private static final int MAX_FAILED_ROUNDS = 25;
+
+  /** The keyspace of a third of the rounds, except for their keys that begin with a hash tag. */
+  private static final String TRANSACTIONAL = "ordered:";
 
   /** More than a round has times to live. */
   private static final int LIFETIMES = 100_000;
@@ -68,6 +74,8 @@ class RandomCommandsTest {
     // Not the shared one: each KEYS would walk all that other tests have left there.
     try (TestCluster cluster = SharedCluster.start();
         RealRedis redis = RealRedis.reference(directory, "--rdbcompression", "no")) {
+      List<TestNode> nodes = IntStream.range(0, cluster.size()).mapToObj(cluster::node).toList();
+      KeyspaceAdmin.set(nodes, TRANSACTIONAL, "CONSISTENCY", "transactional");
       Callable<Void> rounds =
           () -> {
             for (long seed = nextSeed.getAndIncrement();
@@ -103,7 +111,7 @@ class RandomCommandsTest {
       throws IOException {
     SplittableRandom random = new SplittableRandom(seed);
     var lifetimes = random.split().ints(1, LIFETIMES).distinct().iterator();
-    String tag = "random:" + seed;
+    String tag = (seed % 3 == 0 ? TRANSACTIONAL : "random:") + seed;
     String prefix = random.nextInt(4) == 0 ? "{" + tag + "}" : tag + ":";
     String home = Integer.toString(random.nextInt(2));
     Map<String, Supplier<String>> computed =

@@ -112,9 +112,7 @@ public interface Call {
 
   /**
    * The command has begun, and goes on as a transaction on a script thread, which may take seconds.
-   * It no longer counts against its loop's concurrency limit. If it is a script and the next
-   * command is one too, that may begin; the caller keeps the two in order. On the connection's
-   * loop.
+   * It no longer counts against its loop's concurrency limit. On the connection's loop.
    */
   default void detach() {}
 

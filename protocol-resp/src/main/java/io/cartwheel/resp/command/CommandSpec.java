@@ -91,8 +91,7 @@ public record CommandSpec(
     ALONE,
     /**
      * Like {@link #ALL}, for a script: it may publish, and use keys that it has not declared. It
-     * can be in a transaction. A script that follows it may begin once it is {@linkplain
-     * Call#detach detached}, or has begun on keys of the same slot.
+     * can be in a transaction.
      */
     SCRIPT,
     /** Like {@link #ALL}, for a command that may block for any time; it can be in a transaction. */

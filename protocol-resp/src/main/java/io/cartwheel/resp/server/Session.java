@@ -364,10 +364,16 @@ final class Session implements Connection, SessionScheduler.Member {
         if (!commands.nextItem(gate) && !parseSome()) {
           return false;
         }
-      } else if (!commands.mayBegin(next, gate)) {
+        continue;
+      }
+      if (parseAhead(next)) {
+        continue;
+      }
+      boolean needsAdmission = commands.needsAdmission(next);
+      if (!commands.mayBegin(next, gate)) {
         replies.send();
         return false;
-      } else if (next.travels() && (begun == most || !scheduler.mayBegin())) {
+      } else if (needsAdmission && (begun == most || !scheduler.mayBegin())) {
         replies.send();
         scheduler.hold(this);
         return true;
@@ -376,10 +382,18 @@ final class Session implements Connection, SessionScheduler.Member {
         scheduler.holdLong(this);
         return true;
       } else {
-        begun += next.travels() ? 1 : 0;
+        begun += needsAdmission ? 1 : 0;
         commands.begin(next);
       }
     }
+  }
+
+  /** Parses on before a command begins that may lead a batch; returns as {@link #parseNext}. */
+  private boolean parseAhead(PendingCall next) {
+    return input.isReadable()
+        && !intake.paused().isThere()
+        && commands.awaitsCompany(next)
+        && parseSome();
   }
 
   /** Parses the next command, or a run of reads; returns as {@link #parseNext}. */

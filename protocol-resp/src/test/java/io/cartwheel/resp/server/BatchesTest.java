@@ -108,12 +108,13 @@ class BatchesTest {
             .expect(c == 0 ? ":2\r\n" : ":1\r\n");
       }
       for (int c = 0; c < clients.size(); c++) {
-        clients.get(c).send(("HINCRBY h f" + c + " 1\r\nHGET h long\r\n").repeat(20));
+        // PING keeps a connection's commands from forming a batch of their own.
+        clients.get(c).send(("HINCRBY h f" + c + " 1\r\nHGET h long\r\nPING\r\n").repeat(20));
       }
       for (int c = 0; c < clients.size(); c++) {
         try (RawClient client = clients.get(c)) {
           for (int i = 1; i <= 20; i++) {
-            client.expect(":" + (1_000 * c + i) + "\r\n$20000\r\n" + value + "\r\n");
+            client.expect(":" + (1_000 * c + i) + "\r\n$20000\r\n" + value + "\r\n+PONG\r\n");
           }
         }
       }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.cluster.request.Failure;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -129,12 +130,13 @@ class ScriptPipelineTest {
   @Test
   void batchThatMayHaveTakenEffect_isNotRepeated() throws Exception {
     String count = "return redis.call('incr', KEYS[1])";
-    server.faults.fail("{s}b", new Failure.NoQuorum(1, 2, 1_000, true), 1);
+    server.faults.fail("{s}a", new Failure.NoQuorum(1, 2, 1_000, true), 1);
 
-    List<String> replies = pipeline(eval(count, "{s}a"), eval(count, "{s}b"), eval(count, "{s}b"));
+    client.send(eval(count, "{s}a") + eval(count, "{s}b") + eval(count, "{s}b"));
+    List<String> replies = List.of(client.reply(), client.reply(), client.reply());
 
-    assertTrue(replies.get(1).startsWith("-NOQUORUM"), replies.get(1));
-    assertEquals(replies.get(1), replies.get(2));
-    assertEquals(2, requests.size());
+    assertTrue(replies.get(0).startsWith("-NOQUORUM"), replies.get(0));
+    assertEquals(Collections.nCopies(3, replies.get(0)), replies);
+    assertEquals(1, requests.size());
   }
 }

@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A lock that only missing nodes can decide holds up nothing but the commands that need it. */
 @Tag("long")
@@ -93,6 +95,27 @@ class BlockedKeysTest extends LinearizableScenario {
     assertNull(waiting.reply);
     unblock();
     assertEquals("3", replyTo(waiting));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void blockedKey_splitsItsBatch(boolean withScript) {
+    block();
+    List<Call> pipeline =
+        List.of(
+            new Call("INCR", neighbour(0)),
+            new Call("INCR", neighbour(1)),
+            withScript
+                ? new Call("EVAL", PUSH_UNDECLARED, 1, neighbour(2), key)
+                : new Call("RPUSH", key, "y"),
+            new Call("INCR", neighbour(0)));
+    new Connection(simulation, c).send(pipeline, () -> {});
+    simulation.time.advanceMillis(200);
+    assertEquals(List.of("1"), pipeline.get(1).texts());
+    assertEquals("1", promptly(b, "GET", neighbour(0)));
+    unblock();
+    assertEquals("3", replyTo(pipeline.get(2)));
+    assertEquals("2", replyTo(pipeline.get(3)));
   }
 
   @Test

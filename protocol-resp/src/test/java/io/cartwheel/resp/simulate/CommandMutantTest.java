@@ -3,6 +3,7 @@ package io.cartwheel.resp.simulate;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.simulate.Mutant;
 import io.cartwheel.cluster.simulate.Mutants;
 import java.io.IOException;
@@ -73,10 +74,27 @@ class CommandMutantTest {
     run("import");
   }
 
+  @Test
+  @Tag("long")
+  void handover_passesWithPartitions() throws IOException {
+    run("handover");
+  }
+
+  @Test
+  @Tag("long")
+  void transactionalHandover_passesWithPartitions() throws IOException {
+    run("handover", Consistency.TRANSACTIONAL);
+  }
+
   private void run(String workload) throws IOException {
+    run(workload, Consistency.EVENTUAL);
+  }
+
+  private void run(String workload, Consistency level) throws IOException {
     for (int seed = 0; seed < SEEDS; seed++) {
       Setup setup = new Setup(seed, Setup.N, 1, Set.of(Fault.CUT), true);
-      Simulation.run(setup, List.of(workload), Files.createTempDirectory(directory, "seed"), false);
+      Simulation.run(
+          setup, level, List.of(workload), Files.createTempDirectory(directory, "seed"), false);
     }
   }
 }

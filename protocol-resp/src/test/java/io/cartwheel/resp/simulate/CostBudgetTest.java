@@ -1,9 +1,9 @@
 package io.cartwheel.resp.simulate;
 
+import static io.cartwheel.cluster.ring.Consistency.EVENTUAL;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.cartwheel.cluster.kit.Tier;
-import io.cartwheel.cluster.kit.VirtualNetwork;
+import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.resp.simulate.CostMeter.Cost;
 import io.cartwheel.resp.simulate.PipelinedLoad.Operation;
 import java.io.IOException;
@@ -14,9 +14,9 @@ import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,19 +35,28 @@ class CostBudgetTest {
   @ParameterizedTest(name = "{0} nodes, {1} loops")
   @CsvSource({"3, 1", "3, 4", "5, 1"})
   void operations_stayWithinTheirBudgets(int nodes, int loops) throws IOException {
+    check(nodes + "x" + loops, Simulation.startSteady(nodes, loops, EVENTUAL, directory));
+  }
+
+  @Tag("long")
+  @Tag("simulation")
+  @ParameterizedTest
+  @CsvSource({"TRANSACTIONAL", "LINEARIZABLE"})
+  void higherLevels_stayWithinTheirBudgets(Consistency level) throws IOException {
+    check("3x1-" + level.word(), Simulation.startSteady(3, 1, level, directory));
+  }
+
+  private static void check(String cluster, Simulation simulation) throws IOException {
     CostBudgets budgets = new CostBudgets(TABLE);
     List<String> violations = new ArrayList<>();
-    Simulation simulation =
-        Simulation.start(new Setup(Tier.firstSeed(1), nodes, loops, Set.of(), true), directory);
     try {
-      VirtualNetwork.Passage steady =
-          new VirtualNetwork.Passage(List.of(CostMeter.DELAY_NANOS), false);
-      simulation.network.setWeather((from, to, message, drawnNanos) -> steady);
-      // Until then, new nodes compare their replicas, and ask more of them than they need.
-      simulation.time.advanceMillis(5_000);
-      for (Map.Entry<String, CostLoad> load : loads(simulation).entrySet()) {
-        String name = nodes + "x" + loops + "/" + load.getKey();
-        Map<Cost, Double> counts = perOperation(simulation, load.getValue());
+      Map<String, CostLoad> loads = loads(simulation);
+      Map<String, Map<Cost, Double>> rows = new LinkedHashMap<>();
+      loads.forEach((row, load) -> rows.put(row, perOperation(simulation, load)));
+      for (Map.Entry<String, Map<Cost, Double>> row : rows.entrySet()) {
+        String name = cluster + "/" + row.getKey();
+        Map<Cost, Double> counts = row.getValue();
+        lowerReads(simulation, loads.get(row.getKey()), counts);
         System.out.println(CostBudgets.line(name, counts));
         if (Boolean.getBoolean("cartwheel.rewrite")) {
           budgets.lower(name, counts);
@@ -71,6 +80,15 @@ class CostBudgetTest {
     assertEquals(
         List.of("set MESSAGES: 11 exceeds the budget of 10"),
         new CostBudgets(table).violations("set", counts));
+  }
+
+  /** After all loads have run, so that the further keys change no other count. */
+  private static void lowerReads(Simulation simulation, CostLoad load, Map<Cost, Double> counts) {
+    CostLoad other = counts.get(Cost.READS) > 0 ? load.onOtherKeys() : null;
+    if (other != null) {
+      counts.merge(Cost.READS, perOperation(simulation, other).get(Cost.READS), Math::min);
+      lowerReads(simulation, other, counts);
+    }
   }
 
   private static Map<Cost, Double> perOperation(Simulation simulation, CostLoad load) {
@@ -110,7 +128,12 @@ class CostBudgetTest {
     Map<String, CostLoad> loads = new LinkedHashMap<>();
     pipelined.forEach((name, each) -> loads.put(name, new PipelinedLoad(simulation, each)));
     loads.put("job", new JobQueueLoad(simulation));
-    loads.put("full-cache", new FullCacheLoad(simulation));
+    if (!simulation.isTransactional()) {
+      loads.put("full-cache", new FullCacheLoad(simulation));
+    }
+    for (ChainedPipeline chained : ChainedPipeline.values()) {
+      loads.put(chained.row, chained.at(simulation, 0));
+    }
     return loads;
   }
 

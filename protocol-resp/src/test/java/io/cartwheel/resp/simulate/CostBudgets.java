@@ -73,7 +73,7 @@ final class CostBudgets {
   }
 
   static String line(String name, Map<Cost, Double> numbers) {
-    StringBuilder line = new StringBuilder("%-20s".formatted(name));
+    StringBuilder line = new StringBuilder("%-32s".formatted(name));
     numbers.values().forEach(number -> line.append("%11s".formatted(text(number))));
     return line.toString();
   }

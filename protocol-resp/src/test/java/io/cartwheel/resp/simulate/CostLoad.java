@@ -1,10 +1,17 @@
 package io.cartwheel.resp.simulate;
 
+import org.jspecify.annotations.Nullable;
+
 /** One row of the table of budgets: clients at one node that check each reply. */
 interface CostLoad {
   /** So often a load is run. The lowest count is taken, which leaves out periodic work. */
   default int runs() {
     return 3;
+  }
+
+  /** The same load, to be tried if every run has read from the engine; null for none. */
+  default @Nullable CostLoad onOtherKeys() {
+    return null;
   }
 
   /** The clients share the first node's loops, and are equally far away. */

@@ -30,6 +30,12 @@ final class FullCacheLoad implements CostLoad {
     }
   }
 
+  /** What the evictor allocates varies by a fifth between runs. */
+  @Override
+  public int runs() {
+    return 24;
+  }
+
   @Override
   public int run() {
     return writes.run();

@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A job queue as the libraries build it: one script adds a job, and another finishes a job and
@@ -15,13 +16,10 @@ import java.util.stream.Stream;
  */
 final class JobQueueLoad implements CostLoad {
   private static final int WORKERS = 24;
-  private static final int JOBS = 2 * WORKERS;
   private static final int KEPT = 1_000;
   private static final String DATA = "x".repeat(200);
   private static final List<String> KEYS =
-      Stream.of("id", "wait", "active", "done", "events", "meta", "delayed", "marker")
-          .map(name -> "q:" + name)
-          .toList();
+      List.of("id", "wait", "active", "done", "events", "meta", "delayed", "marker");
 
   private static final String COMMON =
       """
@@ -70,6 +68,9 @@ final class JobQueueLoad implements CostLoad {
       """;
 
   private final Simulation simulation;
+  private final String prefix;
+  private final int jobsPerRun;
+  private final List<String> keys;
   private final Connection producer;
   private final Connection workers;
   private final String[] jobOfWorker = new String[WORKERS];
@@ -79,7 +80,14 @@ final class JobQueueLoad implements CostLoad {
   private int lastTaken = KEPT;
 
   JobQueueLoad(Simulation simulation) {
+    this(simulation, "q:", 2 * WORKERS);
+  }
+
+  private JobQueueLoad(Simulation simulation, String prefix, int jobsPerRun) {
+    this.jobsPerRun = jobsPerRun;
     this.simulation = simulation;
+    this.prefix = prefix;
+    this.keys = KEYS.stream().map(name -> prefix + name).toList();
     this.producer = CostLoad.connect(simulation, 0);
     this.workers = CostLoad.connect(simulation, 1);
     Arrays.fill(jobOfWorker, "");
@@ -90,17 +98,19 @@ final class JobQueueLoad implements CostLoad {
   public void warmUp() {
     List<Call> history =
         new ArrayList<>(
-            List.of(new Call("SET", "q:id", KEPT), new Call("HSET", "q:meta", "kept", KEPT)));
+            List.of(
+                new Call("SET", prefix + "id", KEPT),
+                new Call("HSET", prefix + "meta", "kept", KEPT)));
     for (int id = 1; id <= KEPT; id++) {
-      history.add(new Call("XADD", "q:events", "*", "event", "completed", "job", id));
+      history.add(new Call("XADD", prefix + "events", "*", "event", "completed", "job", id));
     }
     history.add(
         new Call(
             "ZADD",
-            "q:done",
+            prefix + "done",
             IntStream.rangeClosed(1, KEPT).boxed().flatMap(id -> Stream.of(id, id)).toList()));
-    for (int id = 1; id <= runs() * JOBS + WORKERS; id++) {
-      history.add(new Call("HSET", "q:" + id, "data", DATA));
+    for (int id = 1; id <= runs() * jobsPerRun + WORKERS; id++) {
+      history.add(new Call("HSET", prefix + id, "data", DATA));
     }
     simulation.query(history);
     add = simulation.query("SCRIPT", "LOAD", COMMON + ADD).texts().get(0);
@@ -110,19 +120,25 @@ final class JobQueueLoad implements CostLoad {
     work(2 * WORKERS);
   }
 
-  /**
-   * A false positive of a Bloom filter costs a read at each replica, and about every other run has
-   * one. Which runs do depends on the times in the names of elements.
-   */
   @Override
   public int runs() {
     return 6;
   }
 
+  /**
+   * A false positive of a Bloom filter costs a read at each replica, and most runs have one. Which
+   * do depends on the names of keys and the times in those of elements. Shorter runs have fewer.
+   */
+  @Override
+  public @Nullable CostLoad onOtherKeys() {
+    char letter = prefix.charAt(0);
+    return letter == 'z' ? null : new JobQueueLoad(simulation, (char) (letter + 1) + ":", WORKERS);
+  }
+
   @Override
   public int run() {
-    work(JOBS);
-    return JOBS;
+    work(jobsPerRun);
+    return jobsPerRun;
   }
 
   private void work(int jobs) {
@@ -132,7 +148,7 @@ final class JobQueueLoad implements CostLoad {
   }
 
   private void addJob() {
-    Call call = new Call("EVALSHA", add, KEYS.size(), KEYS, "q:", DATA);
+    Call call = new Call("EVALSHA", add, KEYS.size(), keys, prefix, DATA);
     producer.send(call, () -> assertEquals(List.of("" + ++lastAdded), call.texts()));
   }
 
@@ -142,8 +158,8 @@ final class JobQueueLoad implements CostLoad {
             "EVALSHA",
             finishAndTake,
             KEYS.size(),
-            KEYS,
-            "q:",
+            keys,
+            prefix,
             jobOfWorker[worker],
             "worker" + worker);
     workers.send(

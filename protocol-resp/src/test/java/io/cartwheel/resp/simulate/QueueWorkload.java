@@ -71,7 +71,15 @@ final class QueueWorkload implements Workload {
     connection.send(push, done);
   }
 
+  /** Moves that are pipelined can share a batch. */
   private void work(Connection connection, Runnable done) {
+    for (int more = moves ? simulation.any(List.of(0, 0, 4)) : 0; more > 0; more--) {
+      pop(connection, () -> {});
+    }
+    pop(connection, done);
+  }
+
+  private void pop(Connection connection, Runnable done) {
     Call pop =
         moves
             ? new Call("BLMOVE", queues, destination, "LEFT", "RIGHT", timeout)

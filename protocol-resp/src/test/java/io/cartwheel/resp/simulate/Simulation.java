@@ -1,6 +1,7 @@
 package io.cartwheel.resp.simulate;
 
 import io.cartwheel.cluster.kit.SimulatedTime;
+import io.cartwheel.cluster.kit.Tier;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.kit.Wire;
 import io.cartwheel.cluster.message.Message;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -40,6 +42,7 @@ final class Simulation {
               Map.entry("blmove", QueueWorkload::moving),
               Map.entry("undeclared", UndeclaredWorkload::new),
               Map.entry("pipeline", PipelineWorkload::new),
+              Map.entry("handover", HandoverWorkload::new),
               Map.entry("overwrite", OverwriteWorkload::new),
               Map.entry("watch", WatchWorkload::new)));
 
@@ -144,6 +147,24 @@ final class Simulation {
   }
 
   /**
+   * Starts nodes whose messages all take {@link CostMeter#DELAY_NANOS}, with all keys at a level;
+   * the caller closes them.
+   */
+  static Simulation startSteady(int nodes, int loops, Consistency level, Path directory) {
+    Simulation simulation =
+        new Simulation(
+            new Setup(Tier.firstSeed(1), nodes, loops, Set.of(), true), directory, false);
+    simulation.level = level;
+    simulation.startAtLevel();
+    VirtualNetwork.Passage steady =
+        new VirtualNetwork.Passage(List.of(CostMeter.DELAY_NANOS), false);
+    simulation.network.setWeather((from, to, message, drawnNanos) -> steady);
+    // Until then, new nodes compare their replicas, and ask more of them than they need.
+    simulation.time.advanceMillis(5_000);
+    return simulation;
+  }
+
+  /**
    * Starts {@linkplain SimulatedNode#makeFallible fallible} nodes whose keys are all linearizable;
    * the caller closes them.
    */
@@ -175,6 +196,10 @@ final class Simulation {
     } finally {
       simulation.nodes.forEach(SimulatedNode::close);
     }
+  }
+
+  boolean isTransactional() {
+    return level.isTransactional();
   }
 
   boolean isLinearizable() {

@@ -121,7 +121,9 @@ final class BlockedCommand {
         keys.size() > MAX_KEYS_APART && !SingleStep.shareCoordinator(keys)
             ? new Plan.Task(to -> to.accept(TOO_MANY_KEYS))
             : new Plan.Task(to -> new BlockedCommand(call, keys, command, parser, to).start());
-    return new Plan.Waiting(waiting, new Plan.Write(keys, command, null, 0));
+    Demand demand = Objects.requireNonNull(command.action().demand());
+    return new Plan.Waiting(
+        waiting, new Plan.Write(keys, command, null, 0), SupplyQuery.of(call, keys, demand));
   }
 
   private boolean isMove() {

@@ -50,8 +50,19 @@ record CollectionUpdate(Invocation invocation, Action action, boolean isQuery)
 
   @Override
   public UpdateResult execute(WorkingSet keys) {
-    UpdateResult result = action.runIn(new Step(invocation, keys));
-    return isQuery ? new UpdateResult.WithKeys(result, missing(keys.drafts())) : result;
+    return run(new Step(invocation, keys), keys);
+  }
+
+  @Override
+  public UpdateResult executeUnlessPaged(WorkingSet keys) {
+    return run(new Step(invocation, keys).forOnePage(), keys);
+  }
+
+  private UpdateResult run(Step step, WorkingSet keys) {
+    UpdateResult result = action.runIn(step);
+    return isQuery && !(result instanceof UpdateResult.Unmet)
+        ? new UpdateResult.WithKeys(result, missing(keys.drafts()))
+        : result;
   }
 
   @Override

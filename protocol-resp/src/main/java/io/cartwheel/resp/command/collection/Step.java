@@ -37,6 +37,8 @@ public final class Step {
   /** How many replies of its listing are not wanted, if the step is for a page; else -1. */
   private long pageFrom = -1;
 
+  private boolean isForOnePage;
+
   /** Null unless the step is the try of a waiter. */
   private @Nullable BlockedAttempt turn;
 
@@ -130,6 +132,8 @@ public final class Step {
   public Reply list(Listing listing) {
     if (pageFrom >= 0) {
       return listing.page(pageFrom);
+    } else if (isForOnePage && !listing.isOnePage()) {
+      return endWith(new UpdateResult.Unmet());
     }
     return invocation.isInTransaction() || listing.isOnePage()
         ? listing.whole()
@@ -138,6 +142,12 @@ public final class Step {
                 listing.shape().of(List.of()),
                 (listing.to() - listing.from()) * listing.repliesEach(),
                 Snapshot.take(keys).encode()));
+  }
+
+  /** Makes it a step that gives up at a listing of several pages. */
+  Step forOnePage() {
+    isForOnePage = true;
+    return this;
   }
 
   /** Makes it the step that answers the page after so many replies. */

@@ -8,6 +8,7 @@ import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -263,17 +264,30 @@ public sealed interface Plan {
    * Waits for something, for as long as the client has said.
    *
    * @param atOnce what is done instead in a transaction, where nothing may wait
+   * @param supply a query for how many such commands can be served now without passing a blocked
+   *     client; null if the command cannot be in a batch
    */
-  record Waiting(Task task, Plan atOnce) implements Plan {}
+  record Waiting(Task task, Plan atOnce, @Nullable Write supply) implements Plan {
+    public Waiting(Task task, Plan atOnce) {
+      this(task, atOnce, null);
+    }
+  }
 
   /**
    * Runs a script.
    *
    * @param write what is done instead in a transaction; it may have no key
+   * @param asStep the update of that write as it is sent to a coordinator that probably knows the
+   *     script; null if the script is known to need a transaction
    * @param ending follows the result of that write, once it is stored
    * @param runner for a transaction in which the script cannot take the short path
    */
-  record Script(Task alone, Write write, Function<UpdateResult, Task> ending, ScriptRunner runner)
+  record Script(
+      Task alone,
+      Write write,
+      @Nullable CommandUpdate asStep,
+      Function<UpdateResult, Task> ending,
+      ScriptRunner runner)
       implements Plan {}
 
   /** Runs the steps of a transaction on a script thread, where its scripts can wait. */
@@ -281,9 +295,22 @@ public sealed interface Plan {
   interface ScriptRunner {
     /**
      * @param w as for a {@link Write}
+     * @param innerSteps null unless the steps are a batch of independent commands: then those steps
+     *     that are not the first of their command. A batch may end before any other step, and does
+     *     not wait for a blocked key
      * @param done gets the {@code Sequence} of their results, or the result that has ended the
      *     transaction; on the connection's loop
      */
-    void run(List<Write> steps, int w, Consumer<UpdateResult> done);
+    ScriptRun run(
+        List<Write> steps, int w, @Nullable BitSet innerSteps, Consumer<UpdateResult> done);
+  }
+
+  /** A transaction that a {@link ScriptRunner} has started. */
+  interface ScriptRun {
+    /** Appends a step unless a run has begun, whose time would lie before the step's arrival. */
+    boolean tryAppend(Write step);
+
+    /** After the result: the step whose script was killed or has run out of time; -1 if none. */
+    int stoppedStep();
   }
 }

@@ -7,6 +7,7 @@ import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.resp.command.plan.Plan.Join;
+import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.command.update.VersionedQuery;
 import io.cartwheel.resp.metrics.FrontMetrics;
@@ -238,19 +239,23 @@ public final class PlanExecutor {
   private UpdateResult record(Plan.Write write, Result<UpdateResult> written) {
     ledger.note(write.keys(), written);
     UpdateResult result = Failures.orFailed(written);
-    if (result instanceof UpdateResult.WithKeys missing) {
-      for (int k = 0; k < write.keys().size(); k++) {
-        onLookedUp(write.keys().get(k), !missing.flags().get(k));
-      }
-      return missing.result();
-    }
-    if (write.update().answersValue() && !(result.reply() instanceof Reply.Error)) {
-      count(write.keys().get(0), result.reply() instanceof Reply.Bulk);
-    }
-    return result;
+    countLookups(write.keys(), write.update(), result);
+    return result instanceof UpdateResult.WithKeys missing ? missing.result() : result;
   }
 
-  private void onLookedUp(Key key, boolean exists) {
+  /** Counts the hits and misses of an update. */
+  public void countLookups(List<Key> keys, CommandUpdate update, UpdateResult result) {
+    if (result instanceof UpdateResult.WithKeys missing) {
+      for (int k = 0; k < keys.size(); k++) {
+        onLookedUp(keys.get(k), !missing.flags().get(k));
+      }
+    } else if (update.answersValue() && !(result.reply() instanceof Reply.Error)) {
+      count(keys.get(0), result.reply() instanceof Reply.Bulk);
+    }
+  }
+
+  /** Counts the hit or miss of a read. */
+  public void onLookedUp(Key key, boolean exists) {
     count(key, exists);
     if (!exists) {
       onMiss.accept(key);

@@ -11,108 +11,90 @@ import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.List;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
-/** A client's call of a script, from its plan to its reply. On the connection's loop. */
+/**
+ * A client's call of a script that runs alone. It tries the short path if it can, and otherwise
+ * runs as a transaction. On the connection's loop.
+ */
 final class Evaluation {
+  private final ScriptResources resources;
+  private final Call call;
+  private final ScriptUpdate update;
+  private final Plan.Write write;
+  private final boolean isShort;
 
-  final Call call;
-  final ScriptUpdate update;
-  final Plan.Write write;
-  private final Consumer<Reply> done;
-
-  /** Whether it is still to try the short path. */
-  boolean isShort;
-
-  /**
-   * Whether it must have a step or a transaction of its own, since one that it shared has failed.
-   */
-  boolean runsAlone;
-
-  /** Set if it was killed or ran out of time while earlier scripts still have to run again. */
-  @Nullable UpdateResult verdict;
-
-  Evaluation(Call call, ScriptUpdate update, Plan.Write write, Consumer<Reply> done) {
+  Evaluation(ScriptResources resources, Call call, ScriptUpdate update) {
+    this.resources = resources;
     this.call = call;
     this.update = update;
-    this.write = write;
-    this.done = done;
+    this.write = new Plan.Write(call.keys().stream().distinct().toList(), update, null, 0);
+    this.isShort = fitsShortPath() && !resources.isKnownToExceedShortPath(update.call().source());
   }
 
   /** Whether its declared keys have one coordinator, and it fits into a message to that node. */
-  boolean fitsShortPath() {
-    long bytes = sizeBytes() + update.call().source().body().length;
-    return SingleStep.canRun(write.keys(), update, bytes, call.maxValueSizeBytes());
-  }
-
-  /** It goes on as a transaction, which it may share whatever became of its step. */
-  void leaveShortPath() {
-    isShort = false;
-    runsAlone = false;
-    call.detach();
-  }
-
-  /** Of its keys and arguments. */
-  long sizeBytes() {
-    long bytes = update.call().sizeBytes() - update.call().source().body().length;
+  private boolean fitsShortPath() {
+    long bytes = update.call().sizeBytes();
     for (Key key : write.keys()) {
       bytes += key.bytes().length;
     }
-    return bytes;
+    return SingleStep.canRun(write.keys(), update, bytes, call.maxValueSizeBytes());
   }
 
-  /**
-   * Sends the source only to a coordinator that lacks it.
-   *
-   * @param then called on the connection's loop
-   */
-  void runShort(Consumer<UpdateResult> then) {
-    if (write.keys().isEmpty()) {
-      then.accept(update.runWithoutKeys(call.nowMillis()));
-      return;
+  Plan.Script plan() {
+    return new Plan.Script(
+        new Plan.Task(this::start),
+        write,
+        isShort ? update.preferringDigest() : null,
+        outcome -> update.ending(outcome, call),
+        (steps, w, innerSteps, done) ->
+            new ScriptTransaction(resources, call, steps, innerSteps).start(w, done));
+  }
+
+  private void start(Consumer<Reply> done) {
+    if (!isShort) {
+      transact(done);
+    } else if (write.keys().isEmpty()) {
+      onShortOutcome(update.runWithoutKeys(call.nowMillis()), done);
+    } else {
+      send(update.preferringDigest(), done);
     }
-    send(
-        update.preferringDigest(),
-        write.keys(),
-        outcome -> {
-          if (outcome instanceof UpdateResult.NeedsSource) {
-            send(update, write.keys(), then);
-          } else {
-            then.accept(outcome);
-          }
-        });
   }
 
-  /**
-   * Has the coordinator of these keys execute an update for this script's client.
-   *
-   * @param then called on the connection's loop
-   */
-  void send(CommandUpdate sent, List<Key> keys, Consumer<UpdateResult> then) {
+  private void send(CommandUpdate sent, Consumer<Reply> done) {
     (sent.isQuery() ? sent : NoLoopUpdate.of(sent, call.client().tracker()))
         .send(
             call.services().coordinator(),
-            keys,
+            write.keys(),
             0,
             result -> {
-              call.ledger().note(keys, result);
-              call.client().run(() -> then.accept(Failures.orFailed(result)));
+              call.ledger().note(write.keys(), result);
+              call.client().run(() -> onShortOutcome(Failures.orFailed(result), done));
             });
   }
 
-  /**
-   * Carries out the script's effects, and answers.
-   *
-   * @param then run afterwards, on any thread
-   */
-  void end(UpdateResult outcome, Runnable then) {
-    update
-        .ending(outcome, call)
-        .begin()
-        .accept(
-            reply -> {
-              done.accept(reply);
-              then.run();
-            });
+  private void onShortOutcome(UpdateResult outcome, Consumer<Reply> done) {
+    if (outcome instanceof UpdateResult.NeedsSource) {
+      send(update, done);
+    } else if (outcome.needsTransaction()) {
+      transact(done);
+    } else {
+      end(outcome, done);
+    }
+  }
+
+  private void transact(Consumer<Reply> done) {
+    call.detach();
+    new ScriptTransaction(resources, call, List.of(write), null)
+        .start(
+            0,
+            outcome ->
+                end(
+                    outcome instanceof UpdateResult.Sequence one ? one.results().get(0) : outcome,
+                    done));
+  }
+
+  /** Carries out the script's effects, and answers. */
+  private void end(UpdateResult outcome, Consumer<Reply> done) {
+    update.ending(outcome, call).begin().accept(done);
   }
 }

@@ -13,16 +13,13 @@ import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
-import io.cartwheel.resp.command.session.Client;
 import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.protocol.RedisNumbers;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.OptionalLong;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -36,9 +33,6 @@ public final class ScriptCommands {
 
   private final Engine engine;
   private final ScriptResources resources;
-
-  /** Of the connections that have a script under way. */
-  private final Map<Client, ScriptPipeline> pipelines = new ConcurrentHashMap<>();
 
   /**
    * For one node.
@@ -217,19 +211,7 @@ public final class ScriptCommands {
   }
 
   private Plan plan(Call call, ScriptCall script, boolean isNew) {
-    ScriptUpdate update = new ScriptUpdate(engine, script, isNew);
-    Plan.Write write = new Plan.Write(call.keys().stream().distinct().toList(), update, null, 0);
-    return new Plan.Script(
-        new Plan.Task(
-            done -> pipelineOf(call.client()).add(new Evaluation(call, update, write, done))),
-        write,
-        outcome -> update.ending(outcome, call),
-        (steps, w, done) -> new ScriptTransaction(resources, call, steps).start(w, done));
-  }
-
-  private ScriptPipeline pipelineOf(Client client) {
-    return pipelines.computeIfAbsent(
-        client, absent -> new ScriptPipeline(resources, () -> pipelines.remove(client)));
+    return new Evaluation(resources, call, new ScriptUpdate(engine, script, isNew)).plan();
   }
 
   /**

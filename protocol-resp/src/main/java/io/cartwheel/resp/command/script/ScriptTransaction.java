@@ -16,6 +16,7 @@ import io.cartwheel.resp.lua.Meter;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.Tracker;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -29,8 +30,14 @@ import org.slf4j.LoggerFactory;
  * client's node. Its result is the {@code Sequence} of their results, up to a condition that is not
  * met; or the error that has rolled it back.
  */
-final class ScriptTransaction {
+final class ScriptTransaction implements Plan.ScriptRun {
   private static final Logger LOG = LoggerFactory.getLogger(ScriptTransaction.class);
+
+  /**
+   * A batch ends once its scripts have done this much, which takes some tens of milliseconds. Its
+   * commands may share one instant, so more would use up the times to live of the later ones.
+   */
+  private static final long MAX_BATCH_WORK = 16 * ShortPath.MAX_WORK;
 
   private final ScriptResources resources;
   private final Call call;
@@ -38,6 +45,9 @@ final class ScriptTransaction {
 
   /** Grows until the first run, under this object's monitor. */
   private final List<Plan.Write> steps;
+
+  /** As in {@link Plan.ScriptRunner#run}. */
+  private final @Nullable BitSet innerSteps;
 
   private boolean hasRun;
 
@@ -49,11 +59,16 @@ final class ScriptTransaction {
   private List<Key> written = List.of();
   private int stoppedStep = -1;
 
+  /** Of the scripts of the present run. */
+  private long work;
+
   /** The error of that step. It holds for later runs, should this one have been aborted. */
   private @Nullable UpdateResult stopped;
 
   /** On the connection's loop. */
-  ScriptTransaction(ScriptResources resources, Call call, List<Plan.Write> steps) {
+  ScriptTransaction(
+      ScriptResources resources, Call call, List<Plan.Write> steps, @Nullable BitSet innerSteps) {
+    this.innerSteps = innerSteps;
     this.resources = resources;
     this.call = call;
     this.thread = resources.threadPermits.newHandle();
@@ -68,16 +83,18 @@ final class ScriptTransaction {
    * @param w as for a write
    * @param done called on the connection's loop
    */
-  void start(int w, Consumer<UpdateResult> done) {
+  ScriptTransaction start(int w, Consumer<UpdateResult> done) {
     firstKeys = declaredKeys();
     TransactionRequest<UpdateResult> request =
-        new TransactionRequest<>(firstKeys, w, this::onRun, ValueNeed.UNKNOWN, thread);
+        new TransactionRequest<>(
+            firstKeys, w, this::onRun, ValueNeed.UNKNOWN, thread, innerSteps == null);
     Coordinator cluster = call.services().coordinator();
     thread.acquire(() -> cluster.transact(request, result -> onResult(result, done)));
+    return this;
   }
 
-  /** Appends a step unless a run has begun, whose time would lie before the step's arrival. */
-  synchronized boolean tryAppend(Plan.Write step) {
+  @Override
+  public synchronized boolean tryAppend(Plan.Write step) {
     return !hasRun && steps.add(step);
   }
 
@@ -93,8 +110,8 @@ final class ScriptTransaction {
     return List.copyOf(keys);
   }
 
-  /** The index of the script that was killed or has run out of time; -1 if none. */
-  int stoppedStep() {
+  @Override
+  public int stoppedStep() {
     return stoppedStep;
   }
 
@@ -137,7 +154,11 @@ final class ScriptTransaction {
   private UpdateResult runSteps(TransactionRun<UpdateResult> run, TransactionKeys keys) {
     List<UpdateResult> results = new ArrayList<>(steps.size());
     ResultSizes sizes = new ResultSizes();
+    work = 0;
     for (Plan.Write step : steps) {
+      if (work > MAX_BATCH_WORK && innerSteps != null && !innerSteps.get(results.size())) {
+        break;
+      }
       UpdateResult result =
           step.update() instanceof ScriptUpdate script
               ? runScript(script, results.size(), run, keys, sizes.bytes())
@@ -186,6 +207,7 @@ final class ScriptTransaction {
     try (supervisor) {
       result = script.run(keys, meter);
     }
+    work += meter.work();
     if (result instanceof UpdateResult.Evaluated) {
       resources.onRun(
           script.call().source(), keys.hasUsedUndeclared() || meter.work() > ShortPath.MAX_WORK);

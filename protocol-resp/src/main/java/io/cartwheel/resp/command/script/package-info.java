@@ -16,6 +16,6 @@
  *
  * <p>May import {@code command}, its {@code argument}, {@code plan}, {@code session}, {@code
  * transaction} and {@code update}; {@code rdb}; and {@code lua}, which is not loaded before the
- * first script. Start with {@code ScriptCommands}, then {@code ScriptPipeline}.
+ * first script. Start with {@code ScriptCommands}, then {@code Evaluation}.
  */
 package io.cartwheel.resp.command.script;

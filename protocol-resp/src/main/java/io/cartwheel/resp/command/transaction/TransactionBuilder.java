@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * TransactionUpdate}. Otherwise this node locks the keys and executes the steps itself. On the
  * connection's loop.
  */
-public final class TransactionBuilder extends AtomicExecutor {
+public class TransactionBuilder extends AtomicExecutor {
   private static final Reply ALONE_ONLY =
       Reply.err(
           "not possible in a transaction: CONTEXT with a token, R, and what needs more steps");
@@ -151,6 +151,11 @@ public final class TransactionBuilder extends AtomicExecutor {
    * @param onCommitted also if a condition was not met
    */
   public void commit(Runnable onCommitted, Consumer<Reply> onFailed) {
+    execute(onCommitted, outcome -> onFailed.accept(outcome.reply()));
+  }
+
+  /** As {@link #commit}, for a caller that looks into the failure. */
+  public void execute(Runnable onCommitted, Consumer<UpdateResult> onFailed) {
     if (indices.isEmpty() && scriptRunner != null) {
       indexOf(Key.EMPTY);
     }
@@ -165,13 +170,15 @@ public final class TransactionBuilder extends AtomicExecutor {
   }
 
   private void send(Consumer<UpdateResult> done) {
-    List<Key> keys = List.copyOf(indices.keySet());
-    long maxBytes = maxStepBytes();
+    List<Key> keys = keys();
+    List<AtomicStep> sent = stepsForCoordinator();
     CommandUpdate update =
-        NoLoopUpdate.of(new TransactionUpdate(steps, maxBytes), call.client().tracker());
+        NoLoopUpdate.of(
+            new TransactionUpdate(sent == null ? steps : sent, maxStepBytes()),
+            call.client().tracker());
     // EVALSHA is short, but brings its script along.
     long bytes = scriptRunner == null ? requestBytes : Math.max(requestBytes, update.valueBytes());
-    if (!SingleStep.canRun(keys, update, bytes, call.maxValueSizeBytes())) {
+    if (sent == null || !SingleStep.canRun(keys, update, bytes, call.maxValueSizeBytes())) {
       transact(keys, update, done);
       return;
     }
@@ -191,19 +198,56 @@ public final class TransactionBuilder extends AtomicExecutor {
 
   private void transact(List<Key> keys, CommandUpdate update, Consumer<UpdateResult> done) {
     if (scriptRunner != null) {
-      call.detach();
-      scriptRunner.run(steps.stream().map(step -> writeOf(step, keys)).toList(), quorum(), done);
+      runScripts(scriptRunner, steps.stream().map(step -> writeOf(step, keys)).toList(), done);
       return;
     }
-    long maxResultBytes = Math.max(maxStepBytes(), call.client().transaction().maxBytes());
+    long maxResultBytes = maxResultBytes();
     Consumer<TransactionRun<UpdateResult>> body =
         run -> {
           update.onNamed(run.id());
           new TransactionDriver(run, keys, steps, maxResultBytes).proceed();
         };
-    call.services()
-        .coordinator()
-        .transact(new TransactionRequest<>(keys, quorum(), body, valueNeed()), onLoop(done));
+    TransactionRequest<UpdateResult> request =
+        new TransactionRequest<>(
+            keys, quorum(), body, valueNeed(), TransactionRequest.Permit.NONE, awaitsBlockedKeys());
+    call.services().coordinator().transact(request, onLoop(done));
+  }
+
+  /** The steps as one update at a coordinator has them; null if they need a transaction. */
+  @Nullable List<AtomicStep> stepsForCoordinator() {
+    return steps;
+  }
+
+  void runScripts(Plan.ScriptRunner runner, List<Plan.Write> all, Consumer<UpdateResult> done) {
+    call.detach();
+    runner.run(all, quorum(), null, done);
+  }
+
+  long maxResultBytes() {
+    return Math.max(maxStepBytes(), call.client().transaction().maxBytes());
+  }
+
+  boolean awaitsBlockedKeys() {
+    return true;
+  }
+
+  /** In the order of their indices. */
+  final List<Key> keys() {
+    return List.copyOf(indices.keySet());
+  }
+
+  /** Whether a step so far has one of these keys. */
+  public final boolean usesAnyOf(List<Key> keys) {
+    return keys.stream().anyMatch(indices::containsKey);
+  }
+
+  final List<AtomicStep> steps() {
+    return steps;
+  }
+
+  /** After the commit: those of the steps that have been executed. */
+  final List<UpdateResult> results() {
+    return results;
   }
 
   private ValueNeed valueNeed() {
@@ -216,7 +260,7 @@ public final class TransactionBuilder extends AtomicExecutor {
         : readers == steps.size() ? ValueNeed.ALL : ValueNeed.UNKNOWN;
   }
 
-  private static Plan.Write writeOf(AtomicStep step, List<Key> keys) {
+  static Plan.Write writeOf(AtomicStep step, List<Key> keys) {
     return new Plan.Write(
         Arrays.stream(step.indices()).mapToObj(keys::get).toList(), step.update(), null, 0);
   }
@@ -226,7 +270,7 @@ public final class TransactionBuilder extends AtomicExecutor {
     return w == 0 ? 0 : Math.max(w, keyspaceW);
   }
 
-  private long maxStepBytes() {
+  final long maxStepBytes() {
     return SingleStep.maxBytes(call.maxValueSizeBytes());
   }
 
@@ -238,7 +282,8 @@ public final class TransactionBuilder extends AtomicExecutor {
     };
   }
 
-  private void onResult(UpdateResult result, Runnable onCommitted, Consumer<Reply> onFailed) {
+  private void onResult(
+      UpdateResult result, Runnable onCommitted, Consumer<UpdateResult> onFailed) {
     if (result instanceof UpdateResult.Sequence all) {
       results = all.results();
       onCommitted.run();
@@ -246,7 +291,7 @@ public final class TransactionBuilder extends AtomicExecutor {
       wasTooLarge =
           result instanceof UpdateResult.Failed failed
               && failed.failure() instanceof Failure.TransactionTooLarge;
-      onFailed.accept(result.reply());
+      onFailed.accept(result);
     }
   }
 

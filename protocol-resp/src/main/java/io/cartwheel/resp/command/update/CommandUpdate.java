@@ -5,6 +5,7 @@ import io.cartwheel.cluster.request.Coordinator.QueryRequest;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.Update;
+import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.ring.Key;
 import java.util.List;
 import java.util.function.Consumer;
@@ -52,6 +53,14 @@ public interface CommandUpdate extends Update<UpdateResult> {
   @Override
   default CommandUpdate inTransaction() {
     return this;
+  }
+
+  /**
+   * As {@link #execute} in a transaction, but yields {@link UpdateResult.Unmet} in place of a reply
+   * that would be sent in pages outside one.
+   */
+  default UpdateResult executeUnlessPaged(WorkingSet keys) {
+    return execute(keys);
   }
 
   /** The same as a step of a transaction across slots, whose earlier steps had these results. */

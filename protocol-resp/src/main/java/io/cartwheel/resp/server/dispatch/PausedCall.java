@@ -37,10 +37,10 @@ public final class PausedCall {
   /**
    * Keeps the command if it has to wait; returns whether it does.
    *
-   * @param followsReads whether reads were parsed just before it, and have had no chance to begin
+   * @param isParsedAhead whether commands before it have had no chance to begin
    */
-  boolean keep(PendingCall next, boolean followsReads) {
-    boolean isEarly = followsReads && next.spec().order() == Order.READING;
+  boolean keep(PendingCall next, boolean isParsedAhead) {
+    boolean isEarly = isParsedAhead && next.spec().order() == Order.READING && !isHarmless(next);
     Order kind = next.spec().order();
     awaitsScript =
         (kind == Order.SCRIPT || kind == Order.LOCAL) && ScriptCommands.namesUncertainScript(next);
@@ -53,6 +53,11 @@ public final class PausedCall {
       next.services().scripts().refresh(() -> client.resume(() -> awaitsScript = false));
     }
     return true;
+  }
+
+  /** Only a monitor can tell that a MULTI has overtaken earlier commands. */
+  private static boolean isHarmless(PendingCall next) {
+    return next.name().equals("multi") && !next.services().monitors().isWatched();
   }
 
   /** A write in a transaction is only queued; it is its EXEC that waits. */

@@ -25,7 +25,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** One command of a session, from its last byte to its reply. */
-public final class PendingCall extends CommandOrder.Ticket
+public final class PendingCall extends Ticket
     implements Call, Transaction.Command, Recipient, ClientBudget.Taker {
   private static final int LONG_BYTES = 64 * 1024;
 
@@ -68,6 +68,8 @@ public final class PendingCall extends CommandOrder.Ticket
   /** For EXEC and WATCH; else null. */
   private final Transaction.@Nullable Block block;
 
+  private final List<PendingCall> queued;
+
   final long bytes;
 
   /** About how much it moves through the cluster: its words, or the values that it reads. */
@@ -96,6 +98,20 @@ public final class PendingCall extends CommandOrder.Ticket
 
   /** Whether it is a command of a MULTI. */
   boolean isQueued;
+
+  /** Whether it stays out of batches, because one has failed or has ended at this command. */
+  boolean runsAlone;
+
+  /** The error that it got in a batch, and is answered with when its turn comes; else null. */
+  @Nullable Reply verdict;
+
+  /** A plan that was made for a batch, and that {@link #plan} returns instead of a new one. */
+  private @Nullable Plan prepared;
+
+  /** As {@link #detach}. */
+  boolean isDetached;
+
+  boolean isShownToMonitors;
 
   /** The number of its line in the audit log; 0 for none. */
   long auditSequence;
@@ -145,6 +161,7 @@ public final class PendingCall extends CommandOrder.Ticket
     this.account = commands.client().login().account();
     this.item = item;
     this.block = null;
+    this.queued = List.of();
     this.bytes = sizeOf(argv) + (long) KEY_OVERHEAD_BYTES * keys().size();
     Handler handler = spec == null || !spec.fits(argv.length) ? null : spec.handler();
     this.movedBytes = handler == null ? bytes : bytes * handler.amplification(argv);
@@ -162,6 +179,7 @@ public final class PendingCall extends CommandOrder.Ticket
       List<Key> keys,
       Transaction.Block block) {
     super(orderOf(block), true, keys);
+    this.queued = of(block.commands());
     this.commands = commands;
     this.spec = spec;
     this.argv = argv;
@@ -226,13 +244,23 @@ public final class PendingCall extends CommandOrder.Ticket
   }
 
   @Override
-  boolean isBatched() {
+  boolean isPipelined() {
     return spec != null
         && watched == null
-        && KeyPipelines.takes(spec, followsWrite())
+        && KeyPipelines.takes(spec, followsWrite)
         && !mayBlock()
         && order() == Order.KEYS
         && keys().size() == 1;
+  }
+
+  /** Two transactions are not the same command. */
+  @Override
+  @Nullable String runName() {
+    return isExec() || name().equals("txn") ? null : name();
+  }
+
+  boolean isExec() {
+    return block != null && name().equals("exec");
   }
 
   /** Whether it is an item of another's reply. */
@@ -250,6 +278,10 @@ public final class PendingCall extends CommandOrder.Ticket
   public Plan plan() {
     if (item != null) {
       return item;
+    } else if (verdict != null) {
+      return Plan.answering(verdict);
+    } else if (prepared != null) {
+      return prepared;
     }
     // It may have waited long: for EXEC, a pause, or a blocked command.
     Reply refusal = refusal(isQueued ? Stage.EXECUTING : Stage.ALONE);
@@ -260,6 +292,30 @@ public final class PendingCall extends CommandOrder.Ticket
     Plan plan = spec().plan(this);
     Tracker tracker = client().tracker();
     return tracker.isNoLoop() ? TrackedCalls.signed(plan, tracker) : plan;
+  }
+
+  /** Makes its plan early; null if that throws, which is reported when it runs alone. */
+  @Nullable Plan preparePlan() {
+    try {
+      prepared = plan();
+    } catch (RuntimeException defect) {
+      prepared = null;
+    }
+    return prepared;
+  }
+
+  /** It has to wait after all, and its rights or its script may change meanwhile. */
+  void forgetPlan() {
+    prepared = null;
+    queued().forEach(PendingCall::forgetPlan);
+  }
+
+  boolean mayGetPushes() {
+    return commands.client().isSubscribed() || client().tracker().mode() != null;
+  }
+
+  boolean hasUnchangedRights() {
+    return account.permissions() == checkedAgainst;
   }
 
   /** Why its user may not run it now; null if it may. */
@@ -295,7 +351,8 @@ public final class PendingCall extends CommandOrder.Ticket
         && spec.order() != Order.LOCAL
         && spec.order() != Order.MESSAGE
         && !mayBlock()
-        && !isDetached();
+        && !isDetached
+        && !isInBatch;
   }
 
   @Override
@@ -318,7 +375,7 @@ public final class PendingCall extends CommandOrder.Ticket
 
   /** Whether the time it takes shows how busy the cluster is: it is known how many steps it has. */
   boolean isMeasure() {
-    return spec().order() == Order.KEYS && keys().size() > 0 && longBytes() == 0;
+    return spec().order() == Order.KEYS && keys().size() > 0 && longBytes() == 0 && verdict == null;
   }
 
   /**
@@ -389,7 +446,7 @@ public final class PendingCall extends CommandOrder.Ticket
 
   /** What it carries out if it is an EXEC. */
   List<PendingCall> queued() {
-    return block == null ? List.of() : of(block.commands());
+    return queued;
   }
 
   /** The commands of a transaction, as the session has put them there. */
@@ -398,17 +455,21 @@ public final class PendingCall extends CommandOrder.Ticket
   }
 
   /**
-   * By its keys, unless one of its commands may concern the connection's others whatever their
-   * keys. A SELECT does: the database of later commands depends on whether EXEC runs it.
+   * By its keys, or like a script if it publishes or runs one. It runs alone if one of its commands
+   * may change what later ones mean. A SELECT does: their database depends on whether EXEC runs it.
    */
   private static Order orderOf(Transaction.Block block) {
-    return of(block.commands()).stream()
-            .allMatch(
-                one ->
-                    one.order() == Order.KEYS
-                        || (one.order() == Order.READING && !isSelect(one.spec())))
-        ? Order.KEYS
-        : Order.ALONE;
+    Order order = Order.KEYS;
+    for (Transaction.Command command : block.commands()) {
+      PendingCall one = (PendingCall) command;
+      if (one.order() == Order.MESSAGE || one.order() == Order.SCRIPT || one.mayBlock()) {
+        order = Order.SCRIPT;
+      } else if (one.order() != Order.KEYS
+          && (one.order() != Order.READING || isSelect(one.spec()))) {
+        return Order.ALONE;
+      }
+    }
+    return order;
   }
 
   @Override

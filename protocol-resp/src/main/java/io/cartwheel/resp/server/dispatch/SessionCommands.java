@@ -3,7 +3,6 @@ package io.cartwheel.resp.server.dispatch;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.Call;
-import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.CommandSpec.Order;
 import io.cartwheel.resp.command.collection.KeyPipelines;
 import io.cartwheel.resp.command.plan.Plan;
@@ -49,6 +48,7 @@ public final class SessionCommands {
   private final CommandOrder order;
 
   private @Nullable PendingCall executing;
+  private @Nullable ConnectionBatch batch;
 
   /** The item of a reply that is to begin next, or null. */
   private @Nullable PendingCall item;
@@ -95,6 +95,14 @@ public final class SessionCommands {
     return scheduler.loop;
   }
 
+  PlanExecutor executor() {
+    return executor;
+  }
+
+  boolean isDropped() {
+    return dropped;
+  }
+
   /** The next command that may begin, or null. */
   public @Nullable PendingCall peek() {
     PendingCall first = replies.first();
@@ -118,6 +126,9 @@ public final class SessionCommands {
     } else if (next == tracked.peek()) {
       tracked.remove();
     } else if (next.state == PendingCall.State.WAITING) {
+      if (tryBatch(next)) {
+        return;
+      }
       order.poll();
     }
     if (next.needsTracking) {
@@ -125,6 +136,62 @@ public final class SessionCommands {
     } else {
       execute(next);
     }
+  }
+
+  /** Whether more commands should be parsed before this one begins, since they may join it. */
+  public boolean awaitsCompany(PendingCall next) {
+    return (order.size() == 1 || (order.hasWaiting() && order.size() < BatchRules.MAX_COMMANDS))
+        && mayLeadBatch(next);
+  }
+
+  /** Whether this command may begin only if the loop's concurrency limit has room. */
+  public boolean needsAdmission(PendingCall next) {
+    return next.travels() || (order.hasWaiting() && mayLeadBatch(next));
+  }
+
+  private boolean mayLeadBatch(PendingCall next) {
+    return order.isOldest(next) && !next.hasBegun && BatchRules.mayLead(next);
+  }
+
+  private boolean tryBatch(PendingCall next) {
+    if (!(order.hasWaiting() || next.order() == Order.SCRIPT) || !mayLeadBatch(next)) {
+      return false;
+    }
+    batch = ConnectionBatch.of(this, scheduler, BatchRules.candidates(next, replies));
+    if (batch == null) {
+      return false;
+    }
+    batch.start();
+    return true;
+  }
+
+  /** A command has taken its place in the order. */
+  void onArrived() {
+    if (batch != null) {
+      batch.admitScripts();
+    }
+  }
+
+  void enterBatch(PendingCall call) {
+    order.enterBatch(call);
+    onBegun(call);
+  }
+
+  /** The batch has not run the command. */
+  void leaveBatch(PendingCall call) {
+    call.state = PendingCall.State.WAITING;
+    values -= call.answersValues ? 1 : 0;
+    if (!dropped) {
+      order.leaveBatch(call);
+    }
+  }
+
+  void onBatchEnded() {
+    batch = null;
+    if (dropped) {
+      dropUnbegun();
+    }
+    connection.onAnswered();
   }
 
   /**
@@ -205,25 +272,14 @@ public final class SessionCommands {
   /** Carries a command out now, whatever the order. */
   void execute(PendingCall call) {
     if (call.state == PendingCall.State.WAITING && !call.isItem()) {
-      if (call.spec().order() == Order.BLOCK) {
-        call.queued().forEach(queued -> tellMonitors(queued.spec(), queued));
-      }
-      tellMonitors(call.spec(), call);
+      tellMonitors(call);
     }
-    call.state = PendingCall.State.BEGUN;
-    call.begunNanos = scheduler.time.nanos();
-    if (call.travels()) {
-      scheduler.begin(call.weight(), call.longBytes(), call.begunNanos);
-    }
-    values += call.answersValues ? 1 : 0;
-    if (call.causesPushes() || call.invalidatesOwn()) {
-      replies.holdPushes(call);
-    }
+    onBegun(call);
     executing = call;
     try {
       if (call.isRead() && connection.isClosed()) {
         call.accept(Reply.NULL); // Nobody waits for it.
-      } else if (call.isBatched()) {
+      } else if (call.isPipelined()) {
         pipelines.run(call.key(), call.plan(), call);
       } else if (call.watched != null) {
         executor.reportingTo(call.watched::onRead).run(call.plan(), call);
@@ -241,6 +297,18 @@ public final class SessionCommands {
     }
     if (call.spec().order() == Order.READING) {
       call.protocolVersion = client.protocolVersion();
+    }
+  }
+
+  private void onBegun(PendingCall call) {
+    call.state = PendingCall.State.BEGUN;
+    call.begunNanos = scheduler.time.nanos();
+    if (call.travels()) {
+      scheduler.begin(call.weight(), call.longBytes(), call.begunNanos);
+    }
+    values += call.answersValues ? 1 : 0;
+    if (call.causesPushes() || call.invalidatesOwn()) {
+      replies.holdPushes(call);
     }
   }
 
@@ -263,8 +331,13 @@ public final class SessionCommands {
     return executing;
   }
 
-  private void tellMonitors(CommandSpec spec, Call call) {
-    services.monitors().onCommand(spec, call, client.identity.address());
+  /** Shows a command once, however often it begins. */
+  void tellMonitors(PendingCall call) {
+    if (services.monitors().isWatched() && !call.isShownToMonitors) {
+      call.isShownToMonitors = true;
+      call.queued().forEach(this::tellMonitors);
+      services.monitors().onCommand(call.spec(), call, client.identity.address());
+    }
   }
 
   public void onReplyMode(ReplyMode mode) {
@@ -276,7 +349,7 @@ public final class SessionCommands {
     if (call.travels()) {
       end(call, scheduler.time.nanos());
     }
-    order.detach(call);
+    call.isDetached = true;
     connection.await();
   }
 
@@ -301,7 +374,9 @@ public final class SessionCommands {
           "command " + call.name() + " answered in state " + call.state);
     }
     long bytes = SessionOutput.sizeOf(reply);
-    if (bytes > LONG_REPLY_BYTES && call.isRead() && !dropped && !budget.find(call, bytes)) {
+    // A batch bounds what it reads itself, and a repeated read would see its later writes.
+    boolean isRepeatable = call.isRead() && !call.isInBatch;
+    if (bytes > LONG_REPLY_BYTES && isRepeatable && !dropped && !budget.find(call, bytes)) {
       postpone(call, bytes);
       return;
     }
@@ -464,11 +539,15 @@ public final class SessionCommands {
       client.blocking().close();
       order.forgetAll();
       tracked.clear();
-      replies.dropUnbegun(
-          call -> {
-            budget.forget(call);
-            releasePages(call);
-          });
+      dropUnbegun();
     }
+  }
+
+  private void dropUnbegun() {
+    replies.dropUnbegun(
+        call -> {
+          budget.forget(call);
+          releasePages(call);
+        });
   }
 }

@@ -105,7 +105,7 @@ public final class SessionIntake {
       refuse(call, Refusals.abort(client.transaction(), spec, refusal));
       return;
     }
-    if (!paused.keep(call, !reads.isEmpty())) {
+    if (!paused.keep(call, !reads.isEmpty() || order.peek() != null)) {
       arrive(call);
     }
   }
@@ -131,7 +131,9 @@ public final class SessionIntake {
     if (call.spec().order() == Order.READING) {
       commands.execute(call);
     } else {
+      call.precedence = Precedence.of(call, services.coordinator());
       order.arrive(call);
+      commands.onArrived();
     }
     if (call.isRead() && call.keys().size() == 1) {
       reads.add(call.keys().get(0));

@@ -18,18 +18,22 @@ import org.junit.jupiter.api.Test;
 
 class CommandOrderTest {
   /** A command whose parts the oracle can see. */
-  private static final class Command extends CommandOrder.Ticket {
+  private static final class Command extends Ticket {
     final Order order;
-    final boolean write;
     final List<String> names;
     boolean begun;
     boolean finished;
+    String name = "";
 
     Command(Order order, boolean write, List<String> keys) {
       super(order, write, keys.stream().map(key -> new Key(key.getBytes(UTF_8))).toList());
       this.order = order;
-      this.write = write;
       this.names = keys;
+    }
+
+    @Override
+    String runName() {
+      return name;
     }
   }
 
@@ -115,17 +119,21 @@ class CommandOrderTest {
     List<Command> all = new ArrayList<>();
     Set<Command> offered = Collections.newSetFromMap(new java.util.IdentityHashMap<>());
     int steps = 40;
+    boolean hasPrecedences = random.nextBoolean();
     while (true) {
       boolean arriving = all.size() < steps && random.nextBoolean();
       List<Command> running = all.stream().filter(c -> c.begun && !c.finished).toList();
       if (arriving) {
-        Command command = any(random);
+        Command command = any(random, hasPrecedences);
         all.add(command);
         order.arrive(command);
       } else if (!running.isEmpty()) {
         Command done = running.get(random.nextInt(running.size()));
         done.finished = true;
         order.finish(done);
+        if (random.nextInt(4) == 0) {
+          runBatch(order, all, random);
+        }
       } else if (all.size() == steps) {
         break;
       }
@@ -135,14 +143,14 @@ class CommandOrderTest {
         next.begun = true;
       }
       for (Command command : all) {
-        assertEquals(false, !command.begun && mayBegin(command, all), context);
+        assertEquals(false, !command.begun && mustBegin(command, all), context);
       }
     }
     assertTrue(all.stream().allMatch(command -> command.finished), context);
     assertTrue(order.isEmpty(), context);
   }
 
-  private static Command any(SplittableRandom random) {
+  private static Command any(SplittableRandom random, boolean hasPrecedences) {
     int kind = random.nextInt(12);
     if (kind == 0) {
       return new Command(Order.ALL, random.nextBoolean(), List.of());
@@ -154,7 +162,54 @@ class CommandOrderTest {
     for (int i = 1 + random.nextInt(3); i > 0; i--) {
       keys.add("k" + random.nextInt(4));
     }
-    return new Command(Order.KEYS, random.nextBoolean(), keys);
+    Command command = new Command(Order.KEYS, random.nextBoolean(), keys);
+    if (hasPrecedences && kind < 4) {
+      command.precedence = command.write ? Precedence.ORDERED_WRITE : Precedence.ORDERED_READ;
+    } else if (hasPrecedences && kind < 10 && command.write) {
+      command.precedence = Precedence.HANDOVER;
+      command.name = random.nextBoolean() ? "rpush" : "sadd";
+    }
+    return command;
+  }
+
+  /** Takes some of the oldest commands, finishes the first of them, and gives the others back. */
+  private static void runBatch(CommandOrder order, List<Command> all, SplittableRandom random) {
+    List<Command> batch =
+        all.stream()
+            .filter(command -> !command.finished)
+            .takeWhile(command -> !command.begun)
+            .limit(random.nextInt(6))
+            .toList();
+    batch.forEach(order::enterBatch);
+    int done = random.nextInt(batch.size() + 1);
+    for (Command command : batch.subList(0, done)) {
+      command.begun = true;
+      command.finished = true;
+      order.finish(command);
+    }
+    batch.subList(done, batch.size()).forEach(order::leaveBatch);
+  }
+
+  /** One that waits for a precedence may also wait until some earlier command has begun. */
+  private static boolean mustBegin(Command command, List<Command> all) {
+    List<Command> earlier = all.subList(0, all.indexOf(command));
+    return mayBegin(command, all)
+        && (earlier.stream().allMatch(one -> one.begun)
+            || all.stream().allMatch(one -> one.precedence == Precedence.NONE));
+  }
+
+  private static boolean mustFollow(Command earlier, Command later, List<Command> all) {
+    boolean isOneRun =
+        all.subList(all.indexOf(earlier), all.indexOf(later)).stream()
+            .allMatch(one -> one.name.equals(later.name));
+    return earlier.precedence == Precedence.ORDERED_WRITE
+        || (earlier.precedence == Precedence.ORDERED_READ && later.write)
+        || switch (later.precedence) {
+          case NONE -> false;
+          case HANDOVER -> earlier.write && !isOneRun;
+          case ORDERED_READ -> earlier.write;
+          case ORDERED_WRITE -> true;
+        };
   }
 
   private static boolean mayBegin(Command command, List<Command> all) {
@@ -162,7 +217,7 @@ class CommandOrderTest {
       if (earlier == command) {
         return true;
       }
-      if (!earlier.finished && conflict(earlier, command)) {
+      if (!earlier.finished && (conflict(earlier, command) || mustFollow(earlier, command, all))) {
         return false;
       }
       if (command.order == Order.LOCAL && !earlier.begun) {

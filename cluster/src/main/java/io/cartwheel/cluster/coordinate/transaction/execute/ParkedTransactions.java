@@ -4,6 +4,7 @@ import io.cartwheel.cluster.coordinate.operation.AttemptResult;
 import io.cartwheel.cluster.coordinate.operation.CoordinatorSettings;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.environment.Backoff;
+import io.cartwheel.cluster.request.TransactionRequest;
 import io.cartwheel.cluster.ring.Key;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -54,7 +55,9 @@ final class ParkedTransactions {
   /** On the shard's loop. */
   void park(RequestShard shard, Member<?> member, Key key) {
     member.request().permit().release();
-    if (!tryAdd(shard, member, key)) {
+    if (!member.request().awaitsBlockedKeys()) {
+      member.fail(shard, TransactionRequest.BLOCKED);
+    } else if (!tryAdd(shard, member, key)) {
       refuse(shard, member);
     }
   }

@@ -1,0 +1,52 @@
+package io.cartwheel.resp.server.dispatch;
+
+import io.cartwheel.resp.command.plan.Plan;
+import io.cartwheel.resp.command.transaction.BatchBuilder;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A command of a {@link ConnectionBatch}.
+ *
+ * @param plans its own plan, or those of the commands of an EXEC
+ */
+record BatchMember(PendingCall call, List<Plan> plans) {
+  /** Null if the command has to run alone. */
+  static @Nullable BatchMember of(PendingCall call) {
+    List<Plan> plans = new ArrayList<>(1);
+    for (PendingCall command : call.isExec() ? call.queued() : List.of(call)) {
+      Plan plan = command.preparePlan();
+      if (plan == null || !BatchBuilder.takes(plan, command.keys())) {
+        return null;
+      }
+      plans.add(plan);
+    }
+    BatchMember member = new BatchMember(call, plans);
+    return call.mayBlock() && plans.get(0) instanceof Plan.Waiting && member.supply() == null
+        ? null
+        : member;
+  }
+
+  /** As {@link Plan.Waiting#supply}; null unless the command may block. */
+  Plan.@Nullable Write supply() {
+    return call.mayBlock() && plans.get(0) instanceof Plan.Waiting waiting
+        ? waiting.supply()
+        : null;
+  }
+
+  /** Null unless the command is a script that is known to need a transaction. */
+  Plan.@Nullable Script longScript() {
+    return !call.isExec() && plans.get(0) instanceof Plan.Script script && script.asStep() == null
+        ? script
+        : null;
+  }
+
+  /** Adds the command's steps. */
+  BatchBuilder.Part addTo(BatchBuilder builder) {
+    if (call.isExec()) {
+      return builder.addTransaction(plans);
+    }
+    return call.isRead() ? builder.addRead(plans.get(0)) : builder.addPlain(plans.get(0));
+  }
+}

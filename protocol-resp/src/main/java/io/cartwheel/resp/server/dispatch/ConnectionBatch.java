@@ -1,0 +1,297 @@
+package io.cartwheel.resp.server.dispatch;
+
+import io.cartwheel.cluster.request.Failure;
+import io.cartwheel.cluster.request.TransactionRequest;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.resp.command.CommandSpec.Order;
+import io.cartwheel.resp.command.plan.Failures;
+import io.cartwheel.resp.command.plan.Fanout;
+import io.cartwheel.resp.command.plan.Plan;
+import io.cartwheel.resp.command.transaction.BatchBuilder;
+import io.cartwheel.resp.command.update.UpdateResult;
+import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.server.flow.SessionScheduler;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The oldest commands of a connection, run as one atomic step or transaction because they would
+ * otherwise wait for each other. Redis too may run consecutive commands of a connection without a
+ * gap, so no client can tell the difference.
+ *
+ * <p>A batch is only an attempt. It may commit just its first commands, or none, and gives the
+ * others back to the {@link CommandOrder}. On the connection's loop.
+ */
+final class ConnectionBatch {
+  private final SessionCommands commands;
+  private final SessionScheduler scheduler;
+  private final List<BatchMember> members;
+
+  /** One for each member, once the batch has been sent. */
+  private final List<BatchBuilder.Part> parts = new ArrayList<>();
+
+  private final BatchBuilder builder;
+  private long bytes;
+  private long begunNanos;
+
+  /** How many commands it counts as for the concurrency limit; 0 once it no longer does. */
+  private int weight;
+
+  private ConnectionBatch(
+      SessionCommands commands, SessionScheduler scheduler, List<BatchMember> members) {
+    this.commands = commands;
+    this.scheduler = scheduler;
+    this.members = members;
+    members.forEach(member -> bytes += member.call().bytes);
+    this.builder = new BatchBuilder(members.get(0).call(), bytes, this::leaveWindow);
+  }
+
+  /**
+   * The batch that the oldest command leads; null if that is to run alone. A long script gets a
+   * batch even without company, because later scripts can join it.
+   */
+  static @Nullable ConnectionBatch of(
+      SessionCommands commands, SessionScheduler scheduler, List<PendingCall> candidates) {
+    List<PendingCall> calls = candidates.subList(0, BatchRules.bestSize(candidates));
+    if (calls.size() == 1 && calls.get(0).spec().order() != Order.SCRIPT) {
+      return null;
+    }
+    List<BatchMember> members = plan(calls);
+    if (members.size() < calls.size() && members.size() > 1) {
+      List<BatchMember> left =
+          members.subList(BatchRules.bestSize(calls.subList(0, members.size())), members.size());
+      left.forEach(member -> member.call().forgetPlan());
+      left.clear();
+    }
+    return members.size() > 1 || (members.size() == 1 && members.get(0).longScript() != null)
+        ? new ConnectionBatch(commands, scheduler, members)
+        : null;
+  }
+
+  /** Up to the first command whose plan rules a batch out. */
+  private static List<BatchMember> plan(List<PendingCall> calls) {
+    List<BatchMember> members = new ArrayList<>(calls.size());
+    for (PendingCall call : calls) {
+      BatchMember member = BatchMember.of(call);
+      if (member == null) {
+        call.runsAlone = true;
+        call.forgetPlan();
+        break;
+      }
+      members.add(member);
+    }
+    return members;
+  }
+
+  void start() {
+    begunNanos = scheduler.time.nanos();
+    for (BatchMember member : members) {
+      weight += member.call().order() == Order.SCRIPT ? 0 : member.call().weight();
+      commands.enterBatch(member.call());
+    }
+    weight = Math.max(1, Math.min(weight, Plan.Each.AT_ONCE));
+    scheduler.begin(weight, 0, begunNanos);
+    commands.tellMonitors(members.get(0).call());
+    Plan.Write supply = members.get(0).supply();
+    if (supply == null) {
+      send();
+    } else {
+      commands
+          .executor()
+          .send(
+              supply,
+              result ->
+                  commands.client().run(() -> onSupply(supply, Failures.orFailed(result).reply())));
+    }
+  }
+
+  /** Blocking commands take only what no client that is already blocked has a claim to. */
+  private void onSupply(Plan.Write asked, Reply answer) {
+    long spare = answer instanceof Reply.Int count ? count.value() : 0;
+    int size = 0;
+    for (; size < members.size(); size++) {
+      Plan.Write supply = members.get(size).supply();
+      if (supply != null && (!supply.equals(asked) || spare-- == 0)) {
+        break;
+      }
+    }
+    if (size < 2 || commands.isDropped()) {
+      members.get(0).call().runsAlone = true;
+      end(0);
+    } else {
+      giveBack(size);
+      send();
+    }
+  }
+
+  private void send() {
+    members.forEach(member -> parts.add(member.addTo(builder)));
+    builder.execute(this::onCommitted, this::onFailed);
+    admitScripts();
+  }
+
+  /**
+   * Lets long scripts on the same keys join while the batch waits for its turn on them. Otherwise
+   * the batches of a busy job queue would stay small.
+   */
+  void admitScripts() {
+    while (builder.mayGrow()
+        && members.size() < BatchRules.MAX_COMMANDS
+        && members.get(members.size() - 1).call().next instanceof PendingCall next
+        && next.spec().order() == Order.SCRIPT
+        && bytes + next.bytes <= BatchRules.MAX_BYTES
+        && BatchRules.fits(next)
+        && builder.usesAnyOf(next.keys())) {
+      BatchMember member = BatchMember.of(next);
+      Plan.Script script = member == null ? null : member.longScript();
+      BatchBuilder.Part part = script == null ? null : builder.tryAppend(script);
+      if (member == null || part == null) {
+        next.forgetPlan();
+        builder.stopGrowing();
+        return;
+      }
+      bytes += next.bytes;
+      members.add(member);
+      parts.add(part);
+      commands.enterBatch(next);
+    }
+  }
+
+  private void onCommitted() {
+    if (weight > 0 && members.stream().allMatch(one -> one.call().order() != Order.SCRIPT)) {
+      scheduler.onTook(weight, 1, begunNanos, scheduler.time.nanos());
+    }
+    leaveWindow();
+    int done = 0;
+    while (done < parts.size() && parts.get(done).isDone()) {
+      done++;
+    }
+    if (done < parts.size() && builder.wasInterrupted()) {
+      members.get(done).call().runsAlone = true;
+    }
+    makeReplies(new Reply[done], 0);
+  }
+
+  /**
+   * Publishes for the commands, all at once because that keeps the order of their messages. Only a
+   * script with too many messages for that holds up the commands after it.
+   */
+  private void makeReplies(Reply[] replies, int from) {
+    if (from == replies.length) {
+      for (int i = 0; i < replies.length; i++) {
+        members.get(i).call().accept(replies[i]);
+      }
+      end(replies.length);
+      return;
+    }
+    int last = from;
+    while (last < replies.length - 1 && !parts.get(last).publishesInStages()) {
+      last++;
+    }
+    int count = last - from + 1;
+    Fanout.run(
+        count,
+        count,
+        (i, end) -> makeReply(from + i, replies, end),
+        () -> commands.client().run(() -> makeReplies(replies, from + count)));
+  }
+
+  private void makeReply(int index, Reply[] replies, Runnable done) {
+    PendingCall call = members.get(index).call();
+    commands.tellMonitors(call);
+    parts
+        .get(index)
+        .end(
+            commands.executor(),
+            reply -> {
+              replies[index] = reply;
+              done.run();
+            });
+  }
+
+  /** No command suffers for another one: unless it may have taken effect, each runs alone. */
+  private void onFailed(UpdateResult outcome) {
+    Failure failure = outcome instanceof UpdateResult.Failed failed ? failed.failure() : null;
+    if (failure instanceof Failure.NoQuorum none && none.mayTakeEffect()) {
+      onInDoubt(none);
+    } else if (concernsAll(failure)) {
+      members.forEach(member -> member.call().verdict = outcome.reply());
+    }
+    for (int i = 0; i < members.size(); i++) {
+      members.get(i).call().runsAlone = true;
+      if (parts.get(i).wasStopped() && outcome instanceof UpdateResult.Aborted) {
+        members.get(i).call().verdict = outcome.reply();
+      }
+    }
+    end(0);
+  }
+
+  /** Scripts on the same slots would each wait for the same missing nodes in turn. */
+  private boolean concernsAll(@Nullable Failure failure) {
+    if (members.size() == 1) {
+      return !TransactionRequest.BLOCKED.equals(failure);
+    }
+    Set<Integer> slots = slotsOf(members.get(0));
+    return failure instanceof Failure.NoQuorum
+        && parts.stream().allMatch(BatchBuilder.Part::mayWrite)
+        && members.stream()
+            .allMatch(
+                one -> one.call().spec().order() == Order.SCRIPT && slotsOf(one).equals(slots));
+  }
+
+  private static Set<Integer> slotsOf(BatchMember member) {
+    return member.call().keys().stream().map(Key::slot).collect(Collectors.toSet());
+  }
+
+  /** Writes must not run twice. A read is repeated unless it might see a write that came later. */
+  private void onInDoubt(Failure.NoQuorum none) {
+    Failure ofRead =
+        new Failure.NoQuorum(none.answered(), none.needed(), none.waitedMillis(), false);
+    Set<Key> writtenLater = new HashSet<>();
+    boolean anyWritesLater = false;
+    boolean scriptWritesLater = false;
+    for (int i = members.size() - 1; i >= 0; i--) {
+      PendingCall call = members.get(i).call();
+      boolean mayUseAnyKey = call.order() == Order.SCRIPT;
+      if (parts.get(i).mayWrite()) {
+        call.verdict = Failures.reply(none);
+        writtenLater.addAll(call.keys());
+        anyWritesLater = true;
+        scriptWritesLater |= mayUseAnyKey;
+      } else if (parts.get(i).hasSteps()
+          && anyWritesLater
+          && (mayUseAnyKey
+              || scriptWritesLater
+              || !Collections.disjoint(writtenLater, call.keys()))) {
+        call.verdict = Failures.reply(ofRead);
+      }
+    }
+  }
+
+  private void leaveWindow() {
+    if (weight > 0) {
+      scheduler.end(weight, 0, begunNanos, scheduler.time.nanos());
+      weight = 0;
+    }
+  }
+
+  private void end(int answered) {
+    leaveWindow();
+    giveBack(answered);
+    commands.onBatchEnded();
+  }
+
+  private void giveBack(int from) {
+    List<BatchMember> rest = members.subList(from, members.size());
+    for (BatchMember member : rest) {
+      member.call().forgetPlan();
+      commands.leaveBatch(member.call());
+    }
+    rest.clear();
+  }
+}
