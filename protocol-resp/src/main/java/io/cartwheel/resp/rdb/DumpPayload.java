@@ -72,4 +72,9 @@ public final class DumpPayload {
     return ByteBuffer.wrap(payload, payload.length - FOOTER_BYTES, FOOTER_BYTES)
         .order(ByteOrder.LITTLE_ENDIAN);
   }
+
+  /** By what factor the string of a module's value can grow when it is decoded. */
+  public static int expansionOfModule(long id) {
+    return id == ModuleData.CBOR_JSON_ID ? CborDocument.MAX_EXPANSION : 1;
+  }
 }

@@ -27,7 +27,14 @@ final class ModuleData {
   /** In encoding 3, a document is one string of JSON text. */
   static final long JSON_ID = idOf(JSON_NAME, 3);
 
+  /** In encoding 4, of Redis 8.8 and later, that string is CBOR. */
+  static final long CBOR_JSON_ID = idOf(JSON_NAME, 4);
+
   private ModuleData() {}
+
+  static boolean isJson(long id) {
+    return id == JSON_ID || id == CBOR_JSON_ID;
+  }
 
   private static long idOf(String name, int encoding) {
     long letters = 0;
@@ -37,14 +44,24 @@ final class ModuleData {
     return (letters << ENCODING_BITS) | encoding;
   }
 
-  /** Reads what follows {@link #JSON_ID}. */
-  static byte[] readJson(RdbInput in) throws IOException {
+  /** Reads what follows the ID of a document. CBOR that is not understood costs only that key. */
+  static Part readJson(long id, RdbInput in) throws IOException {
     if (in.u8() != STRING) {
       throw new RdbException(in.offset() - 1, "a JSON document without its text");
     }
-    byte[] text = in.string();
+    byte[] content = in.string();
     skipItems(in);
-    return text;
+    if (id == JSON_ID || in.isSkipping()) {
+      return new Part.Text(content);
+    }
+    try {
+      return new Part.Text(CborDocument.toJson(content, in.maxValueBytes()));
+    } catch (TooLargeException e) {
+      in.refuse(e);
+      return new Part.Text(new byte[0]);
+    } catch (RdbException e) {
+      return new Part.Unsupported("the JSON document, whose CBOR has " + e.getMessage());
+    }
   }
 
   static void writeJson(byte[] text, RdbOutput out) {

@@ -283,6 +283,10 @@ public final class RdbInput {
     isSkipping = true;
   }
 
+  int maxValueBytes() {
+    return maxValueBytes;
+  }
+
   boolean isSkipping() {
     return isSkipping;
   }

@@ -46,7 +46,7 @@ public final class ValueReader implements Parts {
   public ValueReader(RdbInput in, RdbType type) throws IOException {
     this.in = in;
     this.moduleId = type == RdbType.MODULE ? in.length() : 0;
-    this.type = moduleId == ModuleData.JSON_ID ? RdbType.JSON : type;
+    this.type = ModuleData.isJson(moduleId) ? RdbType.JSON : type;
     this.stream = type.kind() == ValueKind.STREAM ? new StreamDecoder(in, type) : null;
     this.leastExpiryMillis =
         type == RdbType.EXPIRING_HASH || type == RdbType.EXPIRING_HASH_LISTPACK
@@ -116,7 +116,7 @@ public final class ValueReader implements Parts {
         in.require(node == PLAIN_NODE || node == PACKED_NODE, "an unknown kind of list node");
         unpack(node == PLAIN_NODE ? List.of(in.string()) : in.packed(Listpack::decode));
       }
-      case JSON -> ahead.add(new Part.Text(ModuleData.readJson(in)));
+      case JSON -> ahead.add(ModuleData.readJson(moduleId, in));
       case MODULE ->
           ahead.add(new Part.Unsupported("the module type " + ModuleData.skip(moduleId, in)));
       case ARRAY -> skipArray();

@@ -12,7 +12,9 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +26,28 @@ public final class Dialect {
   private static final byte[] XNACK = script("xnack.lua");
   private static final byte[] AGGREGATE_COUNT = script("aggregate-count.lua");
 
+  private static final byte[] JSON_DEL = script("json-del.lua");
+
+  private static final Pattern BEFORE_REDIS_8 = Pattern.compile("([0-7]\\..*)?");
+
   private Dialect() {}
+
+  /**
+   * Whether a server keeps a document whose last member or element is deleted. Valkey does, and
+   * calls itself Redis 7.2. If the version is unknown, keeping the document loses nothing.
+   *
+   * @param redisVersion empty if it is unknown
+   */
+  private static boolean keepsEmptiedDocuments(String redisVersion) {
+    return BEFORE_REDIS_8.matcher(redisVersion).matches();
+  }
+
+  /** Whether the command deletes from a document, rather than the document itself. */
+  public static boolean mayEmptyDocument(LoggedCommand command) {
+    return (command.has(0, "JSON.DEL") || command.has(0, "JSON.FORGET"))
+        && command.words().size() == 3
+        && Stream.of("$", ".").noneMatch(root -> command.has(2, root));
+  }
 
   /** Whether the command changes nothing that Cartwheel stores. */
   public static boolean hasNoEffect(LoggedCommand command) {
@@ -73,8 +96,10 @@ public final class Dialect {
 
   /**
    * A command with the same effect and the same keys; the argument itself if it needs no change.
+   *
+   * @param redisVersion of the server that has run the command; empty if it is unknown
    */
-  public static LoggedCommand translate(LoggedCommand command) {
+  public static LoggedCommand translate(LoggedCommand command, String redisVersion) {
     List<byte[]> words = command.words();
     if (command.isTooLarge() || words.size() < 2) {
       return command;
@@ -83,8 +108,22 @@ public final class Dialect {
       case "XADD", "XTRIM" -> new LoggedCommand(StreamOptions.of(command).plainWords, false);
       case "XNACK" -> eval(XNACK, words.subList(1, 2), words.subList(2, words.size()));
       case "ZUNIONSTORE", "ZINTERSTORE" -> translateAggregate(command);
+      case "JSON.DEL", "JSON.FORGET" ->
+          mayEmptyDocument(command) && keepsEmptiedDocuments(redisVersion)
+              ? eval(JSON_DEL, words.subList(1, 2), words.subList(2, 3))
+              : command;
+      case "JSON.ARRPOP" -> withoutReplyFormat(command);
       default -> command;
     };
+  }
+
+  private static LoggedCommand withoutReplyFormat(LoggedCommand command) {
+    if (!command.has(2, "FORMAT") || command.words().size() < 4) {
+      return command;
+    }
+    List<byte[]> words = new ArrayList<>(command.words());
+    words.subList(2, 4).clear();
+    return new LoggedCommand(words, false);
   }
 
   private static LoggedCommand translateAggregate(LoggedCommand command) {

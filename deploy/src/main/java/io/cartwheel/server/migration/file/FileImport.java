@@ -1,5 +1,7 @@
 package io.cartwheel.server.migration.file;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.cartwheel.cluster.site.ReadOnlyKeys;
 import io.cartwheel.resp.rdb.RdbRecord;
 import io.cartwheel.server.client.RedisConnection;
@@ -30,6 +32,7 @@ import java.util.List;
  * interrupted import safe to repeat.
  */
 public final class FileImport {
+  private static final String VALKEY_AS_REDIS = "7.2.4";
 
   /**
    * What to import, and how; {@code temporaryDirectory} is for the scratch node and for sorting.
@@ -49,6 +52,9 @@ public final class FileImport {
   private final ScratchNode.Starter starter;
   private final Report report;
   private final int maxValueBytes;
+
+  /** Of the server that has written the snapshot; empty without one. */
+  private String redisVersion = "";
 
   public FileImport(Options options, ScratchNode.Starter starter, Report report) {
     this.options = options;
@@ -151,6 +157,13 @@ public final class FileImport {
             keys.visit(key);
           } else if (record instanceof RdbRecord.Library library) {
             libraries.copy(library, options.onConflict);
+          } else if (record instanceof RdbRecord.Auxiliary field
+              && field.name().matches("(redis|valkey)-ver")) {
+            // Valkey's own numbers say nothing about its likeness to Redis.
+            redisVersion =
+                field.name().equals("redis-ver")
+                    ? new String(field.value(), ISO_8859_1)
+                    : VALKEY_AS_REDIS;
           } else if (record instanceof RdbRecord.Skipped skipped) {
             report.add(Problem.general(Problem.Reason.INCOMPLETE, "without " + skipped.what()));
           }
@@ -177,7 +190,7 @@ public final class FileImport {
         transfer.flush();
       }
       try (RedisConnection connection = RedisConnection.open(node)) {
-        new Replay(connection, scratch::add).run(file, maxValueBytes, report);
+        new Replay(connection, redisVersion, scratch).run(file, maxValueBytes, report);
       }
     }
   }

@@ -20,7 +20,6 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
-import java.util.function.Consumer;
 
 /** Sends the commands of an append-only file to a scratch node, and reports those that fail. */
 final class Replay {
@@ -31,16 +30,22 @@ final class Replay {
   private static final Set<String> WITHOUT_EFFECT = Set.of("MULTI", "EXEC", "PUBLISH", "SPUBLISH");
 
   private final RedisConnection node;
-  private final Consumer<Problem> problems;
+  private final String redisVersion;
+  private final Report outcome;
   private final Queue<LoggedCommand> unanswered = new ArrayDeque<>();
   private long unansweredBytes;
 
   /** Redis loads each file from database 0 on. */
   private int database;
 
-  Replay(RedisConnection node, Consumer<Problem> problems) {
+  /**
+   * @param redisVersion of the server that has written the file; empty if it is unknown
+   * @param outcome takes the problems and warnings
+   */
+  Replay(RedisConnection node, String redisVersion, Report outcome) {
     this.node = node;
-    this.problems = problems;
+    this.redisVersion = redisVersion;
+    this.outcome = outcome;
   }
 
   void run(SavedFile file, int maxValueBytes, Report report) throws IOException {
@@ -62,7 +67,7 @@ final class Replay {
   private void send(LoggedCommand command, long bytes, int maxValueBytes) throws IOException {
     Problem omission = Dialect.omission(database, command);
     if (omission != null) {
-      problems.accept(omission);
+      outcome.add(omission);
     }
     BitSet emptied = Dialect.emptiedSlots(command);
     if (command.name().equals("SELECT") && command.words().size() == 2) {
@@ -75,7 +80,7 @@ final class Replay {
     } else if (!WITHOUT_EFFECT.contains(command.name()) && !Dialect.hasNoEffect(command)) {
       try {
         node.select(database);
-        node.send(ExpiryShift.forward(Dialect.translate(command), maxValueBytes));
+        node.send(ExpiryShift.forward(Dialect.translate(command, redisVersion), maxValueBytes));
       } catch (ErrorReplyException | RdbException | TooLargeException e) {
         fail(command, Problem.Reason.COMMAND, FailureText.of(e));
         return;
@@ -109,19 +114,26 @@ final class Replay {
   private void settle() throws IOException {
     while (!unanswered.isEmpty()) {
       LoggedCommand command = unanswered.remove();
-      if (node.receive() instanceof Reply.Error error) {
+      Reply reply = node.receive();
+      if (reply instanceof Reply.Error error) {
         ErrorReplyException failure = new ErrorReplyException(error.text());
         if (!failure.concernsOneKey() && !failure.isTransient()) {
           throw new IOException(
               "the temporary node that replays the commands answers: " + error.text());
         }
         fail(command, Problem.Reason.COMMAND, failure.withoutArguments());
+      } else if (redisVersion.isEmpty()
+          && Dialect.mayEmptyDocument(command)
+          && reply.equals(Reply.ONE)) {
+        outcome.warn(
+            "JSON.DEL has emptied documents, which are kept, as Redis 7 does; Redis 8 deletes them,"
+                + " but the file does not tell which has written it");
       }
     }
     unansweredBytes = 0;
   }
 
   private void fail(LoggedCommand command, Problem.Reason reason, String why) {
-    problems.accept(new Problem(reason, database, command.firstKey(), command.name() + ": " + why));
+    outcome.add(new Problem(reason, database, command.firstKey(), command.name() + ": " + why));
   }
 }

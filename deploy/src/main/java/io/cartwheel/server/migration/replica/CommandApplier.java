@@ -150,7 +150,7 @@ final class CommandApplier implements Closeable {
         && translator.imports(database, omission.key())) {
       report.add(omission);
     }
-    Effect effect = translator.translate(database, command);
+    Effect effect = translator.translate(database, command, feed.server.field("redis_version"));
     if (effect instanceof Effect.Write write) {
       add(command, write.command(), endOffset);
     } else if (effect instanceof Effect.Recopy recopy) {

@@ -4,6 +4,7 @@ import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.LinkException;
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.Retries;
+import io.cartwheel.server.client.ServerInfo;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.migration.report.FailureText;
 import io.cartwheel.server.migration.report.Report;
@@ -45,9 +46,13 @@ final class Receiver implements Closeable {
     /** A new ID after a failover is valid for all earlier offsets too. */
     volatile String replicationId;
 
+    /** The master as it was just before the latest link; only its fields can be read. */
+    volatile ServerInfo server;
+
     private volatile long appliedOffset;
 
-    private Feed(Spool spool, ReplicationLink.Start start) {
+    private Feed(Spool spool, ReplicationLink.Start start, ServerInfo server) {
+      this.server = server;
       this.spool = spool;
       this.hasSnapshot = start.hasSnapshot();
       this.firstOffset = start.offset().offset();
@@ -145,7 +150,7 @@ final class Receiver implements Closeable {
     ServerUrl url = master.get();
     try (RedisConnection opened = RedisConnection.open(url)) {
       adopt(opened);
-      receive(new ReplicationLink(opened), url);
+      receive(new ReplicationLink(opened), url, new ServerInfo(opened));
     } catch (LinkException | ErrorReplyException e) {
       if (e instanceof ErrorReplyException error && !error.isTransient() && isFirstLink()) {
         throw new IOException(
@@ -172,7 +177,7 @@ final class Receiver implements Closeable {
     connection = opened;
   }
 
-  private void receive(ReplicationLink link, ServerUrl url) throws IOException {
+  private void receive(ReplicationLink link, ServerUrl url, ServerInfo server) throws IOException {
     ReplicationLink.Start start = link.synchronize(psyncCommand, received);
     log.info("import: {} resync with {}", start.hasSnapshot() ? "full" : "partial", url);
     if (start.hasSnapshot() && received != null) {
@@ -180,7 +185,7 @@ final class Receiver implements Closeable {
           "a partial resync was not possible, so all keys are copied again; the source has"
               + " restarted, or needs a larger repl-backlog-size");
     }
-    Feed current = feedFor(start);
+    Feed current = feedFor(start, server);
     report.resumes(this);
     if (start.hasSnapshot()) {
       received = null;
@@ -205,16 +210,18 @@ final class Receiver implements Closeable {
     }
   }
 
-  private synchronized Feed feedFor(ReplicationLink.Start start) throws IOException {
+  private synchronized Feed feedFor(ReplicationLink.Start start, ServerInfo server)
+      throws IOException {
     if (failure != null) {
       throw failure;
     } else if (feed != null && !start.hasSnapshot()) {
       feed.replicationId = start.offset().replicationId();
+      feed.server = server;
       return feed;
     } else if (feed != null) {
       feed.spool.abort(new SupersededException());
     }
-    feed = new Feed(new Spool(space, this::onSpoolFull), start);
+    feed = new Feed(new Spool(space, this::onSpoolFull), start, server);
     notifyAll();
     return feed;
   }

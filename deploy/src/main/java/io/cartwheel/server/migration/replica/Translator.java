@@ -48,7 +48,10 @@ final class Translator {
     return selection.includes(database, key) && slots.get(Position.slotOf(key));
   }
 
-  Effect translate(int database, LoggedCommand command) {
+  /**
+   * @param redisVersion of the master
+   */
+  Effect translate(int database, LoggedCommand command, String redisVersion) {
     BitSet emptied = Dialect.emptiedSlots(command);
     if (emptied != null) {
       return emptied.intersects(slots) ? Effect.RESYNC : Effect.NONE;
@@ -72,9 +75,9 @@ final class Translator {
       case "SCRIPT" -> command.has(1, "LOAD") ? new Effect.Code(command) : Effect.NONE;
       case "FUNCTION" -> new Effect.Code(replacing(command));
       // Slots that move send this; the cluster needs no ASKING.
-      case "RESTORE-ASKING" -> onKeys(database, renamed(command, "RESTORE"));
+      case "RESTORE-ASKING" -> onKeys(database, renamed(command, "RESTORE"), redisVersion);
       case "PFDEBUG" -> reencoding(database, command);
-      default -> onKeys(database, command);
+      default -> onKeys(database, command, redisVersion);
     };
   }
 
@@ -118,8 +121,8 @@ final class Translator {
     return function;
   }
 
-  private Effect onKeys(int database, LoggedCommand command) {
-    LoggedCommand translated = Dialect.translate(command);
+  private Effect onKeys(int database, LoggedCommand command, String redisVersion) {
+    LoggedCommand translated = Dialect.translate(command, redisVersion);
     byte[][] argv = translated.words().toArray(byte[][]::new);
     CommandSpec spec = table.resolve(argv);
     if (command.isTooLarge()) {

@@ -87,7 +87,7 @@ class TranslatorTest {
 
     Effect effect =
         new Translator(COMMANDS, selection, slots, TargetLimits.DEFAULTS)
-            .translate(database, command);
+            .translate(database, command, "7.4.0");
 
     assertEquals(expected, textOf(effect));
   }

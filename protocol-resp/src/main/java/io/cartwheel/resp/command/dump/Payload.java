@@ -83,12 +83,13 @@ final class Payload {
   static int openedBytes(byte[] payload, int maxBytes) {
     RdbInput in = new RdbInput(payload, payload.length, maxBytes);
     try {
+      long factor = 1;
       if (in.u8() == RdbType.MODULE.code()) {
-        // The module's ID, and the tag of its first item.
-        in.length();
-        in.u8();
+        factor = DumpPayload.expansionOfModule(in.length());
+        in.u8(); // The tag of its first item.
       }
-      return Math.max(payload.length, isOfCollection(payload) ? 0 : in.claimedExpansion());
+      int bytes = Math.max(payload.length, isOfCollection(payload) ? 0 : in.claimedExpansion());
+      return (int) Math.max(bytes, Math.min(maxBytes, factor * bytes));
     } catch (IOException e) {
       return payload.length; // It will be refused unopened.
     }

@@ -29,6 +29,8 @@ final class JsonGet {
       if (changed != null) {
         layout = changed;
         at++;
+      } else if (at + 1 < in.argc() && Args.is(in.arg(at), "FORMAT")) {
+        requireTextFormat(in, in.arg(++at));
       } else if (!Args.is(in.arg(at), "NOESCAPE")) {
         paths.add(in.path(at));
       }
@@ -37,6 +39,15 @@ final class JsonGet {
     return paths.size() > 1
         ? ofPaths(in, paths, layout)
         : ofPath(in, paths.isEmpty() ? in.path(in.argc()) : paths.get(0), layout);
+  }
+
+  /** Redis has FORMAT only in RESP3, where STRING is the default. */
+  private static void requireTextFormat(Invocation in, byte[] format) throws ReplyException {
+    if (!in.isResp3()) {
+      throw new ReplyException(Reply.err("FORMAT argument is not supported on RESP2"));
+    } else if (!Args.is(format, "STRING")) {
+      throw new ReplyException(Reply.err("wrong reply format; only STRING is supported"));
+    }
   }
 
   /** Null if the word names no option. */

@@ -3,7 +3,6 @@ package io.cartwheel.resp.json.path;
 import io.cartwheel.resp.json.JsonNumbers;
 import io.cartwheel.resp.json.JsonValue;
 import java.util.Arrays;
-import org.jspecify.annotations.Nullable;
 
 /** The comparisons of filters. A symbol comes before those that are its prefixes. */
 enum Comparison {
@@ -20,16 +19,21 @@ enum Comparison {
     this.symbol = symbol;
   }
 
-  /** A missing value equals nothing. Only two numbers or two strings have an order. */
-  boolean holds(@Nullable JsonValue left, @Nullable JsonValue right) {
-    if (left == null || right == null) {
-      return this == NOT_EQUAL;
-    } else if (left.isNumber() && right.isNumber()) {
+  /** Whether it holds for any pair of the operands' values; {@code !=} negates {@code ==}. */
+  boolean holds(Operand left, Operand right, JsonValue tested, JsonValue root) {
+    return this == NOT_EQUAL
+        ? !EQUAL.holds(left, right, tested, root)
+        : left.anyMatch(tested, root, a -> right.anyMatch(tested, root, b -> holds(a, b)));
+  }
+
+  /** Only two numbers or two strings have an order. */
+  private boolean holds(JsonValue left, JsonValue right) {
+    if (left.isNumber() && right.isNumber()) {
       return holdsFor(JsonNumbers.compare(left.number(), right.number()));
-    } else if (left.isString() && right.isString() && this != EQUAL && this != NOT_EQUAL) {
+    } else if (left.isString() && right.isString() && this != EQUAL) {
       return holdsFor(Arrays.compareUnsigned(left.string(), right.string()));
     }
-    return left.isSameAs(right) ? holdsFor(0) : this == NOT_EQUAL;
+    return left.isSameAs(right) && holdsFor(0);
   }
 
   private boolean holdsFor(int order) {

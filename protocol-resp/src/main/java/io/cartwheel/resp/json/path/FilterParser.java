@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -92,7 +93,7 @@ final class FilterParser {
     for (Comparison comparison : Comparison.values()) {
       if (in.accept(comparison.symbol)) {
         Operand right = operand();
-        return (value, root) -> comparison.holds(left.only(value, root), right.only(value, root));
+        return (value, root) -> comparison.holds(left, right, value, root);
       }
     }
     return left::exists;
@@ -102,18 +103,21 @@ final class FilterParser {
     int position = in.skipSpace().position();
     if (in.isAtString()) {
       Regex regex = compile(in.string(true), position);
-      return (value, root) -> regex.isFoundIn(subject.only(value, root));
+      return (value, root) -> subject.anyMatch(value, root, regex::isFoundIn);
     }
     Operand source = operand();
     Map<String, Regex> compiled = new HashMap<>();
-    return (value, root) -> {
-      JsonValue pattern = source.only(value, root);
-      return pattern != null
-          && pattern.isString()
-          && compiled
-              .computeIfAbsent(new String(pattern.string(), UTF_8), text -> compile(text, position))
-              .isFoundIn(subject.only(value, root));
-    };
+    Function<JsonValue, Regex> regexOf =
+        pattern ->
+            compiled.computeIfAbsent(
+                new String(pattern.string(), UTF_8), text -> compile(text, position));
+    return (value, root) ->
+        source.anyMatch(
+            value,
+            root,
+            pattern ->
+                pattern.isString()
+                    && subject.anyMatch(value, root, regexOf.apply(pattern)::isFoundIn));
   }
 
   private Regex compile(String pattern, int position) {
@@ -127,7 +131,9 @@ final class FilterParser {
   private Operand operand() {
     boolean isRelative = in.skipSpace().accept("@");
     if (isRelative || in.accept("$")) {
-      return new Operand.Query(isRelative, segments.get());
+      return isRelative
+          ? new Operand.Relative(segments.get())
+          : new Operand.Absolute(segments.get());
     }
     return new Operand.Literal(
         JsonValue.root(in.isAtString() ? JsonStrings.quote(in.string(false)) : scalar(), budget));

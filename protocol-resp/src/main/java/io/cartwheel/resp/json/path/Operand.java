@@ -4,57 +4,69 @@ import io.cartwheel.resp.json.JsonType;
 import io.cartwheel.resp.json.JsonValue;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** One side of a comparison in a filter. */
+/** One side of a comparison in a filter. It has any number of values for the one that is tested. */
 interface Operand {
-  /** Its value for the one that is tested; null if it has none, or several. */
-  @Nullable JsonValue only(JsonValue tested, JsonValue root);
+  boolean anyMatch(JsonValue tested, JsonValue root, Predicate<JsonValue> condition);
 
   /** What it means as a condition by itself. */
-  boolean exists(JsonValue tested, JsonValue root);
+  default boolean exists(JsonValue tested, JsonValue root) {
+    return anyMatch(tested, root, value -> true);
+  }
 
   /** A constant. */
   record Literal(JsonValue value) implements Operand {
     @Override
-    public JsonValue only(JsonValue tested, JsonValue root) {
+    public boolean anyMatch(JsonValue tested, JsonValue root, Predicate<JsonValue> condition) {
       root.budget().visit();
-      return value;
+      return condition.test(value);
     }
 
     @Override
     public boolean exists(JsonValue tested, JsonValue root) {
-      return only(tested, root).type() != JsonType.BOOLEAN || value.isTrue();
+      return anyMatch(tested, root, one -> one.type() != JsonType.BOOLEAN || one.isTrue());
     }
   }
 
-  /** A path from the tested value, or from the root. */
-  record Query(boolean isRelative, List<Selector> segments) implements Operand {
+  /** A path from the tested value. */
+  record Relative(List<Selector> segments) implements Operand {
     @Override
-    public @Nullable JsonValue only(JsonValue tested, JsonValue root) {
-      List<JsonValue> matches = firstTwo(tested, root);
-      return matches.size() == 1 ? matches.get(0) : null;
-    }
-
-    @Override
-    public boolean exists(JsonValue tested, JsonValue root) {
-      return !firstTwo(tested, root).isEmpty();
-    }
-
-    private List<JsonValue> firstTwo(JsonValue tested, JsonValue root) {
+    public boolean anyMatch(JsonValue tested, JsonValue root, Predicate<JsonValue> condition) {
       root.budget().visit();
-      List<JsonValue> matches = new ArrayList<>(2);
+      boolean[] holds = {false};
       JsonPath.walk(
-          segments,
-          0,
-          isRelative ? tested : root,
-          root,
-          match -> {
-            if (matches.size() < 2) {
-              matches.add(match);
-            }
-          });
-      return matches;
+          segments, 0, tested, root, match -> holds[0] = holds[0] || condition.test(match));
+      return holds[0];
+    }
+  }
+
+  /** A path from the root. It is the same for all tested values, so it is evaluated only once. */
+  final class Absolute implements Operand {
+    private final List<Selector> segments;
+    private final List<JsonValue> matches = new ArrayList<>(1);
+    private @Nullable JsonValue evaluatedRoot;
+
+    Absolute(List<Selector> segments) {
+      this.segments = segments;
+    }
+
+    @Override
+    public boolean anyMatch(JsonValue tested, JsonValue root, Predicate<JsonValue> condition) {
+      if (root != evaluatedRoot) {
+        matches.clear();
+        matches.addAll(new JsonPath("$", false, segments).select(root));
+        evaluatedRoot = root;
+      }
+      root.budget().visit();
+      for (JsonValue match : matches) {
+        if (condition.test(match)) {
+          return true;
+        }
+        root.budget().visit();
+      }
+      return false;
     }
   }
 }

@@ -7,7 +7,6 @@ import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import io.cartwheel.resp.json.JsonValue;
 import io.cartwheel.resp.json.WorkBudget;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The pattern of {@code =~}. RE2/J matches in linear time, but does not limit compilation, so
@@ -72,8 +71,8 @@ final class Regex {
   }
 
   /** Whether the value is a string of which a part matches. */
-  boolean isFoundIn(@Nullable JsonValue value) {
-    if (value == null || !value.isString()) {
+  boolean isFoundIn(JsonValue value) {
+    if (!value.isString()) {
       return false;
     }
     value

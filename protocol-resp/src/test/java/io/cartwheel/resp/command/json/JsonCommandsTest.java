@@ -117,6 +117,48 @@ class JsonCommandsTest {
   }
 
   @Test
+  void comparison_holdsIfItDoesForAnyValue_andInequalityNegatesEquality() {
+    json.expect(
+        """
+        JSON.SET k $ [{"i":1,"t":["a"],"n":[7]},{"i":2,"t":["bc","a"],"n":[2,7]},{"i":3,"t":["bc","d"],"n":[2,3]},{"i":4}] -> +OK
+        JSON.GET k $[?(@.t[*]=="a")].i       -> [1,2]
+        JSON.GET k $[?(4<@.n[*])].i          -> [1,2]
+        JSON.GET k $[?(@.t[*]=~"^b")].i      -> [2,3]
+        JSON.GET k $[?(@.t[*]=~$[2].t[*])].i -> [2,3]
+        JSON.GET k $[?(@.i==$[*].n[*])].i    -> [2,3]
+        JSON.GET k $[?(@.n[*]>@.n[*])].i     -> [2,3]
+        JSON.DEL k $[?(@.t[*]!="a")]         -> :2
+        JSON.GET k $[*].i                    -> [1,2]
+        """);
+  }
+
+  @Test
+  void pathFromTheRoot_inAFilter_isEvaluatedOncePerDocument() {
+    json.console.maxValueBytes = 1 << 20;
+    String document = "{\"items\":[1" + ",9".repeat(20_000) + "],\"limit\":%d}";
+    json.run("JSON.MSET", "k", "$", document.formatted(5), "j", "$", document.formatted(0));
+
+    json.expect("JSON.MGET k j $.items[?(@<$.limit)] -> ([1] [])");
+  }
+
+  @Test
+  void format_isAnOption_ofResp3() {
+    json.expect(
+        """
+        JSON.SET k $ {"FORMAT":1}  -> +OK
+        JSON.GET k FORMAT STRING $ -> -ERR FORMAT argument is not supported on RESP2
+        JSON.GET k FORMAT          -> 1
+        """);
+    new JsonSession(3)
+        .expect(
+            """
+            JSON.SET k $ {"a":1}         -> +OK
+            JSON.GET k $.a format string -> [1]
+            JSON.GET k FORMAT EXPAND $   -> -ERR wrong reply format; only STRING is supported
+            """);
+  }
+
+  @Test
   void indexesOutOfRange_roundToTheEnds() {
     json.expect(
         """
