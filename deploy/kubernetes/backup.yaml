@@ -1,4 +1,14 @@
 # See docs/operating/backup.md. The Secret "cartwheel-backup" is yours to create.
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: cartwheel-backup
+  labels:
+    app.kubernetes.io/name: cartwheel-backup
+  # On EKS, a role can replace the keys in the Secret:
+  # annotations:
+  #   eks.amazonaws.com/role-arn: arn:aws:iam::ACCOUNT:role/NAME
+---
 apiVersion: batch/v1
 kind: CronJob
 metadata:
@@ -21,6 +31,8 @@ spec:
             app.kubernetes.io/name: cartwheel-backup
         spec:
           restartPolicy: Never
+          serviceAccountName: cartwheel-backup
+          # The job needs no Kubernetes API; the token for a cloud role is mounted separately.
           automountServiceAccountToken: false
           enableServiceLinks: false
           securityContext:

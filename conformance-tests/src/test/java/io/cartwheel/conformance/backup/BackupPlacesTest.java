@@ -75,7 +75,8 @@ class BackupPlacesTest {
 
       assertEquals(1, run.exitCode());
       assertTrue(
-          run.text().matches("cartwheel: no credentials.*AWS_SECRET_ACCESS_KEY.*\n"), run.text());
+          run.text().matches("cartwheel: no credentials.*the variables: .*Secret key.*\n"),
+          run.text());
     }
   }
 }

@@ -111,7 +111,7 @@ public final class BackupJob {
     int format = DataFormat.BACKUP.at(ring.clusterVersion());
     try (Manifest.Writer manifest = repository.begin(id, format);
         SegmentEncoder encoder =
-            new SegmentEncoder(chunks, format, previousSegments(ring, format), listener)) {
+            new SegmentEncoder(chunks, manifest, previousSegments(ring, format), listener)) {
       KeyAssembler keys =
           new KeyAssembler(
               new Keyspaces(
@@ -119,9 +119,7 @@ public final class BackupJob {
                       .map(KeyspaceLine::forReading)
                       .toList()),
               snapshot.timeMillis(),
-              new Segmenter(
-                  format,
-                  (start, content, length) -> manifest.add(encoder.store(start, content, length))));
+              new Segmenter(format, encoder::add));
       snapshot
           .rows()
           .forEach(
@@ -131,6 +129,7 @@ public final class BackupJob {
                 listener.onProgress("copying", (entry.position() >>> 1) / 0x1p63, keys.keys());
               });
       SortedMap<Integer, Long> counts = keys.finish();
+      encoder.finish();
       byte[] encoded = definitions.encode();
       Chunk stored = chunks.put(format, ChunkStore.compress(encoded, encoded.length));
       manifest.finish(

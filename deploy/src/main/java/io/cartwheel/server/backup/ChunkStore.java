@@ -6,9 +6,11 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.zip.Deflater;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
@@ -16,11 +18,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compressed files that are named after their checksums, so that backups share what they have in
- * common. For one thread.
+ * common. Thread-safe.
  */
 final class ChunkStore {
   private final Store store;
-  private long addedBytes;
+  private final AtomicLong addedBytes = new AtomicLong();
 
   ChunkStore(Store store) {
     this.store = store;
@@ -28,7 +30,7 @@ final class ChunkStore {
 
   /** How much {@link #put} has had to write. */
   long addedBytes() {
-    return addedBytes;
+    return addedBytes.get();
   }
 
   /**
@@ -40,7 +42,7 @@ final class ChunkStore {
     Chunk chunk = Chunk.of(format, file);
     if (!Arrays.equals(read(chunk), file)) {
       store.write(chunk.name(), file);
-      addedBytes += file.length;
+      addedBytes.addAndGet(file.length);
     }
     return chunk;
   }
@@ -77,31 +79,51 @@ final class ChunkStore {
   }
 
   byte[] get(Chunk chunk) throws IOException {
-    try (InputStream in = new InflaterInputStream(new ByteArrayInputStream(check(chunk)))) {
+    return inflate(check(chunk));
+  }
+
+  private static byte[] inflate(byte[] file) throws IOException {
+    try (InputStream in = new InflaterInputStream(new ByteArrayInputStream(file))) {
       return in.readAllBytes();
     }
   }
 
   /** The content of a base with its deltas applied. */
   byte[] get(List<Chunk> chain) throws IOException {
-    byte[] content = get(chain.get(0));
-    for (Chunk delta : chain.subList(1, chain.size())) {
-      content = Delta.apply(content, get(delta));
+    List<byte[]> deltas = new ArrayList<>();
+    byte[] content;
+    try (Pipeline<byte[]> reads = new Pipeline<>(Pipeline.FILES, deltas::add)) {
+      for (Chunk delta : chain.subList(1, chain.size())) {
+        // The caller's estimate for the segment includes them.
+        reads.submit(0, () -> check(delta));
+      }
+      content = get(chain.get(0));
+      reads.finish();
+    }
+    for (byte[] delta : deltas) {
+      content = Delta.apply(content, inflate(delta));
     }
     return content;
   }
 
-  /** Deletes all chunks but those of these names; returns their bytes. */
-  long retain(Set<String> names) throws IOException {
+  /** Deletes all chunks but those whose names are needed; returns their bytes. */
+  long retain(Predicate<String> isNeeded) throws IOException {
     long[] freed = {0};
-    store.forEachFile(
-        Chunk.FOLDER,
-        (name, bytes) -> {
-          if (Chunk.isName(name) && !names.contains(name)) {
-            store.delete(name);
-            freed[0] += bytes;
-          }
-        });
+    try (Pipeline<Long> deletes = new Pipeline<>(Pipeline.FILES, bytes -> freed[0] += bytes)) {
+      store.forEachFile(
+          Chunk.FOLDER,
+          (name, bytes) -> {
+            if (Chunk.isName(name) && !isNeeded.test(name)) {
+              deletes.submit(
+                  0,
+                  () -> {
+                    store.delete(name);
+                    return bytes;
+                  });
+            }
+          });
+      deletes.finish();
+    }
     return freed[0];
   }
 }

@@ -149,6 +149,10 @@ public record Manifest(
       line(HEADER + format);
     }
 
+    int format() {
+      return format;
+    }
+
     void add(Segment segment) throws IOException {
       String chunks = segment.chunks().stream().map(Writer::text).collect(Collectors.joining(","));
       Boundary start = segment.start();

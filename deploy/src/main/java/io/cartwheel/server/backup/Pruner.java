@@ -3,9 +3,7 @@ package io.cartwheel.server.backup;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Deletes old and unfinished backups, and the chunks that no other backup needs. */
@@ -38,7 +36,6 @@ public final class Pruner {
     }
     List<String> kept = new ArrayList<>(repository.ids());
     kept.removeAll(deleted);
-    Set<String> needed = new HashSet<>();
     Verifier verifier = new Verifier(repository, listener);
     for (String id : kept) {
       if (!verifier.verify(id, listener::note)) {
@@ -47,10 +44,9 @@ public final class Pruner {
                     .formatted(id, repository.folderOf(id))
                 + " if you can do without it");
       }
-      repository.manifest(id).forEachFile((index, chunk) -> needed.add(chunk.name()));
     }
     repository.deleteUnfinished();
     repository.delete(deleted);
-    return new Outcome(deleted, kept.size(), repository.chunks().retain(needed));
+    return new Outcome(deleted, kept.size(), repository.chunks().retain(verifier::hasFoundIntact));
   }
 }

@@ -1,7 +1,6 @@
 package io.cartwheel.server.backup;
 
 import io.cartwheel.cluster.site.ReadOnlyKeys;
-import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.MalformedException;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.server.backup.RestoreOptions.Kind;
@@ -15,6 +14,7 @@ import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.client.TargetSite;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -134,18 +134,20 @@ public final class RestoreJob {
   /** Reads the backup up to the first selected key that meets a condition. */
   private @Nullable StoredPart firstSelected(Manifest manifest, Predicate<StoredPart> condition)
       throws IOException {
-    try (Manifest.Segments segments = manifest.openSegments()) {
-      while (segments.hasNext()) {
-        ByteReader records = new ByteReader(repository.chunks().get(segments.next().chunks()));
-        while (records.remaining() > 0) {
-          StoredPart stored = StoredPart.read(records);
-          if (options.selects(stored.database(), stored.key()) && condition.test(stored)) {
-            return stored;
-          }
-        }
-      }
-      return null;
-    }
+    List<StoredPart> found = new ArrayList<>();
+    new SegmentReader(manifest, repository.chunks())
+        .forEachFrom(
+            0,
+            (index, records) -> {
+              while (found.isEmpty() && records.remaining() > 0) {
+                StoredPart stored = StoredPart.read(records);
+                if (options.selects(stored.database(), stored.key()) && condition.test(stored)) {
+                  found.add(stored);
+                }
+              }
+              return found.isEmpty();
+            });
+    return found.isEmpty() ? null : found.get(0);
   }
 
   private Definitions definitionsOf(Manifest manifest) throws IOException {
@@ -239,8 +241,12 @@ public final class RestoreJob {
       position = position.at(0, 0, false, Counts.NONE);
       position.store(target);
     }
-    Counts counts =
-        new KeyLoader(target, options, position).load(manifest, repository.chunks(), listener);
+    Counts counts;
+    try (LoadConnections connections = new LoadConnections(url, position.counts())) {
+      counts =
+          new KeyLoader(target, connections, options, position)
+              .load(new SegmentReader(manifest, repository.chunks()), listener);
+    }
     RestorePosition.loadOwn(target, run);
     if (restores(Kind.USERS, position)) {
       definitions.loadUsers(false);

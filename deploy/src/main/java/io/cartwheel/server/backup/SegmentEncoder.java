@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stores each segment as a delta to the same segment of the previous backup, or whole if that is
- * not worth it. It reads all that it builds on, so damage never passes into a new backup.
+ * not worth it. It reads all that it builds on, so damage never passes into a new backup. Several
+ * segments are under way at once, and enter the manifest in order.
  */
 final class SegmentEncoder implements Closeable {
   /** The most files that a restore reads for one segment: the base and three deltas. */
@@ -26,9 +27,17 @@ final class SegmentEncoder implements Closeable {
    */
   private static final int MAX_CONTENT_BYTES = 6 << 20;
 
+  /** The content and its previous version, their compressed forms, and the delta's check. */
+  private static final int BYTES_PER_CONTENT_BYTE = 6;
+
+  /**
+   * @param warnings for the listener, which belongs to the job's thread
+   */
+  private record Encoded(Segment segment, List<String> warnings) {}
+
   private final ChunkStore chunks;
   private final int format;
-  private final Listener listener;
+  private final Pipeline<Encoded> pipeline;
   private final Manifest.@Nullable Segments previous;
 
   /** The previous backup's segments at the current position. */
@@ -40,22 +49,53 @@ final class SegmentEncoder implements Closeable {
    * @param previous null to store all segments whole; closed with this encoder
    */
   SegmentEncoder(
-      ChunkStore chunks, int format, Manifest.@Nullable Segments previous, Listener listener) {
+      ChunkStore chunks,
+      Manifest.Writer manifest,
+      Manifest.@Nullable Segments previous,
+      Listener listener) {
     this.chunks = chunks;
-    this.format = format;
+    this.format = manifest.format();
     this.previous = previous;
-    this.listener = listener;
+    this.pipeline =
+        new Pipeline<>(
+            Pipeline.SEGMENTS,
+            encoded -> {
+              encoded.warnings.forEach(listener::note);
+              manifest.add(encoded.segment);
+            });
   }
 
-  /** Takes the segments in order. */
-  Segment store(Boundary start, byte[] content, int length) throws IOException {
-    List<Chunk> chain = length > MAX_CONTENT_BYTES ? List.of() : previousChain(start);
-    byte[] source = readIfIntact(chain);
+  /** Takes the segments in order. The caller may reuse the buffer. */
+  void add(Boundary start, byte[] buffer, int length) throws IOException {
+    Segment earlier = length > MAX_CONTENT_BYTES ? null : previousAt(start);
+    long bytes =
+        (long) BYTES_PER_CONTENT_BYTE
+            * Math.max(length, earlier == null ? 0 : earlier.contentBytes());
+    byte[] content = Pipeline.runsAlone(bytes) ? buffer : Arrays.copyOf(buffer, length);
+    List<Chunk> chain = earlier == null ? List.of() : earlier.chunks();
+    pipeline.submit(
+        bytes,
+        () -> {
+          List<String> warnings = new ArrayList<>();
+          return new Encoded(store(start, content, length, chain, warnings), warnings);
+        });
+  }
+
+  /** Returns once all segments are stored, and in the manifest. */
+  void finish() throws IOException {
+    pipeline.finish();
+  }
+
+  private Segment store(
+      Boundary start, byte[] content, int length, List<Chunk> earlier, List<String> warnings)
+      throws IOException {
+    List<Chunk> chain = earlier;
+    byte[] source = readIfIntact(chain, warnings);
     if (source != null && Arrays.equals(source, 0, source.length, content, 0, length)) {
       return new Segment(start, length, chain);
     } else if (source != null && chain.size() >= MAX_CHUNKS) {
       chain = withoutNewestDeltas(chain);
-      source = readIfIntact(chain);
+      source = readIfIntact(chain, warnings);
     }
     byte[] whole = ChunkStore.compress(content, length);
     if (source != null) {
@@ -70,8 +110,8 @@ final class SegmentEncoder implements Closeable {
     return new Segment(start, length, List.of(chunks.put(format, whole)));
   }
 
-  /** Empty if the previous backup has nothing to build on. */
-  private List<Chunk> previousChain(Boundary start) throws IOException {
+  /** Null if the previous backup has nothing to build on. */
+  private @Nullable Segment previousAt(Boundary start) throws IOException {
     if (start.position() != position) {
       candidates.clear();
       position = start.position();
@@ -84,15 +124,15 @@ final class SegmentEncoder implements Closeable {
         candidates.put(next.start(), next);
       }
     }
-    Segment found = candidates.remove(start);
-    return found == null ? List.of() : found.chunks();
+    return candidates.remove(start);
   }
 
-  private byte @Nullable [] readIfIntact(List<Chunk> chain) throws IOException {
+  private byte @Nullable [] readIfIntact(List<Chunk> chain, List<String> warnings)
+      throws IOException {
     try {
       return chain.isEmpty() ? null : chunks.get(chain);
     } catch (IOException e) {
-      listener.note("warning: " + Damage.describe(e) + "; the new backup does not depend on it");
+      warnings.add("warning: " + Damage.describe(e) + "; the new backup does not depend on it");
       return null;
     }
   }
@@ -122,6 +162,7 @@ final class SegmentEncoder implements Closeable {
 
   @Override
   public void close() throws IOException {
+    pipeline.close();
     if (previous != null) {
       previous.close();
     }

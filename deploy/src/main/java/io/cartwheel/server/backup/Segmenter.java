@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Segmenter {
   /** The mean size of a segment before compression, in a large backup; a power of two. */
-  private static final int MEAN_BYTES = 1 << 20;
+  static final int MEAN_BYTES = 1 << 20;
 
   private static final int MAX_BYTES = 4 * MEAN_BYTES;
 

@@ -1,15 +1,19 @@
 package io.cartwheel.server.backup;
 
 import java.io.IOException;
-import java.util.HashSet;
-import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Checks the files of backups against their manifests. It reads a file that they share once. */
 public final class Verifier {
   private final Repository repository;
   private final Listener listener;
-  private final Set<Chunk> intact = new HashSet<>();
+  private final FileIndex intact = new FileIndex();
+
+  /**
+   * @param problem null if the file is intact
+   */
+  private record Checked(Chunk chunk, @Nullable String problem) {}
 
   public Verifier(Repository repository, Listener listener) {
     this.repository = repository;
@@ -31,21 +35,41 @@ public final class Verifier {
       return false;
     }
     boolean[] isWhole = {true};
-    manifest.forEachFile(
-        (index, chunk) -> {
-          double fraction = (index + 1.0) / (manifest.segments() + 1);
-          listener.onProgress(
-              "verifying " + id, fraction, (long) (fraction * manifest.facts().allKeys()));
-          try {
-            if (!intact.contains(chunk)) {
-              repository.chunks().check(chunk);
-              intact.add(chunk);
-            }
-          } catch (IOException e) {
-            problems.accept(Damage.describe(e));
+    Pipeline.Sink<Checked> onChecked =
+        checked -> {
+          if (checked.problem == null) {
+            intact.put(checked.chunk.name(), checked.chunk.bytes());
+          } else {
+            problems.accept(checked.problem);
             isWhole[0] = false;
           }
-        });
+        };
+    try (Pipeline<Checked> checks = new Pipeline<>(Pipeline.FILES, onChecked)) {
+      String stage = "verifying " + id;
+      manifest.forEachFile(
+          (index, chunk) -> {
+            double fraction = (index + 1.0) / (manifest.segments() + 1);
+            listener.onProgress(stage, fraction, (long) (fraction * manifest.facts().allKeys()));
+            if (intact.sizeOf(chunk.name()) != chunk.bytes()) {
+              checks.submit(chunk.bytes(), () -> check(chunk));
+            }
+          });
+      checks.finish();
+    }
     return isWhole[0];
+  }
+
+  private Checked check(Chunk chunk) throws IOException {
+    try {
+      repository.chunks().check(chunk);
+      return new Checked(chunk, null);
+    } catch (IOException e) {
+      return new Checked(chunk, Damage.describe(e));
+    }
+  }
+
+  /** Whether a backup that was verified so far has this file, and it is intact. */
+  boolean hasFoundIntact(String name) {
+    return intact.sizeOf(name) != FileIndex.ABSENT;
   }
 }

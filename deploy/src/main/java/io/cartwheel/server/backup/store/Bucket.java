@@ -1,5 +1,6 @@
 package io.cartwheel.server.backup.store;
 
+import static java.net.HttpURLConnection.HTTP_CLIENT_TIMEOUT;
 import static java.net.HttpURLConnection.HTTP_FORBIDDEN;
 import static java.net.HttpURLConnection.HTTP_INTERNAL_ERROR;
 
@@ -14,11 +15,10 @@ import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
-import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
@@ -26,7 +26,6 @@ import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.core.sync.ResponseTransformer;
 import software.amazon.awssdk.http.ContentStreamProvider;
-import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.regions.providers.AwsProfileRegionProvider;
 import software.amazon.awssdk.regions.providers.AwsRegionProvider;
@@ -53,8 +52,7 @@ final class Bucket implements Closeable {
   private static final int PAGE_OBJECTS = 1_000;
 
   private static final Duration PATIENCE = Duration.ofMinutes(1);
-  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
-  private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration NOTE_INTERVAL = Duration.ofSeconds(5);
 
   /** Ends an upload that the server has stopped reading, because sockets have no write timeout. */
   private static final Duration ATTEMPT_TIMEOUT = Duration.ofMinutes(10);
@@ -92,6 +90,8 @@ final class Bucket implements Closeable {
   /** Once patience has run out, the requests that clean up get a single attempt. */
   private volatile boolean hasGivenUp;
 
+  private long quietUntilNanos = System.nanoTime();
+
   private Bucket(S3Location location, S3Client client, Consumer<String> notes) {
     this.location = location;
     this.client = client;
@@ -100,14 +100,20 @@ final class Bucket implements Closeable {
 
   /** Looks for credentials where the AWS tools do. */
   static Bucket connect(S3Location location, Consumer<String> notes) throws IOException {
+    return connect(location, notes, System.getenv());
+  }
+
+  /**
+   * @param environment names the proxies and the CA bundle
+   */
+  static Bucket connect(
+      S3Location location, Consumer<String> notes, Map<String, String> environment)
+      throws IOException {
     S3ClientBuilder client =
         S3Client.builder()
-            .credentialsProvider(credentials())
+            .httpClient(AwsConnections.client(environment))
+            .credentialsProvider(CredentialSources.find())
             .region(region(location))
-            .httpClientBuilder(
-                UrlConnectionHttpClient.builder()
-                    .connectionTimeout(CONNECT_TIMEOUT)
-                    .socketTimeout(READ_TIMEOUT))
             .overrideConfiguration(all -> all.apiCallAttemptTimeout(ATTEMPT_TIMEOUT))
             // Many other servers lack AWS's trailing checksums; all check Content-MD5.
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
@@ -120,20 +126,6 @@ final class Bucket implements Closeable {
       return new Bucket(location, client.build(), notes);
     } catch (SdkException | IllegalArgumentException e) {
       throw new IOException("the AWS settings cannot be used: " + e.getMessage(), e);
-    }
-  }
-
-  private static AwsCredentialsProvider credentials() throws IOException {
-    DefaultCredentialsProvider chain = DefaultCredentialsProvider.builder().build();
-    try {
-      chain.resolveCredentials();
-      return chain;
-    } catch (SdkException e) {
-      chain.close();
-      throw new IOException(
-          "no credentials for S3; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE,"
-              + " or check the role of this machine or pod",
-          e);
     }
   }
 
@@ -254,18 +246,33 @@ final class Bucket implements Closeable {
         } else if (hasGivenUp || !mayPass(e)) {
           throw new UnavailableException(problem);
         } else if (attempt == 1) {
-          notes.accept("trying again: " + problem);
           failedNanos = System.nanoTime();
+          noteRetry(problem);
         }
-        hasGivenUp = System.nanoTime() - failedNanos > PATIENCE.toNanos();
+        if (System.nanoTime() - failedNanos > PATIENCE.toNanos()) {
+          hasGivenUp = true;
+          throw new UnavailableException(problem);
+        }
         retries.pause();
       }
     }
   }
 
+  /** An outage fails all requests that are under way, and needs only one note. */
+  private synchronized void noteRetry(String problem) {
+    if (System.nanoTime() - quietUntilNanos >= 0) {
+      quietUntilNanos = System.nanoTime() + NOTE_INTERVAL.toNanos();
+      notes.accept("trying again: " + problem);
+    }
+  }
+
   private static boolean mayPass(RuntimeException failure) {
     if (failure instanceof S3Exception reply) {
-      return reply.statusCode() >= HTTP_INTERNAL_ERROR || reply.isThrottlingException();
+      return reply.statusCode() >= HTTP_INTERNAL_ERROR
+          || reply.statusCode() == HTTP_CLIENT_TIMEOUT
+          // AWS reports an upload that was too slow with status 400.
+          || "RequestTimeout".equals(reply.awsErrorDetails().errorCode())
+          || reply.isThrottlingException();
     }
     return Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
         .noneMatch(CertificateException.class::isInstance);

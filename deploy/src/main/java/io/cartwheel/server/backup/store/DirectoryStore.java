@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +34,7 @@ public final class DirectoryStore implements Store {
   private final @Nullable FileChannel lock;
 
   /** Also those that were only read: an interrupted backup leaves files that are not synced. */
-  private final Set<Path> usedFolders = new HashSet<>();
+  private final Set<Path> usedFolders = ConcurrentHashMap.newKeySet();
 
   private DirectoryStore(Path directory, @Nullable FileChannel lock) {
     this.directory = directory;
@@ -110,8 +111,9 @@ public final class DirectoryStore implements Store {
     return file;
   }
 
+  /** One at a time, because there is one temporary file, which the next command can find. */
   @Override
-  public void write(String name, byte[] content) throws IOException {
+  public synchronized void write(String name, byte[] content) throws IOException {
     Path file = directory.resolve(name);
     Path temporary = directory.resolve(TEMPORARY);
     PrivateFiles.createDirectories(parentOf(file));

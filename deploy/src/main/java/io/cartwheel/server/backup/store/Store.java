@@ -9,7 +9,8 @@ import java.util.List;
 
 /**
  * Files that appear whole or not at all, under relative names such as {@code chunks/0/0a1b}. A
- * store is locked for one {@link Use} from its opening until it is closed. For one thread.
+ * store is locked for one {@link Use} from its opening until it is closed. Any thread may read,
+ * write and delete files; all else is for one thread.
  */
 public interface Store extends Closeable {
   /** The folder by which a store is told from any other place. */

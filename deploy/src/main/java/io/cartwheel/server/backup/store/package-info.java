@@ -3,7 +3,7 @@
  * with {@link io.cartwheel.server.backup.store.Store}. This package knows nothing of what the files
  * contain, and is the only one that uses the AWS SDK.
  *
- * <p>May import {@code client}.
+ * <p>May import {@code client} and {@code tls}.
  */
 @NullMarked
 package io.cartwheel.server.backup.store;
