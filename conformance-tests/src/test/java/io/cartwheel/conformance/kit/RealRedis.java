@@ -14,7 +14,8 @@ import java.util.stream.Stream;
 /** A {@code redis-server} on loopback, without persistence, to compare with. */
 public final class RealRedis implements AutoCloseable {
   private final int port = TestCluster.freePorts(1).get(0);
-  private final Process process;
+  private final ProcessBuilder command;
+  private Process process;
 
   private RealRedis(String program, Path directory, String... options) throws IOException {
     List<String> words =
@@ -28,11 +29,17 @@ public final class RealRedis implements AutoCloseable {
                 "--dir",
                 directory.toString()));
     words.addAll(List.of(options));
-    process =
+    command =
         new ProcessBuilder(words)
             .redirectOutput(directory.resolve("redis.log").toFile())
-            .redirectErrorStream(true)
-            .start();
+            .redirectErrorStream(true);
+    process = command.start();
+  }
+
+  /** Kills it, and starts it on the same port with what it has saved. Does not wait for it. */
+  public void restart() throws IOException, InterruptedException {
+    process.destroyForcibly().waitFor();
+    process = command.start();
   }
 
   public static boolean isInstalled() {

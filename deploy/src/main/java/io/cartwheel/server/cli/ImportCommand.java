@@ -43,7 +43,7 @@ import picocli.CommandLine.Spec;
     name = "import",
     customSynopsis = {
       "cartwheel import [OPTION...] FILE|DIRECTORY|URL",
-      "       cartwheel import [OPTION...] status | stop [--wait] | verify [URL]"
+      "       cartwheel import [OPTION...] status | stop [--wait] | resume | verify [URL]"
     },
     description = {
       "Copy the keys of a Redis into the cluster.",
@@ -55,7 +55,8 @@ final class ImportCommand implements Callable<Integer> {
       paramLabel = "SOURCE",
       description =
           "An RDB file, an append-only file or directory, or redis://[user:password@]host:port"
-              + " (rediss:// for TLS). Or status or stop, for a running import; or verify, which"
+              + " (rediss:// for TLS). Or status or stop, for a running import; resume, to"
+              + " follow a source that has lost its keys, and delete them here too; or verify, which"
               + " compares all keys with that import's source, or with a URL after it.")
   private List<String> words = new ArrayList<>();
 
@@ -134,13 +135,14 @@ final class ImportCommand implements Callable<Integer> {
     String first = words.isEmpty() ? "" : words.get(0);
     if (first.isEmpty() || words.size() > (first.equals("verify") ? 2 : 1)) {
       throw UserError.usage(
-          "import: %s; allowed: a file, a directory, redis://host:port, status, stop, verify [URL]"
+          "import: %s; allowed: a file, a directory, redis://host:port, status, stop, resume, verify [URL]"
               .formatted(first.isEmpty() ? "no source given" : "too many words"));
     }
     try {
       return switch (first) {
         case "status" -> status();
         case "stop" -> stop();
+        case "resume" -> resume();
         case "verify" -> verify();
         default -> ServerUrl.isUrl(first) ? start(first) : importFile(Path.of(first));
       };
@@ -298,6 +300,13 @@ final class ImportCommand implements Callable<Integer> {
     watch.showNews(status);
     int code = watch.summarize(status);
     return summary.text("stalled").equals("yes") ? UserError.OTHER : code;
+  }
+
+  private int resume() throws IOException {
+    MigrationOptions.allowOnly(spec, "import resume");
+    new ImportWatch(node, output).send(List.of("RESUME"));
+    output.print("the import copies the source again, and deletes the imported keys that it lacks");
+    return 0;
   }
 
   /** With --wait, an import that has ended already counts by how it ended. */

@@ -2,6 +2,8 @@ package io.cartwheel.server.migration;
 
 import io.cartwheel.resp.command.Migrations.ImportFlag;
 import io.cartwheel.server.migration.JobRecord.Fact;
+import io.cartwheel.server.migration.replica.ImportedLibraries;
+import io.cartwheel.server.migration.replica.LossGuard;
 import io.cartwheel.server.migration.report.Problem;
 import io.cartwheel.server.migration.report.Progress;
 import io.cartwheel.server.migration.report.Report;
@@ -43,6 +45,7 @@ final class ImportJob {
   private final JobRecord first;
   private final JobStore store;
   private final BooleanSupplier storesHealth;
+  private final long clusterId;
   private final Path problemFile;
   private final List<Problem> firstProblems = new CopyOnWriteArrayList<>();
   private final Report report = new Report(this::onProblem, text -> log.warn("import: {}", text));
@@ -52,19 +55,35 @@ final class ImportJob {
   private final BackgroundTask task;
   private volatile boolean isOpened;
   private volatile boolean isDraining;
+  private volatile String latestResume = "";
   private volatile @Nullable LineLog problemLog;
 
   /**
    * @param storesHealth whether the cluster version allows the fields of {@link #status} in the
    *     record
    */
-  ImportJob(JobRecord job, JobStore store, ImportHost host, BooleanSupplier storesHealth) {
+  ImportJob(
+      JobRecord job,
+      JobStore store,
+      ImportHost host,
+      BooleanSupplier storesHealth,
+      long clusterId) {
+    this.clusterId = clusterId;
     this.storesHealth = storesHealth;
     this.first = job;
     this.store = store;
     this.problemFile = host.directory().resolve("problems-" + job.id() + ".jsonl");
     this.target = new ImportTarget(host.self(), job.id(), report);
-    this.copy = new SourceCopy(job, host, target, () -> isDraining);
+    this.copy =
+        new SourceCopy(
+            job,
+            host,
+            target,
+            () -> isDraining,
+            new LossGuard(target, job.selection(), () -> latestResume),
+            new ImportedLibraries(
+                job.line(Fact.LIBRARIES),
+                line -> store.write(now -> List.of(now.put(Fact.LIBRARIES, line)))));
     this.copying = new BackgroundTask("the import from " + job.sourceText(), this::copy);
     this.task = new BackgroundTask("this node's turn at import " + job.id(), this::run);
     this.isOpened = job.has(Fact.OPENED);
@@ -87,6 +106,7 @@ final class ImportJob {
   /** Obeys the users' requests to stop. Does not block. */
   void onRecord(JobRecord job) {
     isDraining = job.has(Fact.DRAIN);
+    latestResume = job.text(Fact.RESUME);
     if (job.has(Fact.STOP)) {
       copying.cancel();
     }
@@ -149,6 +169,7 @@ final class ImportJob {
     deleteEarlierProblems();
     try (LineLog lines = new LineLog(problemFile, true)) {
       problemLog = lines;
+      requireOriginalCluster();
       if (!isOpened) {
         copy.check();
       }
@@ -159,6 +180,21 @@ final class ImportJob {
       isOpened = true;
       store.write(job -> List.of(job.put(Fact.OPENED, "")));
       copy.run();
+    }
+  }
+
+  /**
+   * Checkpoints are of different moments, so their keys do not match the stored positions. And a
+   * drill must not attach itself to the production source.
+   */
+  private void requireOriginalCluster() throws IOException {
+    String id = Long.toHexString(clusterId);
+    if (!first.has(Fact.CLUSTER)) {
+      store.write(job -> List.of(job.put(Fact.CLUSTER, id)));
+    } else if (!first.text(Fact.CLUSTER).equals(id)) {
+      throw new IOException(
+          "it has begun in another cluster, such as the one whose checkpoints this is restored"
+              + " from, so it cannot be continued; start it again");
     }
   }
 

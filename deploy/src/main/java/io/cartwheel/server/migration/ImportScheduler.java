@@ -148,7 +148,8 @@ final class ImportScheduler {
               job,
               new JobStore(system, job.id(), runner),
               host,
-              () -> JobRecord.allowsFormat2(ring));
+              () -> JobRecord.allowsFormat2(ring),
+              ring.clusterId());
       turn.onRecord(job);
       turn.task().start();
     } else if (turnAt(job) != null) {

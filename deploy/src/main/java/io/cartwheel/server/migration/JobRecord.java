@@ -45,6 +45,12 @@ record JobRecord(String id, Contents contents) {
     PROGRESS,
     /** The job may have written keys, whose expiries must be released. */
     OPENED,
+    /** The id of the cluster that the job has first run in; a restored cluster has another. */
+    CLUSTER,
+    /** Which libraries of functions the job has loaded. */
+    LIBRARIES,
+    /** Changes whenever a user accepts that the source has lost its keys. */
+    RESUME,
     /** A user has asked for a cut-over. */
     DRAIN,
     /** A user has asked to stop at once. */

@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -151,6 +152,21 @@ public final class NodeMigrations implements Migrations {
           return job == null ? List.of() : List.of(job.put(drains ? Fact.DRAIN : Fact.STOP, ""));
         },
         wasVerifying ? Reply.OK : ifNone,
+        done);
+  }
+
+  @Override
+  public void resumeImport(Consumer<Reply> done) {
+    JobRecord seen = running(system.contents());
+    boolean isHeld = seen != null && scheduler.statusOf(seen).summary().has("held");
+    change(
+        contents -> {
+          JobRecord job = running(contents);
+          return job == null || !isHeld
+              ? List.of()
+              : List.of(job.put(Fact.RESUME, UUID.randomUUID()));
+        },
+        Reply.err("no import waits for that; see RING IMPORT STATUS"),
         done);
   }
 

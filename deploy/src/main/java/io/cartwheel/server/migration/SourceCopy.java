@@ -15,6 +15,8 @@ import io.cartwheel.server.migration.live.KeptKeyCheck;
 import io.cartwheel.server.migration.live.LiveCopy;
 import io.cartwheel.server.migration.live.RedisProbe;
 import io.cartwheel.server.migration.live.Shard;
+import io.cartwheel.server.migration.replica.ImportedLibraries;
+import io.cartwheel.server.migration.replica.LossGuard;
 import io.cartwheel.server.migration.replica.ReplicaImport;
 import io.cartwheel.server.migration.replica.ReplicaOptions;
 import io.cartwheel.server.migration.replica.Source;
@@ -39,11 +41,15 @@ import org.jspecify.annotations.Nullable;
  * ends it at once. After that, it waits for a source that does not answer, and resumes.
  */
 final class SourceCopy {
+  private static final String SCAN_STREAM = "scan";
+
   private final JobRecord job;
   private final ImportHost host;
   private final ImportTarget target;
   private final Report report;
   private final BooleanSupplier isFinishing;
+  private final LossGuard guard;
+  private final ImportedLibraries libraries;
   private volatile @Nullable Source located;
   private volatile @Nullable LiveCopy scan;
   private volatile @Nullable ReplicaImport replica;
@@ -51,12 +57,20 @@ final class SourceCopy {
   /**
    * @param isFinishing once it holds, the copy ends when it has all that the source has then
    */
-  SourceCopy(JobRecord job, ImportHost host, ImportTarget target, BooleanSupplier isFinishing) {
+  SourceCopy(
+      JobRecord job,
+      ImportHost host,
+      ImportTarget target,
+      BooleanSupplier isFinishing,
+      LossGuard guard,
+      ImportedLibraries libraries) {
     this.job = job;
     this.host = host;
     this.target = target;
     this.report = target.report();
     this.isFinishing = isFinishing;
+    this.guard = guard;
+    this.libraries = libraries;
   }
 
   /** Fails if the source cannot be imported. */
@@ -84,13 +98,17 @@ final class SourceCopy {
         TargetLimits limits = TargetLimits.of(host.self().get());
         List<SlotOwner> masters = source.masters();
         located = source;
-        if (job.has(ImportFlag.SCAN)) {
-          scan(masters, limits);
-        } else {
+        if (!job.has(ImportFlag.SCAN)) {
           report.resumes(this);
           replicate(source, limits);
+          return;
         }
-        return;
+        Source.requireStableSlots(masters);
+        report.resumes(this);
+        if (guard.admitsOrWaits(SCAN_STREAM, List.of(SCAN_STREAM), masters)) {
+          scan(masters, limits);
+          return;
+        }
       } catch (LinkException
           | SlotsUncoveredException
           | ChangesLostException
@@ -116,14 +134,12 @@ final class SourceCopy {
 
   /** A scan misses keys that move between masters, so it counts only if no slot has moved. */
   private void scan(List<SlotOwner> masters, TargetLimits limits) throws IOException {
-    Source.requireStableSlots(masters);
-    report.resumes(this);
     LiveCopy started = new LiveCopy(scanOptions(masters.get(0).url(), limits), report, isFinishing);
     scan = started;
     SortSpace sortSpace = new SortSpace(host.directory(), host.hasDiskSpace());
     started.run(
         () ->
-            new BatchSink(target.stream("scan"), limits, sortSpace, report)
+            new BatchSink(target.stream(SCAN_STREAM), limits, sortSpace, report)
                 .reportingTo(keptKeys()));
     Source.requireStableSlots(masters);
   }
@@ -149,7 +165,9 @@ final class SourceCopy {
             request.number("rate"),
             job.line(Fact.SECRETS).text("psync"),
             new SpoolSpace(host.directory(), request.number("spool-bytes"), host.hasDiskSpace()),
-            limits);
+            limits,
+            guard,
+            libraries);
     boolean isOnce = job.has(ImportFlag.ONCE);
     ReplicaImport started =
         new ReplicaImport(
@@ -178,6 +196,9 @@ final class SourceCopy {
 
   /** Adds what waits to be applied: changed keys of a scan, or bytes in the spools. */
   void describe(Status.Line line) {
+    if (guard.isHolding()) {
+      line.put("held", "yes");
+    }
     LiveCopy scanning = scan;
     ReplicaImport replicating = replica;
     if (scanning != null) {

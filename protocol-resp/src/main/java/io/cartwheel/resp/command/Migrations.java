@@ -97,6 +97,9 @@ public interface Migrations {
    */
   void stopImport(boolean drains, Reply ifNone, Consumer<Reply> done);
 
+  /** Lets the import follow a source that has lost its keys, and so delete them here too. */
+  void resumeImport(Consumer<Reply> done);
+
   /** Starts to compare the cluster with the source of the latest import. */
   void verifyImport() throws ReplyException;
 

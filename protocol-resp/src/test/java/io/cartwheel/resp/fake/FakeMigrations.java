@@ -38,6 +38,12 @@ public final class FakeMigrations implements Migrations {
   }
 
   @Override
+  public void resumeImport(Consumer<Reply> done) {
+    calls.add("resume");
+    done.accept(Reply.OK);
+  }
+
+  @Override
   public void verifyImport() {
     calls.add("verify");
   }

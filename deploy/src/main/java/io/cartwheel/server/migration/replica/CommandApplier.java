@@ -38,6 +38,7 @@ final class CommandApplier implements Closeable {
   /** A transaction of the source is split where it exceeds so many batches. */
   private static final int TRANSACTION_BATCHES = 8;
 
+  private static final int MAX_REFILL_BYTES = 64 << 10;
   private static final long IDLE_MILLIS = 200;
 
   private final RespInput in;
@@ -92,6 +93,7 @@ final class CommandApplier implements Closeable {
    * @param isLinked whether the link is up; otherwise a question would only wait for its timeout
    */
   record Master(
+      String stream,
       Supplier<ServerUrl> url,
       BooleanSupplier isLinked,
       Translator translator,
@@ -202,9 +204,12 @@ final class CommandApplier implements Closeable {
       // The script may have written keys that it does not name.
       reportFailure(selected, original, result);
     } else {
-      translator
-          .keysOf(selected, sent)
-          .forEach(key -> stale.add(key, detailOf(original, result), offset));
+      List<KeyName> keys = translator.keysOf(selected, sent);
+      if (keys.size() == 1 && result.startsWith(BatchWriter.EVICTED)) {
+        stale.addAbsent(keys.get(0), offset);
+      } else {
+        keys.forEach(key -> stale.add(key, detailOf(original, result), offset));
+      }
     }
   }
 
@@ -223,8 +228,35 @@ final class CommandApplier implements Closeable {
   private void restoreDueKeys() throws IOException {
     StreamOffset reached = new StreamOffset(feed.replicationId, readOffset);
     for (KeyDump dump = stale.takeDue(reached); dump != null; dump = stale.takeDue(reached)) {
+      if (stale.isOnlyAbsent(dump.key()) && dump.payload().length <= MAX_REFILL_BYTES) {
+        refill(dump);
+      } else {
+        commit();
+        stale.resolve(dump.key(), dump.restore(writer, master.options()));
+      }
+    }
+  }
+
+  /**
+   * Restores a key that a cache lacks as part of the current batch, because every new collection in
+   * a cache comes this way. If the key exists by now, it was written whole meanwhile.
+   */
+  private void refill(KeyDump dump) throws IOException {
+    KeyName key = dump.key();
+    List<?> words =
+        dump.payload().length == 0
+            ? List.of()
+            : List.of("RESTORE", key.bytes(), dump.expiryMillis(), dump.payload(), "ABSTTL");
+    steps.add(
+        new Step(
+            key.database(),
+            words,
+            positionAt(readOffset),
+            result ->
+                stale.onRefilled(
+                    key, result.startsWith("BUSYKEY") ? BatchWriter.APPLIED : result)));
+    if (steps.size() >= BATCH_COMMANDS && !isInTransaction) {
       commit();
-      stale.resolve(dump.key(), dump.restore(writer, master.options()));
     }
   }
 
@@ -232,7 +264,13 @@ final class CommandApplier implements Closeable {
     commit();
     if (code.isTooLarge()) {
       reportFailure(database, code, "it exceeds max-value-size");
-    } else if (writer.callRepeatable(List.of(code.words())) instanceof Reply.Error error
+      return;
+    }
+    Reply reply =
+        code.has(0, "FUNCTION")
+            ? master.options().libraries().apply(master.stream(), writer, code)
+            : writer.callRepeatable(List.of(code.words()));
+    if (reply instanceof Reply.Error error
         && !(code.has(1, "DELETE") && error.text().contains("not found"))) {
       reportFailure(database, code, error.text());
     }

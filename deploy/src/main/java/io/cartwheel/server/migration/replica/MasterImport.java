@@ -4,8 +4,11 @@ import io.cartwheel.resp.protocol.RedisNumbers;
 import io.cartwheel.resp.rdb.RdbException;
 import io.cartwheel.resp.rdb.RdbReader;
 import io.cartwheel.resp.rdb.RdbRecord;
+import io.cartwheel.server.client.ErrorReplyException;
+import io.cartwheel.server.client.LinkException;
 import io.cartwheel.server.client.Retries;
 import io.cartwheel.server.client.ServerUrl;
+import io.cartwheel.server.client.SlotOwner;
 import io.cartwheel.server.migration.live.Throttle;
 import io.cartwheel.server.migration.report.Problem;
 import io.cartwheel.server.migration.report.Report;
@@ -16,7 +19,9 @@ import io.cartwheel.server.migration.sink.ImportTarget;
 import io.cartwheel.server.migration.sink.Transfer;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,17 +85,41 @@ final class MasterImport {
   /** Runs until it fails or is interrupted. */
   void run() throws IOException {
     for (Retries retries = new Retries(); ; retries.pause()) {
-      BatchWriter writer = target.stream(stream);
-      try (writer;
-          Receiver link =
-              new Receiver(() -> master, options.psyncCommand(), options.spool(), report)) {
-        receiver = link;
-        resume(writer, link);
+      try {
+        options.guard().awaitIfRefused(stream, this::asMasters);
+        followOneLink();
       } catch (BatchWriter.OvertakenException e) {
         // A predecessor's last batch has come late. If the job is closed, the next read throws.
-      } finally {
-        settled = null;
       }
+    }
+  }
+
+  private void followOneLink() throws IOException {
+    BatchWriter writer = target.stream(stream);
+    try (writer;
+        Receiver link =
+            new Receiver(() -> master, options.psyncCommand(), options.spool(), report)) {
+      receiver = link;
+      resume(writer, link);
+    } finally {
+      settled = null;
+    }
+  }
+
+  private List<SlotOwner> asMasters() {
+    return List.of(new SlotOwner(master, translator.slots(), List.of()));
+  }
+
+  private boolean admitsSnapshotOf(Receiver.Feed feed) throws IOException {
+    try {
+      return options
+          .guard()
+          .admits(stream, List.of(stream), asMasters(), List.of(LossGuard.identityOf(feed.server)));
+    } catch (LinkException | ErrorReplyException e) {
+      if (e instanceof ErrorReplyException error && !error.isTransient()) {
+        throw e;
+      }
+      return false;
     }
   }
 
@@ -103,11 +132,14 @@ final class MasterImport {
             .reportingTo(options.kept().get());
     while (true) {
       Receiver.Feed feed = link.nextFeed();
-
       try {
+        if (feed.hasSnapshot && !admitsSnapshotOf(feed)) {
+          return;
+        }
         int database = feed.hasSnapshot ? load(feed, writer, sink) : (int) stored.number("db");
         CommandApplier.Master of =
-            new CommandApplier.Master(() -> master, link::isStreaming, translator, options, report);
+            new CommandApplier.Master(
+                stream, () -> master, link::isStreaming, translator, options, report);
         try (CommandApplier applier =
             new CommandApplier(feed, database, writer, sink::position, of)) {
           if (feed.hasSnapshot) {
@@ -136,6 +168,7 @@ final class MasterImport {
     int database = 0;
     long keys = 0;
     long imported = 0;
+    Set<String> libraries = new HashSet<>();
     int keysAtOnce = throttle.batchKeys(THROTTLE_KEYS);
     try {
       RdbReader reader = new RdbReader(feed.spool.snapshot(), translator.maxValueBytes());
@@ -147,6 +180,8 @@ final class MasterImport {
           imported += copy(key, transfer);
           keys++;
         } else if (record instanceof RdbRecord.Library library) {
+          libraries.add(ImportedLibraries.hashOf(library.code()));
+          options.libraries().beforeLoad(stream, writer, List.of(library.code()));
           transfer.copy(library, options.onConflict());
         } else if (record.equals(RdbRecord.Skipped.SLOT_IMPORT)) {
           // No loss: those keys are imported from the master that still owns their slots.
@@ -171,6 +206,7 @@ final class MasterImport {
     // The receiver may not yet have seen the end of the snapshot.
     feed.spool.snapshot().transferTo(OutputStream.nullOutputStream());
     sink.endFullCopy();
+    options.libraries().retainOnly(stream, writer, libraries);
     return database;
   }
 

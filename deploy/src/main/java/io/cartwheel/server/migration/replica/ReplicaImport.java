@@ -19,8 +19,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,7 +84,12 @@ public final class ReplicaImport {
       List<SlotOwner> masters = source.masters();
       if (!source.hasLayoutOf(masters)) {
         masters = source.streams() == 0 ? masters : awaitResharding(source);
-        resetStreams(source.streams(), masters.size());
+        List<String> streams =
+            LongStream.range(0, source.streams()).mapToObj(Long::toString).toList();
+        if (!streams.isEmpty() && !options.guard().admitsOrWaits("layout", streams, masters)) {
+          continue;
+        }
+        resetStreams(source.streams(), masters);
         source.storeLayoutOf(masters);
       }
       if (importAll(source, masters)) {
@@ -111,13 +118,18 @@ public final class ReplicaImport {
   }
 
   /** Makes each stream begin with a snapshot, and removes the keys of those that have no master. */
-  private void resetStreams(long before, int after) throws IOException {
+  private void resetStreams(long before, List<SlotOwner> after) throws IOException {
     for (int i = 0; i < before; i++) {
       try (BatchWriter writer = target.stream(Integer.toString(i))) {
         BatchSink sink = new BatchSink(writer, options.limits(), options.sortSpace(), report);
         sink.beginFullCopy();
-        if (i >= after) {
+        if (i >= after.size()) {
           sink.endFullCopy();
+          // The remaining masters bring theirs again.
+          options.libraries().retainOnly(Integer.toString(i), writer, Set.of());
+        } else {
+          // Its keys have moved, so their number says nothing about its new master.
+          options.guard().trust(Integer.toString(i), after.get(i));
         }
         sink.flush();
       }

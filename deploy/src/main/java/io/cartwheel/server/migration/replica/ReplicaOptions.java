@@ -21,7 +21,9 @@ public record ReplicaOptions(
     long keysPerSecond,
     String psyncCommand,
     SpoolSpace spool,
-    TargetLimits limits) {
+    TargetLimits limits,
+    LossGuard guard,
+    ImportedLibraries libraries) {
   /** Large keys are sorted beside the spool. */
   SortSpace sortSpace() {
     return new SortSpace(spool.directory(), spool.hasDiskSpace());
@@ -32,6 +34,7 @@ public record ReplicaOptions(
     SpoolSpace share =
         new SpoolSpace(spool.directory(), spool.maxBytes() / masters, spool.hasDiskSpace());
     long rate = keysPerSecond == 0 ? 0 : Math.max(1, keysPerSecond / masters);
-    return new ReplicaOptions(selection, onConflict, kept, rate, psyncCommand, share, limits);
+    return new ReplicaOptions(
+        selection, onConflict, kept, rate, psyncCommand, share, limits, guard, libraries);
   }
 }

@@ -81,7 +81,7 @@ public final class Source implements Closeable {
   private void store() throws IOException {
     String now = position().toString();
     if (!now.equals(stored)) {
-      writer.apply(List.of(BatchWriter.Step.moveTo(this::position)));
+      writer.store(position());
       stored = now;
     }
   }

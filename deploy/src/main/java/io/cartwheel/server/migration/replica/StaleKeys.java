@@ -38,8 +38,9 @@ final class StaleKeys {
 
   /**
    * @param exactOffset up to which the key was right
+   * @param isOnlyAbsent whether a cache lacks the key, so that nobody can read a wrong value
    */
-  private record Cause(String detail, long exactOffset) {}
+  private record Cause(String detail, long exactOffset, boolean isOnlyAbsent) {}
 
   private final Report report;
 
@@ -67,11 +68,38 @@ final class StaleKeys {
    * @param offset at which the command begins that the key has missed
    */
   void add(KeyName key, String detail, long offset) {
-    if (causes.putIfAbsent(key, new Cause(detail, offset)) == null) {
+    add(key, new Cause(detail, offset, false));
+  }
+
+  /** For a key of a cache, which was evicted or is new; the cluster cannot tell which. */
+  void addAbsent(KeyName key, long offset) {
+    add(key, new Cause("a cache lacks the key", offset, true));
+  }
+
+  private void add(KeyName key, Cause cause) {
+    Cause earlier = causes.putIfAbsent(key, cause);
+    if (earlier == null) {
       bytes += key.name().length() + KEY_OVERHEAD_BYTES;
       if (bytes > MAX_BYTES) {
         resolve(key, "too many keys wait for that");
       }
+    } else if (earlier.isOnlyAbsent && !cause.isOnlyAbsent) {
+      causes.put(key, new Cause(cause.detail, earlier.exactOffset, false));
+    }
+  }
+
+  boolean isOnlyAbsent(KeyName key) {
+    return Objects.requireNonNull(causes.get(key)).isOnlyAbsent;
+  }
+
+  /**
+   * A key that has missed another write meanwhile stays stale, and is dumped again.
+   *
+   * @param error of its RESTORE; empty if there was none
+   */
+  void onRefilled(KeyName key, String error) {
+    if (isOnlyAbsent(key)) {
+      resolve(key, error.isEmpty() ? null : error);
     }
   }
 
@@ -82,7 +110,7 @@ final class StaleKeys {
           case "DEL", "UNLINK", "MSET" -> false;
           // These can read keys that they do not name.
           case "SORT", "EVAL", "EVALSHA" -> true;
-          default -> keys.stream().anyMatch(causes::containsKey);
+          default -> keys.size() > 1 && keys.stream().anyMatch(causes::containsKey);
         };
     if (readsStaleKey) {
       keys.forEach(
@@ -141,7 +169,10 @@ final class StaleKeys {
   void resolve(KeyName key, @Nullable String failure) {
     Cause cause = Objects.requireNonNull(causes.remove(key));
     bytes -= key.name().length() + KEY_OVERHEAD_BYTES;
-    if (failure != null) {
+    if (failure != null && cause.isOnlyAbsent) {
+      report.warn(
+          "some keys are left out of a cache, since they cannot be copied again: " + failure);
+    } else if (failure != null) {
       String detail = cause.detail + "; the key cannot be copied again: " + failure;
       report.add(new Problem(Problem.Reason.COMMAND, key.database(), key.bytes(), detail));
     }

@@ -39,6 +39,10 @@ final class Translator {
     this.limits = limits;
   }
 
+  BitSet slots() {
+    return slots;
+  }
+
   int maxValueBytes() {
     return limits.maxValueBytes();
   }

@@ -148,13 +148,15 @@ public final class BatchSink implements KeySink {
 
   private void writeElements(RdbRecord.Key key, ElementCommands value) throws IOException {
     largeKeyResult = BatchWriter.APPLIED;
+    Mode wanted = Mode.PLAIN;
     for (List<List<?>> commands = value.nextBatch();
         !commands.isEmpty() && largeKeyResult.isEmpty();
         commands = value.nextBatch()) {
       for (List<?> command : commands) {
-        add(Mode.PLAIN, key.database(), command, this::onLargeKeyResult);
+        add(wanted, key.database(), command, this::onLargeKeyResult);
       }
       submit();
+      wanted = Mode.UPDATE;
     }
     flush();
     if (!largeKeyResult.isEmpty()) {

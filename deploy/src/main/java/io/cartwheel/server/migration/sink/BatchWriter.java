@@ -31,10 +31,15 @@ public final class BatchWriter implements Closeable {
 
   static final String REPLACED = "REPLACED";
 
+  /** Begins the result of a command that was refused because a cache lacks one of its keys. */
+  public static final String EVICTED = "EVICTED";
+
   /** What a batch does beside its commands. */
   enum Mode {
     /** Nothing: its commands apply like a client's. */
     PLAIN,
+    /** It refuses commands that build on a key which a cache lacks. */
+    UPDATE,
     /** It skips commands on keys that a client has written. */
     KEEP,
     /** It tells of commands on such keys. */
@@ -96,13 +101,19 @@ public final class BatchWriter implements Closeable {
   }
 
   /** Whether the stream has had no batch, from any writer. */
-  boolean isNew() {
+  public boolean isNew() {
     return version == 0 && underWay == null;
   }
 
   /** Applies one or more steps, and returns when their results have been told. */
   public void apply(List<Step> steps) throws IOException {
-    submit(steps, Mode.PLAIN);
+    submit(steps, Mode.UPDATE);
+    flush();
+  }
+
+  /** Stores the position of a stream without keys, also if the earlier one was lost. */
+  public void store(Status.Line position) throws IOException {
+    submit(List.of(Step.moveTo(() -> position)), Mode.RESYNC);
     flush();
   }
 
@@ -185,7 +196,7 @@ public final class BatchWriter implements Closeable {
 
   /** Deletes this stream's keys of earlier generations, and returns their number. */
   long deleteEarlierGenerations() throws IOException {
-    return prune(List.of());
+    return prune(List.of(), Long.MAX_VALUE);
   }
 
   /**
@@ -194,12 +205,17 @@ public final class BatchWriter implements Closeable {
    * @param database null for all
    */
   public void deleteKeys(@Nullable Integer database) throws IOException {
-    long unusedCount = prune(List.of("FLUSH", database == null ? "ALL" : database));
+    long unusedCount = prune(List.of("FLUSH", database == null ? "ALL" : database), Long.MAX_VALUE);
   }
 
-  private long prune(List<?> options) throws IOException {
+  /** Counts this stream's keys, but stops once it has found enough. */
+  public long countKeys(long enough) throws IOException {
+    return prune(List.of("COUNT"), enough);
+  }
+
+  private long prune(List<?> options, long enough) throws IOException {
     flush();
-    long deleted = 0;
+    long keys = 0;
     String cursor = "0";
     do {
       List<Object> words = new ArrayList<>(List.of("IMPORTER", "PRUNE", jobId, stream, version));
@@ -207,9 +223,9 @@ public final class BatchWriter implements Closeable {
       words.addAll(options);
       List<Reply> page = Replies.items(unlessOvertaken(callRepeatable(List.of(words))), 2);
       cursor = Replies.text(page.get(0));
-      deleted += Replies.number(page.get(1));
-    } while (!cursor.equals("0"));
-    return deleted;
+      keys += Replies.number(page.get(1));
+    } while (!cursor.equals("0") && keys < enough);
+    return keys;
   }
 
   private static Reply unlessOvertaken(Reply reply) throws OvertakenException {

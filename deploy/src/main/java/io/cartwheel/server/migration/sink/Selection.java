@@ -64,7 +64,7 @@ public final class Selection {
   }
 
   /** Also the empty name, which Redis's patterns never match. */
-  private boolean includesAllNames() {
+  public boolean includesAllNames() {
     return match.length == 1 && match[0] == '*';
   }
 

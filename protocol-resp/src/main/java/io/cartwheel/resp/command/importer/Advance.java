@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * The arguments of IMPORTER ADVANCE: a compare-and-set of a stream's position.
  *
  * @param resyncs whether a new generation of marks begins with this batch
+ * @param updates whether the commands change what earlier batches have brought
  * @param onConflict null unless the commands bring the keys of a snapshot
  */
 record Advance(
@@ -22,6 +23,7 @@ record Advance(
     long version,
     byte[] offset,
     boolean resyncs,
+    boolean updates,
     SnapshotWrite.@Nullable OnConflict onConflict) {
   /** The offsets of all streams are rewritten with each batch. */
   private static final int MAX_OFFSET_BYTES = 4_096;
@@ -31,11 +33,14 @@ record Advance(
       throw new ReplyException(Reply.err("a position has 1 to " + MAX_OFFSET_BYTES + " bytes"));
     }
     boolean resyncs = false;
+    boolean updates = false;
     SnapshotWrite.OnConflict onConflict = null;
     for (int i = 6; i < argv.length; i++) {
       SnapshotWrite.OnConflict named = Args.constant(SnapshotWrite.OnConflict.values(), argv[i]);
       if (Args.is(argv[i], "RESYNC")) {
         resyncs = true;
+      } else if (Args.is(argv[i], "UPDATE")) {
+        updates = true;
       } else if (named != null && onConflict == null) {
         onConflict = named;
       } else {
@@ -48,6 +53,7 @@ record Advance(
         Arguments.integer(argv[4]),
         argv[5],
         resyncs,
+        updates,
         onConflict);
   }
 

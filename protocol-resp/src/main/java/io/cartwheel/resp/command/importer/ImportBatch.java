@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command.importer;
 
+import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.Handler;
@@ -33,6 +34,7 @@ public final class ImportBatch {
 
   private final Advance advance;
   private final TransactionBuilder transaction;
+  private final Coordinator coordinator;
 
   /** For each command, the index of its first step; then that of the step after them. */
   private final List<Integer> firstSteps = new ArrayList<>();
@@ -43,7 +45,8 @@ public final class ImportBatch {
   /** What scripts publish and log after the commit. */
   private final List<Plan.Task> scriptEndings = new ArrayList<>(0);
 
-  private ImportBatch(Advance advance, TransactionBuilder transaction) {
+  private ImportBatch(Advance advance, TransactionBuilder transaction, Coordinator coordinator) {
+    this.coordinator = coordinator;
     this.advance = advance;
     this.transaction = transaction;
   }
@@ -69,7 +72,9 @@ public final class ImportBatch {
     }
     ImportBatch batch =
         new ImportBatch(
-            Advance.parse(commands.get(0).argv()), new TransactionBuilder(exec, block.sizeBytes()));
+            Advance.parse(commands.get(0).argv()),
+            new TransactionBuilder(exec, block.sizeBytes()),
+            exec.services().coordinator());
     return new Plan.Task(done -> batch.run(commands.subList(1, commands.size()), done));
   }
 
@@ -117,11 +122,18 @@ public final class ImportBatch {
           Reply.err(
               "'" + command.name() + "' cannot be in a batch of an import; nothing was written"));
     } else {
-      Supplier<Reply> reply = transaction.add(plan, this::guarded);
+      Supplier<Reply> reply =
+          transaction.add(plan, mayMeetEvictedKey(command) ? CacheUpdate::new : this::guarded);
       if (transaction.stepCount() == firstSteps.get(index)) {
         addNote(refused, index, reply.get());
       }
     }
+  }
+
+  private boolean mayMeetEvictedKey(Transaction.Command command) {
+    return advance.updates()
+        && command.keys().stream().anyMatch(key -> coordinator.keyspaceOf(key).isCache())
+        && CacheUpdate.buildsOnItsKeys(command.name(), command.argv());
   }
 
   private CommandUpdate guarded(CommandUpdate write) {

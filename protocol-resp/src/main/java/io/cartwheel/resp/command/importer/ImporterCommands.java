@@ -34,11 +34,11 @@ public final class ImporterCommands {
                 CommandSpec.subcommand("importer", "advance", -6)
                     .flags("admin", "noscript")
                     .group("ring")
-                    .arguments("job stream version position [RESYNC] [KEEP | REPLACE]")
+                    .arguments("job stream version position [RESYNC] [KEEP | REPLACE | UPDATE]")
                     .build(
                         "Makes the commands of its MULTI the next batch of a stream.",
                         call -> Plan.answering(ONLY_IN_MULTI)),
-                sweep("prune", -6, "job stream version cursor [FLUSH <index | ALL>]")
+                sweep("prune", -6, "job stream version cursor [FLUSH <index | ALL> | COUNT]")
                     .build("Deletes imported keys that the source no longer has.", Prune::plan),
                 alone("close", 3, "job").build("Ends an import.", ImporterCommands::close),
                 sweep("release", 3, "cursor")
@@ -72,10 +72,10 @@ public final class ImporterCommands {
         "Begin an import. These subcommands are for importers; to start one, use RING IMPORT.",
         "POSITION <job> <stream>",
         "Return the version and the position of a stream.",
-        "ADVANCE <job> <stream> <version> <position> [RESYNC] [KEEP|REPLACE]",
+        "ADVANCE <job> <stream> <version> <position> [RESYNC] [KEEP|REPLACE|UPDATE]",
         "After MULTI: apply the other commands only if the stream has this version.",
-        "PRUNE <job> <stream> <version> <cursor> [FLUSH <index>|ALL]",
-        "Delete a page of the stream's keys from before its last RESYNC; with FLUSH, of all.",
+        "PRUNE <job> <stream> <version> <cursor> [FLUSH <index>|ALL|COUNT]",
+        "Delete a page of the stream's keys from before its last RESYNC; with FLUSH, of all. COUNT only counts all.",
         "CLOSE <job>",
         "Refuse all further batches of an import.",
         "RELEASE <cursor>",

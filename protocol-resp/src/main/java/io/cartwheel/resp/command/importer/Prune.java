@@ -24,12 +24,14 @@ import java.util.function.Predicate;
 /**
  * IMPORTER PRUNE deletes the keys that a stream has brought before its latest full resync, which
  * the source has therefore deleted meanwhile. With FLUSH it deletes the later ones too. Keys that a
- * client has written have no mark, and stay.
+ * client has written have no mark, and stay. With COUNT it only counts what FLUSH ALL would delete.
  */
-record Prune(String job, String stream, long version, int database, boolean flushes) {
+record Prune(
+    String job, String stream, long version, int database, boolean flushes, boolean counts) {
   static Plan plan(Call call) throws ReplyException {
     boolean flushes = call.argc() == 8 && Args.is(call.arg(6), "FLUSH");
-    if (call.argc() > 6 && !flushes) {
+    boolean counts = call.argc() == 7 && Args.is(call.arg(6), "COUNT");
+    if (call.argc() > 6 && !flushes && !counts) {
       throw new ReplyException(Arguments.SYNTAX_ERROR);
     }
     int database =
@@ -42,7 +44,8 @@ record Prune(String job, String stream, long version, int database, boolean flus
             Names.of(call.arg(3)),
             Arguments.integer(call.arg(4)),
             database,
-            flushes);
+            flushes,
+            counts);
     long from = Sweep.parseCursor(call.arg(5));
     return new Plan.Task(
         done ->
@@ -64,8 +67,9 @@ record Prune(String job, String stream, long version, int database, boolean flus
         key ->
             key.importMark() != Sibling.NOT_IMPORTED
                 && Marks.areOfOneStream(key.importMark(), mark)
-                && (flushes || key.importMark() != mark);
-    new Sweep(
+                && (flushes || counts || key.importMark() != mark);
+    Sweep sweep =
+        new Sweep(
             call,
             database,
             state ->
@@ -76,8 +80,12 @@ record Prune(String job, String stream, long version, int database, boolean flus
             keys ->
                 isObsolete.test(keys.original(0))
                     ? delete(keys)
-                    : new UpdateResult.Done(Reply.ZERO))
-        .run(from, done);
+                    : new UpdateResult.Done(Reply.ZERO));
+    if (counts) {
+      sweep.count(from, done);
+    } else {
+      sweep.run(from, done);
+    }
   }
 
   private static UpdateResult delete(WorkingSet keys) {

@@ -13,6 +13,7 @@ import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.command.walk.KeyspaceScan;
 import io.cartwheel.resp.protocol.RedisNumbers;
 import io.cartwheel.resp.protocol.Reply;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -58,10 +59,24 @@ record Sweep(
   }
 
   void run(long from, Consumer<Reply> done) {
-    scan(from, PAGE_KEYS, done);
+    run(from, PAGE_KEYS, done);
   }
 
-  private void scan(long from, int limit, Consumer<Reply> done) {
+  /** Answers how many keys of the page the filter chooses, and changes none. */
+  void count(long from, Consumer<Reply> done) {
+    scan(
+        from,
+        PAGE_KEYS,
+        done,
+        page -> done.accept(reply(from, page, Collections.nCopies(page.keys().size(), Reply.ONE))));
+  }
+
+  private void run(long from, int limit, Consumer<Reply> done) {
+    scan(from, limit, done, page -> changeAll(from, page, done));
+  }
+
+  private void scan(
+      long from, int limit, Consumer<Reply> done, Consumer<Coordinator.ScanPage> onPage) {
     Coordinator.ScanRequest request =
         new Coordinator.ScanRequest(
             database,
@@ -81,7 +96,7 @@ record Sweep(
           if (failure != null) {
             done.accept(Failures.reply(failure));
           } else {
-            call.client().run(() -> changeAll(from, page.value(), done));
+            call.client().run(() -> onPage.accept(page.value()));
           }
         });
   }
@@ -108,7 +123,7 @@ record Sweep(
                     : reply(from, page, changes.stream().map(Supplier::get).toList())),
         error -> {
           if (transaction.wasTooLarge() && changes.size() > 1) {
-            scan(from, changes.size() / 2, done);
+            run(from, changes.size() / 2, done);
           } else {
             done.accept(error);
           }

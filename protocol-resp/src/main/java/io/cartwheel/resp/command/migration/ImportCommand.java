@@ -37,7 +37,7 @@ public final class ImportCommand {
             "START url [MODE PSYNC|SCAN] [AUTH password] [CACERT pem] [CERT pem] [MATCH pattern]"
                 + " [DB index] [REPLACE] [COMPARE]"
                 + " [DELETEEXTRA] [ONCE] [DRYRUN] [RATE keys] [SPOOL megabytes] [COMMAND psync-name]"
-                + " | STATUS | STOP [DRAIN] | VERIFY")
+                + " | STATUS | STOP [DRAIN] | RESUME | VERIFY")
         .complexity("O(1); the import goes on after")
         .build("Controls the import from a running Redis.", ImportCommand::plan);
   }
@@ -86,6 +86,8 @@ public final class ImportCommand {
     } else if (Args.is(action, "STOP")
         && (more == 0 || (more == 1 && Args.is(call.arg(3), "DRAIN")))) {
       return new Plan.Task(done -> migrations.stopImport(more == 1, NO_IMPORT, done));
+    } else if (Args.is(action, "RESUME") && more == 0) {
+      return new Plan.Task(migrations::resumeImport);
     } else if (Args.is(action, "VERIFY") && more == 0) {
       return new Plan.Local(
           () -> {
