@@ -105,7 +105,7 @@ launch() { # path of the launcher, directory for the class archive, default dire
   if [ "${1:-}" = server ]; then
     # G1 has shorter pauses, but rounds a large array up to whole regions, which no budget counts.
     collector=-XX:+UseParallelGC
-  elif [[ ${1:-} = import || ${1:-} = export ]]; then
+  elif [[ ${1:-} = import || ${1:-} = export || ${1:-} = salvage ]]; then
     # They run long, hold whole values, and may start a temporary node.
     collector=-XX:+UseSerialGC
     user_sets '-Xms' || java_flags+=(-Xmx1g)

@@ -93,6 +93,12 @@ groups:
         annotations:
           summary: "The scrub at {{ $labels.instance }} found rows that did not match their summaries"
           description: Check the node's log, disk and memory. A RING SCRUB without findings clears this.
+      - alert: CartwheelDiskDamaged
+        expr: delta(cartwheel_storage_salvages[1d]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has salvaged damaged files"
+          description: It replaces their rows by itself. Check the disk, and replace it if this recurs.
       - alert: CartwheelStorageStalled
         expr: cartwheel_storage_stalled > 0
         for: 1m

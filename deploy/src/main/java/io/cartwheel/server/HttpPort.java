@@ -1,5 +1,6 @@
 package io.cartwheel.server;
 
+import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.node.NettyNode;
 import io.cartwheel.cluster.transport.loop.NettyLoops;
 import io.cartwheel.cluster.transport.tls.TlsAcceptor;
@@ -34,6 +35,8 @@ final class HttpPort implements AutoCloseable {
 
   /** In which a client must read a response and send its next request. */
   private static final Duration CLIENT_TIMEOUT = Duration.ofSeconds(40);
+
+  private static final int SALVAGE_CONNECTIONS = 16;
 
   private final Health health;
   private final @Nullable HttpServer server;
@@ -79,6 +82,27 @@ final class HttpPort implements AutoCloseable {
         settings.hosts("http").stream().anyMatch(h -> !new BindAddress(h).isLoopback());
     if (isExposed && services.acl().users().isOpen()) {
       log.warn("without requirepass, the HTTP port answers other machines only at /health/*");
+    }
+    return new HttpPort(health, server);
+  }
+
+  /** Answers only the probes, so that no service manager ends a long salvage. */
+  static HttpPort whileSalvaging(Settings settings) {
+    Health health = new Health(List.of(), () -> false, System::nanoTime);
+    if (settings.httpPort() == 0) {
+      return new HttpPort(health, null);
+    }
+    NodeSecurity security = new NodeSecurity(settings, new MetricRegistry());
+    HttpServer server =
+        new HttpServer(Health.whileSalvaging(), SALVAGE_CONNECTIONS, CLIENT_TIMEOUT);
+    for (String host : settings.hosts("http")) {
+      try {
+        server.listen(
+            new InetSocketAddress(host, settings.httpPort()),
+            settings.yes("http.tls") ? security.forHttp() : null);
+      } catch (IOException e) {
+        log.warn("no health probes during the salvage: {}", NettyLoops.whyNotBound(e));
+      }
     }
     return new HttpPort(health, server);
   }

@@ -3,10 +3,12 @@ package io.cartwheel.server;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.cartwheel.server.cli.Cli;
+import io.cartwheel.server.cli.Salvager;
 import io.cartwheel.server.settings.SecuritySettings;
 import io.cartwheel.server.settings.SettingSources;
 import io.cartwheel.server.settings.SettingTable;
 import io.cartwheel.server.settings.Settings;
+import io.cartwheel.storage.Salvage;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -22,8 +24,7 @@ public final class Main {
     int code =
         new Cli(
                 Main.class,
-                Main::startNode,
-                Main::checkNode,
+                new Cli.NodeActions(Main::startNode, Main::checkNode, Main::salvage),
                 Main::startScratchNode,
                 SettingTable::clusterWideNames)
             .run(args);
@@ -70,11 +71,18 @@ public final class Main {
     }
     sources.warnings().forEach(warning -> LoggerFactory.getLogger(Main.class).warn(warning));
 
-    Server server =
-        Server.start(
-            new Settings(sources.texts()),
+    Supervisor supervisor =
+        new Supervisor(
+            () -> new Settings(readSources(file, overrides).texts()),
             file,
             () -> readSources(file, overrides).texts().getOrDefault(SecuritySettings.SECRET, ""));
-    Runtime.getRuntime().addShutdownHook(new Thread(server::close, "stop"));
+    supervisor.start(new Settings(sources.texts()));
+    Runtime.getRuntime().addShutdownHook(new Thread(supervisor::close, "stop"));
+  }
+
+  private static Salvager.Result salvage(
+      String file, List<String> overrides, Salvage.Mode mode, boolean isDryRun) {
+    return new NodeSalvage(new Settings(readSources(file, overrides).texts()))
+        .forOperator(mode, isDryRun);
   }
 }

@@ -8,6 +8,7 @@ import io.cartwheel.cluster.membership.StartRefusedException;
 import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.cluster.node.KeyspaceAdmin;
 import io.cartwheel.cluster.node.NettyNode;
+import io.cartwheel.cluster.node.SalvageCheck;
 import io.cartwheel.cluster.transport.loop.Io;
 import io.cartwheel.cluster.transport.loop.SystemClock;
 import io.cartwheel.resp.acl.Account;
@@ -37,10 +38,13 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,6 +57,9 @@ final class Server implements AutoCloseable {
 
   /** As many hex digits as Redis's run_id needs. */
   private static final int RUN_ID_BYTES = 20;
+
+  /** How long the clients of a failed node get to read their replies. */
+  private static final int ABORT_MILLIS = 100;
 
   private final NettyNode node;
   private final RespServer resp;
@@ -77,9 +84,17 @@ final class Server implements AutoCloseable {
     this.http = http;
   }
 
-  /** Starts a node whose settings cannot be read again. */
+  /**
+   * Starts a node whose settings cannot be read again, and whose failure ends the process.
+   *
+   * @throws UserError for all that {@link #launch} throws
+   */
   static Server start(Settings given, String file) {
-    return start(given, file, () -> given.text(SecuritySettings.SECRET));
+    try {
+      return launch(given, file, () -> given.text(SecuritySettings.SECRET), Server::halt);
+    } catch (StorageException e) {
+      throw new UserError(UserError.OTHER, String.valueOf(e.getMessage()));
+    }
   }
 
   /**
@@ -87,10 +102,16 @@ final class Server implements AutoCloseable {
    *
    * @param file the settings file or empty
    * @param secretAtNextStart as for {@link SavedSecret}
-   * @throws UserError if its caches do not fit the heap, or it cannot use the data directory, make
-   *     its loops, or listen on an address
+   * @param onBroken told on any thread of a failure, after which the node commits nothing more
+   * @throws StorageException if it cannot use the data directory
+   * @throws UserError if its caches do not fit the heap, the directory belongs to another node, or
+   *     it cannot make its loops or listen on an address
    */
-  static Server start(Settings given, String file, Supplier<String> secretAtNextStart) {
+  static Server launch(
+      Settings given,
+      String file,
+      Supplier<String> secretAtNextStart,
+      Consumer<Throwable> onBroken) {
     Settings settings = StoredNames.withDirectory(given);
     long heapBytes = Runtime.getRuntime().maxMemory();
     settings.checkFits(heapBytes);
@@ -109,6 +130,12 @@ final class Server implements AutoCloseable {
     Commands.Catalogue commands = Commands.forNode(new PooledThreads());
     NodeMemory memory;
     NettyNode node;
+    AtomicReference<@Nullable NettyNode> opened = new AtomicReference<>();
+    Consumer<Throwable> haltNode =
+        cause -> {
+          onBroken.accept(cause);
+          Optional.ofNullable(opened.get()).ifPresent(NettyNode::halt);
+        };
     try {
       settings = StoredNames.withOwner(settings, engine.owner());
       memory = HeapLayout.memoryOf(settings, heapBytes);
@@ -127,17 +154,18 @@ final class Server implements AutoCloseable {
                   new DataDisk(data, settings.minFreeDisk()),
                   random(),
                   metrics,
-                  Server::halt,
+                  haltNode,
                   new Build(
                       DataFormat.SUPPORTED, version -> ClusterVersionFile.tryWrite(data, version)),
                   memory,
                   new SiteSettings(settings).endpoint(security.forPeers())));
-    } catch (StorageException | StartRefusedException e) {
+    } catch (StartRefusedException e) {
       throw new UserError(UserError.OTHER, String.valueOf(e.getMessage()));
     } catch (Io.UnavailableException e) {
       engine.abandon();
       throw Preflight.unavailable(e);
     }
+    opened.set(node);
     log.info(
         "Cartwheel {}, node {} of cluster {}, data in {}, {} loops",
         Version.current(),
@@ -214,8 +242,15 @@ final class Server implements AutoCloseable {
               security);
       http.onStarted();
       migrations.start();
+      node.whenRefilled(new NodeSalvage(settings)::deleteOldFiles);
       node.whenReady(() -> log.info("serving"));
       return new Server(node, resp, sentinel, http, migrations, security);
+    } catch (StorageException e) {
+      node.halt();
+      node.disconnect();
+      abort(node);
+      security.close();
+      throw e;
     } catch (IOException | IllegalStateException e) {
       node.close();
       throw new UserError(UserError.OTHER, String.valueOf(e.getMessage()));
@@ -289,6 +324,32 @@ final class Server implements AutoCloseable {
     }
   }
 
+  /** Ends a node that has failed, without answering what is under way. */
+  void abort() {
+    if (closed.compareAndSet(false, true)) {
+      node.halt();
+      http.onStopping();
+      node.disconnect();
+      resp.close(ABORT_MILLIS);
+      migrations.close();
+      if (sentinel != null) {
+        sentinel.close();
+      }
+      abort(node);
+      http.close();
+      security.close();
+    }
+  }
+
+  private static void abort(NettyNode node) {
+    try {
+      node.abort();
+    } catch (StorageException e) {
+      // The write log keeps what the engine could not take.
+      log.debug("closing the damaged engine has failed", e);
+    }
+  }
+
   private static SplittableRandom random() {
     byte[] seed = new byte[Long.BYTES];
     new SecureRandom().nextBytes(seed);
@@ -304,12 +365,15 @@ final class Server implements AutoCloseable {
   /**
    * Ends the process at once: an invariant or the disk has failed, and going on could lose data.
    */
-  private static void halt(Throwable cause) {
+  static void halt(Throwable cause) {
     // A refusal is no defect, and a stack trace would bury its reason.
     log.error(
         "stopping at once: {}",
         cause.getMessage(),
-        cause instanceof StartRefusedException ? null : cause);
+        cause instanceof StartRefusedException || cause instanceof UserError ? null : cause);
+    if (cause instanceof StorageException) {
+      log.error("if files are damaged, this node has discarded nothing. {}", SalvageCheck.STEPS);
+    }
     Runtime.getRuntime().halt(UserError.OTHER);
   }
 }

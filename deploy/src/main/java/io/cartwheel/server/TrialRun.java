@@ -3,6 +3,7 @@ package io.cartwheel.server;
 import static java.util.stream.Collectors.joining;
 
 import io.cartwheel.server.cli.Cli;
+import io.cartwheel.server.cli.Salvager;
 import io.cartwheel.server.settings.SettingSources;
 import io.cartwheel.server.settings.Settings;
 import java.io.IOException;
@@ -39,8 +40,10 @@ final class TrialRun {
     // A node's start begins with its command line.
     new Cli(
             TrialRun.class,
-            (file, overrides) -> {},
-            (file, overrides) -> List.of(),
+            new Cli.NodeActions(
+                (file, overrides) -> {},
+                (file, overrides) -> List.of(),
+                (file, overrides, mode, isDryRun) -> Salvager.Result.NOTHING),
             settings -> () -> {},
             Set::of)
         .run("server", "--config", "file", "-Da=b");

@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -103,6 +102,7 @@ public final class DataDirectory implements AutoCloseable {
           // Before there is anything in it that an earlier release would overlook.
           writeIdentity(path, engine, version, sync);
         }
+        SalvageFiles.install(path);
         createPrivate(directory.data(), sync);
         // Even if it was there: the process that made it may have been killed before this point.
         sync.sync(path);
@@ -397,10 +397,8 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   private static void deleteTree(Path root) {
-    try (Stream<Path> files = Files.walk(root)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.deleteIfExists(file);
-      }
+    try {
+      SalvageFiles.deleteTree(root);
     } catch (IOException e) {
       // The failure that led here is being reported; what is left is called ".partial-" and harms
       // nobody.

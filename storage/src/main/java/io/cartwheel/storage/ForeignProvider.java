@@ -22,6 +22,17 @@ record ForeignProvider(StorageEngineProvider provider) implements StorageEngineP
   }
 
   @Override
+  public boolean isDamage(Throwable failure) {
+    return provider.isDamage(failure);
+  }
+
+  @Override
+  public Salvage salvage(
+      Path directory, List<Table> tables, Map<String, String> settings, Salvage.Mode mode) {
+    return provider.salvage(directory, tables, settings, mode);
+  }
+
+  @Override
   public StorageEngine open(Path directory, List<Table> tables, Map<String, String> settings) {
     return new ForeignEngine(name(), provider.open(directory, tables, settings));
   }

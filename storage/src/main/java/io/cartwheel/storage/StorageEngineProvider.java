@@ -48,6 +48,25 @@ public interface StorageEngineProvider {
    */
   default void checkSettings(Map<String, String> settings) {}
 
+  /**
+   * Whether a failure of this engine, or one of its causes, tells of damaged files. The node then
+   * tries a {@link #salvage} by itself. False by default.
+   */
+  default boolean isDamage(Throwable failure) {
+    return false;
+  }
+
+  /**
+   * Checks all files of a closed engine, and copies what is readable if any is damaged. The
+   * directory stays locked until the result is closed.
+   *
+   * @throws StorageException if that is impossible, as it is by default; nothing has changed then
+   */
+  default Salvage salvage(
+      Path directory, List<Table> tables, Map<String, String> settings, Salvage.Mode mode) {
+    throw new StorageException("the storage engine '" + name() + "' cannot be salvaged");
+  }
+
   /** Whether anything is there again after a close. */
   default boolean isDurable() {
     return true;

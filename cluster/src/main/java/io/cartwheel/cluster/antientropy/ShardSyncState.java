@@ -4,6 +4,7 @@ import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.membership.PeerReports;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Ownership;
+import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.shard.Ring;
@@ -36,9 +37,23 @@ public final class ShardSyncState {
    * @param missedMillis a node that stands still for this long may be taken for dead
    * @param isEmptied whether the data directory is new, so that its replicas need all rows from the
    *     others
+   * @param salvaged the only partitions that need them, after a salvage; null without one
    */
   public record Settings(
-      int partitions, int replicaTimeoutMillis, int missedMillis, boolean isEmptied) {
+      int partitions,
+      int replicaTimeoutMillis,
+      int missedMillis,
+      boolean isEmptied,
+      @Nullable PartitionSet salvaged) {
+    /** Without a salvage. */
+    public Settings(int partitions, int replicaTimeoutMillis, int missedMillis, boolean isEmptied) {
+      this(partitions, replicaTimeoutMillis, missedMillis, isEmptied, null);
+    }
+
+    private boolean isSalvaged(int partition) {
+      return salvaged != null && salvaged.contains(partition);
+    }
+
     private long pauseNanos() {
       int passedOverMillis = Math.min(TICK_MILLIS + replicaTimeoutMillis, missedMillis);
       return Math.max(2 * TICK_MILLIS, passedOverMillis) * 1_000_000L;
@@ -63,6 +78,9 @@ public final class ShardSyncState {
 
     /** Whether it began in a new directory and has never yet held all it should. */
     boolean empty;
+
+    /** Whether it began as {@link #empty} because a salvage had removed some of its rows. */
+    boolean salvaged;
 
     /** Whether it is counted in {@link #notCurrent}. */
     boolean counted;
@@ -130,7 +148,8 @@ public final class ShardSyncState {
     this.replicas = new Replica[share.size(settings.partitions)];
     for (int i = 0; i < replicas.length; i++) {
       replicas[i] = new Replica();
-      replicas[i].empty = settings.isEmptied;
+      replicas[i].salvaged = settings.isSalvaged(share.partitionAt(i));
+      replicas[i].empty = settings.salvaged == null ? settings.isEmptied : replicas[i].salvaged;
     }
   }
 
@@ -368,6 +387,11 @@ public final class ShardSyncState {
   /** Whether the replica has never held all it should, and so needs dead rows too. */
   boolean isEmpty(int partition) {
     return of(partition).empty;
+  }
+
+  /** Whether a salvage may have removed rows that the partition's giver has sent. */
+  boolean hasLostRows(int partition) {
+    return of(partition).salvaged && isEmpty(partition);
   }
 
   /** Whether an exchange with this peer must compare all rows, dead ones too. */

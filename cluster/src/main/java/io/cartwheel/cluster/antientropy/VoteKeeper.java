@@ -20,7 +20,6 @@ import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.shard.ShardService;
 import io.cartwheel.cluster.shard.Votes;
 import io.cartwheel.cluster.version.ByteReader;
-import io.cartwheel.cluster.version.ByteWriter;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -117,7 +116,7 @@ public final class VoteKeeper implements ShardService, Votes.Succession {
 
   private void store(int partition, boolean hasVote) {
     votes.set(partition, hasVote);
-    byte[] subject = new ByteWriter().writeVarint(partition).finish();
+    byte[] subject = Promise.subjectOfVote(partition);
     if (hasVote) {
       promises.put(Promise.Kind.VOTE, subject, new byte[0]);
     } else {
@@ -151,6 +150,7 @@ public final class VoteKeeper implements ShardService, Votes.Succession {
     boolean isValid =
         ring.epochOf(partition) <= passed.epoch() + 1
             && passed.directory() == ring.directoryOf(ring.self())
+            && !sync.hasLostRows(partition)
             && votes.lacks(partition);
     if (isValid) {
       store(partition, true);

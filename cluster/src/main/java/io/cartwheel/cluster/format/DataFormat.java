@@ -50,6 +50,12 @@ public enum DataFormat {
   KEYSPACE(1, 2),
   DIRECTORY_OWNER(1),
   LINEAGE(1),
+
+  /** The counter by which peers recognize an old copy of a directory; from cluster version 3 on. */
+  DISK_COUNTER(1),
+
+  /** What a salvage has lost. Earlier releases ignore it, and refill all partitions. */
+  SALVAGE(1),
   USER(1),
   FUNCTION_LIBRARY(1),
   IMPORT_STATE(1),

@@ -2,6 +2,9 @@ package io.cartwheel.cluster.membership;
 
 import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.environment.Memory;
+import io.cartwheel.cluster.version.ByteWriter;
+import java.util.Arrays;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -26,12 +29,18 @@ public final class Restore {
     public static final Settings NONE = new Settings(OptionalLong.empty(), false);
   }
 
+  /** Holds the id that {@link #markAsCopy} has given the directory. */
+  private static final String DETECTED_NAME = "detected-copy";
+
   private final Settings settings;
   private final long graceMillis;
   private final Memory memory;
   private final Clock clock;
   private @Nullable Lineage lineage;
   private boolean isUndecided;
+
+  /** Whether the directory rejoins without being asked to, because a peer has recognized it. */
+  private boolean isDetected;
 
   /**
    * @param graceMillis how long the original cluster keeps a tombstone at least
@@ -71,9 +80,11 @@ public final class Restore {
       return;
     }
     isUndecided = true;
+    isDetected =
+        settings.checkpointMillis.isEmpty()
+            && Arrays.equals(memory.get(DETECTED_NAME), bytesOf(lineage.dataId()));
     owner.requireSameAs(
-        new DirectoryOwner(
-            settings.rejoin ? lineage.clusterName() : owner.clusterName(), stored.name()));
+        new DirectoryOwner(rejoins() ? lineage.clusterName() : owner.clusterName(), stored.name()));
     String tooOld = rejoinRefusal();
     if (tooOld != null) {
       throw new StartRefusedException(tooOld);
@@ -81,15 +92,38 @@ public final class Restore {
     // In this order: only the lineage keeps the original's name.
     lineage.write(memory);
     owner.write(memory);
+    if (!isDetected && memory.get(DETECTED_NAME) != null) {
+      memory.put(DETECTED_NAME, new byte[0]);
+    }
     log.info(
-        "the data directory is a checkpoint of cluster '{}', {} s old: {}",
+        "the data directory is {} of cluster '{}', {} s old: {}",
+        isDetected ? "an old copy" : "a checkpoint",
         lineage.clusterName(),
         (clock.wallMillis() - lineage.checkpointMillis()) / 1000,
-        settings.rejoin ? "rejoining that cluster" : "forming a new cluster");
+        rejoins() ? "rejoining that cluster" : "forming a new cluster");
     if (ring.members().size() == 1) {
       // There is no other member to wait for.
       onMemberConnected();
     }
+  }
+
+  private boolean rejoins() {
+    return settings.rejoin || isDetected;
+  }
+
+  /**
+   * Has the next start take the directory for a checkpoint that rejoins its cluster. Waits for the
+   * disk; from any thread.
+   */
+  void markAsCopy(long clusterId, long copyMillis, long newDataId) {
+    String clusterName = Objects.requireNonNull(DirectoryOwner.stored(memory)).clusterName();
+    // In this order: a lineage alone would form a new cluster.
+    memory.put(DETECTED_NAME, bytesOf(newDataId));
+    new Lineage(clusterName, clusterId, copyMillis, newDataId, false).write(memory);
+  }
+
+  private static byte[] bytesOf(long dataId) {
+    return new ByteWriter().writeLong(dataId).toByteArray();
   }
 
   /** A mark that has been recorded may still be there after a crash. */
@@ -107,7 +141,7 @@ public final class Restore {
 
   /** Whether this node was started as a copy. */
   boolean isCopy() {
-    return isUndecided && !settings.rejoin;
+    return isUndecided && !rejoins();
   }
 
   /** As {@link io.cartwheel.cluster.ring.ClusterIdentity#restoredFrom}. */
@@ -125,6 +159,12 @@ public final class Restore {
         || clock.wallMillis() - lineage.checkpointMillis() <= graceMillis) {
       return null;
     }
+    if (isDetected) {
+      return "the data directory is an old copy, such as a disk snapshot, and older than"
+          + " tombstone.grace, so it could bring deleted keys back; start this node on an empty"
+          + " directory, and the others will fill it. To restore a whole cluster from snapshots,"
+          + " run touch CHECKPOINT in each of them first";
+    }
     return "the checkpoint is older than tombstone.grace, so it could bring deleted keys back and may"
         + " not rejoin; start this node on an empty directory, and the others will fill it";
   }
@@ -140,6 +180,6 @@ public final class Restore {
 
   /** Whether this node runs on a checkpoint, and is yet to meet its original cluster. */
   public boolean isRejoining() {
-    return isUndecided && settings.rejoin;
+    return isUndecided && rejoins();
   }
 }

@@ -7,7 +7,10 @@ import io.cartwheel.cluster.ring.Load;
 import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
+import io.cartwheel.cluster.ring.RowRange;
 import io.cartwheel.cluster.ring.SharedSettings;
+import io.cartwheel.cluster.version.ByteReader;
+import io.cartwheel.cluster.version.ByteWriter;
 import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -85,6 +88,59 @@ public sealed interface Control extends Message {
    * @param wantsAnswer whether the receiver is to tell its own
    */
   record TellSettings(SharedSettings settings, boolean wantsAnswer) implements Control {}
+
+  /** What nodes say about their data directories. */
+  sealed interface OfDisk extends Control {
+    int SINCE = 3;
+  }
+
+  /** Asks which rows the receiver has lost. */
+  record AskLosses() implements OfDisk {}
+
+  /** The rows that the sender has lost with a damaged file or disk, and not yet replaced. */
+  record TellLosses(List<RowRange> ranges) implements OfDisk {}
+
+  /** Asks for the latest counter that the receiver has heard from the sender's directory. */
+  record AskCounter(long directory) implements OfDisk {}
+
+  /**
+   * The answer.
+   *
+   * @param isReplaced whether the node has had another directory since
+   */
+  record SeenCounter(DiskCounter counter, boolean isReplaced) implements OfDisk {}
+
+  /** The counter on the sender's disk. */
+  record TellCounter(DiskCounter counter) implements OfDisk {}
+
+  /**
+   * A point in the life of a data directory.
+   *
+   * @param start numbers the directory's processes, from 1
+   * @param process random, so that the same start of two copies can be told apart
+   * @param count rises with each value
+   */
+  record DiskCounter(long directory, long start, long process, long count) {
+    /** Before all values. */
+    public static DiskCounter none(long directory) {
+      return new DiskCounter(directory, 0, 0, 0);
+    }
+
+    public boolean isBefore(DiskCounter other) {
+      return count < other.count;
+    }
+
+    public static ByteWriter write(ByteWriter out, DiskCounter value) {
+      return out.writeLong(value.directory)
+          .writeLong(value.start)
+          .writeLong(value.process)
+          .writeLong(value.count);
+    }
+
+    public static DiskCounter read(ByteReader in) {
+      return new DiskCounter(in.readLong(), in.readLong(), in.readLong(), in.readLong());
+    }
+  }
 
   /**
    * How far a node is with the latest change of the keyspaces that it knows.

@@ -42,6 +42,7 @@ public final class MessageCodec {
               SiteFormats.ALL,
               SiteFormats.OF_JOINS,
               VoteFormats.ALL,
+              DiskFormats.ALL,
               ElementFormats.ALL,
               BulkFormats.ALL,
               TransactionFormats.ALL)

@@ -21,7 +21,11 @@ final class AdminServices {
   final NodeRing ring;
 
   AdminServices(
-      ControlPlane control, LocalData data, NodeServices services, MetricRegistry metrics) {
+      ControlPlane control,
+      LocalData data,
+      NodeServices services,
+      RefillWatch refill,
+      MetricRegistry metrics) {
     NodeSettings settings = control.settings;
     NodePorts ports = control.ports;
     Membership membership = control.membership;
@@ -50,7 +54,7 @@ final class AdminServices {
                 new DrainMark(control.store, ports.io()),
                 warmUp));
     this.checkpoints = new Checkpoints(data.shards.get(0), requestMillis, control::memberNames);
-    this.state = new StateCheck(control, data, services, drain, metrics);
+    this.state = new StateCheck(control, data, services, refill, drain, metrics);
     this.ring =
         new NodeRing(
             settings.clusterName(),

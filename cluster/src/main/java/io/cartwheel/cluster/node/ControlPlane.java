@@ -8,10 +8,13 @@ import io.cartwheel.cluster.membership.MemberRing;
 import io.cartwheel.cluster.membership.Membership;
 import io.cartwheel.cluster.membership.MembershipView;
 import io.cartwheel.cluster.membership.Restore;
+import io.cartwheel.cluster.membership.StartRefusedException;
 import io.cartwheel.cluster.membership.VersionStore;
 import io.cartwheel.cluster.replica.eviction.CheckpointCaches;
 import io.cartwheel.cluster.replica.rows.disk.FreeSpace;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
+import io.cartwheel.cluster.replica.salvage.LostRows;
+import io.cartwheel.cluster.replica.salvage.SalvageRecovery;
 import io.cartwheel.cluster.request.SystemDatabase;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
@@ -21,6 +24,7 @@ import io.cartwheel.cluster.version.HybridClock;
 import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Claims the data directory, and assembles what a node knows of itself and of its cluster. */
 final class ControlPlane {
@@ -29,6 +33,11 @@ final class ControlPlane {
   final HybridClock clock;
   final FreeSpace space;
   final NodeStore store;
+
+  /** What salvages have left to be replaced, as of the start; null for nothing. */
+  final @Nullable LostRows lostRows;
+
+  final Restore restore;
   final Member self;
   final Membership membership;
   final SiteView siteView;
@@ -52,9 +61,15 @@ final class ControlPlane {
             ports.io(),
             ports.control(),
             metrics);
+    SalvageRecovery.run(ports.engine());
     this.store = NodeStore.open(ports.engine(), settings.partitions(), ports.random()::nextLong);
+    this.lostRows = LostRows.read(store);
+    if (lostRows != null && lostRows.hasNoGoodCopy()) {
+      throw new StartRefusedException(
+          SalvageCheck.withoutGoodCopy(lostRows, "no other owner has a good copy"));
+    }
     VersionStore versions = new VersionStore(store, ports.build());
-    Restore restore =
+    this.restore =
         new Restore(
             settings.restore(), settings.limits().tombstoneGraceMillis(), store, ports.clock());
     this.self = self(store, restore);
@@ -64,6 +79,8 @@ final class ControlPlane {
     if (restore.isRejoining()) {
       CheckpointCaches.drop(ports.engine(), membership.view().keyspaces());
     }
+    long salvages = store.salvages();
+    metrics.register(NodeMetrics.SALVAGES, (Gauge<Long>) () -> salvages);
     metrics.register(NodeMetrics.CLOCK_AHEAD, (Gauge<Long>) this::clockAheadMillis);
     metrics.register(
         NodeMetrics.CLOCKS_WRONG, (Gauge<Integer>) () -> membership.heartbeats().clocks().wrong());
@@ -107,7 +124,7 @@ final class ControlPlane {
         new DirectoryOwner(settings.clusterName(), told.name()), ports.random()::nextLong);
     return new Member(
         told.name(),
-        restore.dataId(store.dataId()),
+        restore.dataId(store.dataId()) ^ store.idSalt(),
         told.peerAnnounce(),
         told.respAnnounce(),
         told.clusterAnnounce(),

@@ -15,6 +15,8 @@ import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.replica.rows.disk.Reclaimer;
 import io.cartwheel.cluster.replica.rows.disk.StorageMetrics;
+import io.cartwheel.cluster.replica.salvage.LostRows;
+import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.version.VectorLimit;
@@ -22,6 +24,7 @@ import io.cartwheel.storage.StorageException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Assembles a node's shards and the rows that they store. */
 final class LocalData {
@@ -68,7 +71,7 @@ final class LocalData {
         new Reclaimer(
             ports.engine(), control.space, ports.io(), ports.control(), ports.clock(), metrics);
     this.shards = shards(common);
-    this.freshness = freshness(shards, control.store);
+    this.freshness = freshness(shards, control.store, control.lostRows);
     metrics.register(NodeMetrics.NOT_CURRENT, (Gauge<Integer>) freshness::notCurrent);
     membership.heartbeats().reportSync(freshness::areAllCurrent);
     this.replica = replica(disk, shards, hints);
@@ -91,7 +94,13 @@ final class LocalData {
     return all;
   }
 
-  private ReplicaSyncState freshness(List<Shard> all, NodeStore store) {
+  private ReplicaSyncState freshness(List<Shard> all, NodeStore store, @Nullable LostRows lost) {
+    boolean isFilled = store.isFilled();
+    PartitionSet salvaged =
+        lost == null
+            ? null
+            : PartitionSet.of(
+                settings.partitions(), p -> !isFilled && lost.partitions().contains(p));
     return new ReplicaSyncState(
         all,
         membership.heartbeats().reports(),
@@ -99,7 +108,8 @@ final class LocalData {
             settings.partitions(),
             settings.timeouts().replica(),
             settings.timeouts().missedAfter(),
-            !store.isFilled()),
+            !isFilled || lost != null,
+            salvaged),
         () -> ports.io().execute(store::onFilled));
   }
 

@@ -57,7 +57,7 @@ public final class NettyNode implements AutoCloseable {
    * @param random different at every start
    * @param metrics where the node's are registered
    * @param onBroken called, perhaps several times and on any thread, when an invariant or the disk
-   *     has failed: the process must end at once, without {@link #close}
+   *     has failed: the node must end at once, without {@link #close}
    */
   public record Host(
       int loops,
@@ -223,6 +223,11 @@ public final class NettyNode implements AutoCloseable {
     node.whenReady(action);
   }
 
+  /** As {@link Node#whenRefilled}. */
+  public void whenRefilled(Runnable action) {
+    node.whenRefilled(action);
+  }
+
   /** What a front end uses; safe for all threads. */
   public Coordinator coordinator() {
     return node.coordinator();
@@ -298,6 +303,29 @@ public final class NettyNode implements AutoCloseable {
       progress = node.stopProgress();
     }
     release();
+  }
+
+  /** After a failure: from now on the node commits nothing. From any thread; returns at once. */
+  public void halt() {
+    node.halt();
+  }
+
+  /** Cuts a halted node off from its peers. From any thread but a loop's. */
+  public void disconnect() {
+    node.disconnect();
+  }
+
+  /**
+   * Frees all that a disconnected node holds, so that another can start in this process. From any
+   * thread but a loop's.
+   *
+   * @throws io.cartwheel.storage.StorageException if the engine fails while it is closed
+   */
+  public synchronized void abort() {
+    if (!closed) {
+      closed = true;
+      release();
+    }
   }
 
   private void release() {

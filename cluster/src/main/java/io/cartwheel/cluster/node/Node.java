@@ -19,6 +19,7 @@ import io.cartwheel.cluster.shard.Shards;
 import io.cartwheel.cluster.state.NodeState;
 import io.cartwheel.cluster.transport.Network;
 import io.cartwheel.cluster.version.HybridClock;
+import io.cartwheel.storage.StorageException;
 import io.cartwheel.storage.Table;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,6 +52,7 @@ public final class Node {
   private final Outbox outbox;
   private final LocalData data;
   private final NodeServices services;
+  private final DiskServices disk;
   private final AdminServices admin;
   private final Shards shards;
   private final List<Runnable> whenReady = new ArrayList<>();
@@ -62,8 +64,9 @@ public final class Node {
    *
    * @param decoder reads the front end's updates
    * @param metrics where this node's are registered
-   * @param onBroken called once, on any thread, when the disk has failed: the process must end at
-   *     once, without {@link #stop}
+   * @param onBroken called on any thread, when the disk has failed or has turned out to be an
+   *     {@linkplain io.cartwheel.cluster.membership.OldCopyException old copy}: the node must end
+   *     at once, without {@link #stop}
    * @throws io.cartwheel.cluster.membership.StartRefusedException if the settings contradict what
    *     the directory remembers
    * @throws io.cartwheel.storage.StorageException if the directory was written by other rules
@@ -78,18 +81,16 @@ public final class Node {
     this.ports = ports;
     this.control = new ControlPlane(settings, ports, this::system, metrics);
     this.outbox = new Outbox(control.ring, ports.loops());
-    this.data =
-        new LocalData(
-            control,
-            outbox,
-            metrics,
-            failure -> {
-              if (!closed) {
-                onBroken.accept(failure);
-              }
-            });
+    Consumer<Throwable> unlessClosed =
+        failure -> {
+          if (!closed) {
+            onBroken.accept(failure);
+          }
+        };
+    this.data = new LocalData(control, outbox, metrics, unlessClosed::accept);
     this.services = new NodeServices(control, data, decoder, metrics);
-    this.admin = new AdminServices(control, data, services, metrics);
+    this.disk = new DiskServices(control, data, outbox, services.system, unlessClosed);
+    this.admin = new AdminServices(control, data, services, disk.refill, metrics);
     this.shards = services.router(admin::ofShard);
     outbox.routeTo(shards, services.sites);
     data.replica.summaries().restore(settings.shared().isDurable());
@@ -108,7 +109,7 @@ public final class Node {
     boolean needsWarmUp = admin.warmUp.isNeeded();
     control.space.start();
     admin.load.start();
-    PeerEvents events = new PeerEvents(control.membership, shards);
+    PeerEvents events = new PeerEvents(control.membership, shards, disk);
     Network.Links opened =
         ports.network().open(control.self, control.clock, events, control.membership.gate());
     outbox.open(opened);
@@ -122,6 +123,7 @@ public final class Node {
               admin.drain.start(needsWarmUp);
               control.membership.start(
                   opened, new MembershipEvents(), services.maintenance.handoff);
+              disk.start();
               events.start();
             });
     shards.start();
@@ -146,6 +148,11 @@ public final class Node {
                 whenReady.add(action);
               }
             });
+  }
+
+  /** Runs {@code action} on an I/O thread once no salvaged rows are missing; from any thread. */
+  public void whenRefilled(Runnable action) {
+    ports.control().execute(() -> disk.refill.whenRefilled(action));
   }
 
   /** What a front end uses; safe for all threads. */
@@ -247,11 +254,22 @@ public final class Node {
     closed = true;
   }
 
-  private void closeLinks(Runnable stopped) {
+  /** From now on the node commits nothing, and reports no failure. From any thread. */
+  void halt() {
+    closed = true;
+    data.disk.fail(new StorageException("the node has been halted"));
+  }
+
+  /** Drops the connections to the peers; from any thread but a loop's. */
+  void disconnect() {
     outbox.close();
     if (services.sites != null) {
       services.sites.close();
     }
+  }
+
+  private void closeLinks(Runnable stopped) {
+    disconnect();
     Runnable end =
         () -> {
           closed = true;

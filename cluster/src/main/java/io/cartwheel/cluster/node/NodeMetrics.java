@@ -24,6 +24,7 @@ public final class NodeMetrics {
   static final String NOT_CURRENT = "ring.partitions.not-current";
   static final String UNSCANNED = "ring.partitions.unscanned";
   static final String WITHOUT_VOTE = "ring.partitions.without-vote";
+  static final String SALVAGES = "storage.salvages";
   static final String CONFLICTS = "conflicting.keys";
   static final String CLOCK_AHEAD = "clock.ahead.ms";
   static final String CLOCKS_WRONG = "clock.wrong.members";
@@ -41,6 +42,7 @@ public final class NodeMetrics {
           gauge(
               WITHOUT_VOTE,
               "partitions in which this node does not count for linearizable keys until it has copied both other owners"),
+          gauge(SALVAGES, "how often this data directory has been salvaged after damage"),
           gauge(
               CONFLICTS,
               "keys with siblings of which this node is the first reachable owner; the sum over all nodes"

@@ -14,6 +14,7 @@ import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.storage.StorageException;
 import io.cartwheel.storage.StorageIterator;
+import io.cartwheel.storage.UnavailableException;
 import java.util.Collection;
 import java.util.List;
 import java.util.NavigableMap;
@@ -215,12 +216,17 @@ final class NodeSnapshots implements SnapshotAdmin {
         });
   }
 
-  private static void readPage(RowSnapshot rows, Callback<byte[]> done) {
+  private void readPage(RowSnapshot rows, Callback<byte[]> done) {
     byte[] page;
     try {
       page = rows.nextPage();
     } catch (StorageException | IllegalStateException failedOrClosed) {
       done.onFailed("cannot read the snapshot: " + failedOrClosed.getMessage());
+      // As after any other read: damage must lead to a salvage, or every backup would fail here.
+      if (failedOrClosed instanceof StorageException failure
+          && !(failure instanceof UnavailableException)) {
+        parts.disk.fail(failure);
+      }
       return;
     }
     done.onDone(page);

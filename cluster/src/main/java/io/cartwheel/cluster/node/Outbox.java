@@ -12,6 +12,8 @@ import io.cartwheel.cluster.transport.Network;
 import io.cartwheel.cluster.transport.Transport;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +23,9 @@ final class Outbox {
   private final NodeName self;
   private final List<EventLoop> loops;
   private final List<Batcher> batchers = new ArrayList<>();
+
+  /** By shard; empty if the directory needs no confirmation. */
+  private final List<HeldMessages> held = new ArrayList<>();
 
   /** Set by {@link #routeTo}, because the shards are made with this outbox. */
   @SuppressWarnings("NullAway.Init")
@@ -43,6 +48,25 @@ final class Outbox {
   void routeTo(Shards shards, @Nullable Sites sites) {
     this.shards = shards;
     this.sites = sites;
+  }
+
+  /** Before the start: has the shards' messages to each peer wait for {@link #onConfirmed}. */
+  void holdUntilConfirmed() {
+    loops.forEach(loop -> held.add(new HeldMessages()));
+  }
+
+  void onConfirmed(NodeName peer) {
+    onEachShard(
+        shard -> held.get(shard).onConfirmed(peer).forEach(one -> transmit(shard, peer, one)));
+  }
+
+  void onDisconnected(NodeName peer) {
+    onEachShard(shard -> held.get(shard).onDisconnected(peer));
+  }
+
+  private void onEachShard(IntConsumer task) {
+    IntStream.range(0, held.size())
+        .forEach(shard -> loops.get(shard).execute(() -> task.accept(shard)));
   }
 
   void open(Network.Links opened) {
@@ -72,6 +96,12 @@ final class Outbox {
 
   private boolean transmit(int shard, NodeName to, Message message) {
     Network.Links opened = links;
-    return opened != null && opened.send(shard, to, message);
+    if (opened == null) {
+      return false;
+    } else if (shard != Share.CONTROL && !held.isEmpty() && held.get(shard).mustHold(to)) {
+      boolean isLinked = opened.silentNanos(to) != Long.MAX_VALUE;
+      return isLinked && held.get(shard).hold(to, message);
+    }
+    return opened.send(shard, to, message);
   }
 }

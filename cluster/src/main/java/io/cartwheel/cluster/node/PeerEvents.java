@@ -18,9 +18,11 @@ final class PeerEvents implements Transport.Listener {
 
   private final Membership membership;
   private final Shards shards;
+  private final DiskServices disk;
   private boolean started;
 
-  PeerEvents(Membership membership, Shards shards) {
+  PeerEvents(Membership membership, Shards shards, DiskServices disk) {
+    this.disk = disk;
     this.membership = membership;
     this.shards = shards;
   }
@@ -47,7 +49,9 @@ final class PeerEvents implements Transport.Listener {
     }
     membership.liveness().onHeard(from);
     // The shard tells more quickly than the message, which would be asked for all that it is.
-    if (shard == Share.CONTROL && message instanceof Control control) {
+    if (shard == Share.CONTROL && message instanceof Control.OfDisk ofDisk) {
+      onControl(() -> disk.onMessage(from, ofDisk));
+    } else if (shard == Share.CONTROL && message instanceof Control control) {
       onControl(() -> membership.onMessage(from, control));
     } else {
       shards.onMessage(shard, from, message);
@@ -78,10 +82,12 @@ final class PeerEvents implements Transport.Listener {
   @Override
   public void onConnected(Member peer) {
     onControl(() -> membership.onConnected(peer));
+    onControl(() -> disk.onConnected(peer.name()));
   }
 
   @Override
   public void onDisconnected(NodeName peer) {
     onControl(() -> membership.onDisconnected(peer));
+    onControl(() -> disk.onDisconnected(peer));
   }
 }

@@ -5,6 +5,7 @@ import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.coordinate.operation.TransactionMetrics;
 import io.cartwheel.cluster.membership.Membership;
 import io.cartwheel.cluster.membership.MembershipView;
+import io.cartwheel.cluster.replica.salvage.LostRows;
 import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
@@ -31,6 +32,7 @@ final class StateCheck implements NodeState {
   private final Membership membership;
   private final OwnSite site;
   private final LocalData data;
+  private final RefillWatch refill;
   private final DrainAdmin drain;
   private final @Nullable SiteAdmin sites;
   private final Counter blockedKeys;
@@ -41,12 +43,14 @@ final class StateCheck implements NodeState {
       ControlPlane control,
       LocalData data,
       NodeServices services,
+      RefillWatch refill,
       DrainAdmin drain,
       MetricRegistry metrics) {
     this.ring = control.ring;
     this.membership = control.membership;
     this.site = new OwnSite(control.siteView);
     this.data = data;
+    this.refill = refill;
     this.drain = drain;
     this.sites = services.sites == null ? null : services.sites.admin();
     this.blockedKeys = metrics.counter(TransactionMetrics.BLOCKED_KEYS);
@@ -102,6 +106,7 @@ final class StateCheck implements NodeState {
           when(ring.isDiskLow(ring.self()), "stores no more values: its disk is nearly full");
       case REFILLING -> when(isRefilling(), "is still fetching its data from the other nodes");
       case SCANNING -> data.replica.scan().progress();
+      case SALVAGED -> salvaged();
       case WITHOUT_VOTE ->
           counted(
               "does not count for linearizable keys in ", withoutVote.getCount(), " partitions");
@@ -186,7 +191,15 @@ final class StateCheck implements NodeState {
 
   /** The nodes of a new cluster start empty too, but have nothing to fetch. */
   private boolean isRefilling() {
-    return !data.freshness.isFilled() && hasKeys();
+    return !data.freshness.isFilled() && refill.outstanding() == null && hasKeys();
+  }
+
+  private @Nullable String salvaged() {
+    LostRows lost = refill.outstanding();
+    return lost == null
+        ? null
+        : "has salvaged %s, and refills %d partitions"
+            .formatted(String.join(", ", lost.files()), lost.partitions().size());
   }
 
   private boolean hasKeys() {

@@ -54,6 +54,16 @@ public record Promise(Kind kind, long directory, byte[] subject, byte[] details)
     return new ByteWriter().writeLong(tagOf(kind)).writeLong(-1).writeBytes(subject).finish();
   }
 
+  /** The subject of a partition's vote. */
+  public static byte[] subjectOfVote(int partition) {
+    return new ByteWriter().writeVarint(partition).finish();
+  }
+
+  /** The key under which that vote is stored. */
+  public static byte[] nameOfVote(int partition) {
+    return nameOf(Kind.VOTE, subjectOfVote(partition));
+  }
+
   @SuppressWarnings("EnumOrdinal")
   private static int tagOf(Kind kind) {
     return FIRST_TAG + kind.ordinal();

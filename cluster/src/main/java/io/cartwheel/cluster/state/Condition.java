@@ -95,6 +95,11 @@ public enum Condition {
       "Scanning",
       "scanning stored rows after a start",
       "Keep the other nodes up until that has ended."),
+  SALVAGED(
+      Severity.WARNING,
+      "Salvaged",
+      "replacing the rows of damaged files",
+      "Keep all nodes up until that has ended, and check the disk (dmesg, smartctl)."),
   WITHOUT_VOTE(
       Severity.WARNING,
       "No vote",

@@ -162,6 +162,7 @@ final class SimulatedCluster implements AutoCloseable {
     Restore.Settings restore = Restore.Settings.NONE;
     SharedSettings shared = SharedSettings.UNSPECIFIED;
 
+    Consumer<Throwable> onBroken = SimulatedCluster::broken;
     private long processes;
 
     /** On its disk, from the next start on. */
@@ -258,7 +259,7 @@ final class SimulatedCluster implements AutoCloseable {
                           network.forProcess(control, loops), siteName, siteAddress(), "")),
               decoder,
               metrics,
-              SimulatedCluster::broken);
+              onBroken);
       node.start();
     }
 

@@ -21,8 +21,8 @@ enum Excuse {
 
   /** A copy of a disk is put back that is older than the tombstone that has gone since. */
   OLD_COPY(
-      "A node that is started on a copy of its data directory older than `tombstone.grace`"
-          + " can bring deleted keys back."),
+      "A copy of a data directory that is older than `tombstone.grace` can bring deleted keys back,"
+          + " unless a peer recognizes it first."),
 
   /** A context has lost an entry, and with it the knowledge of what that covered. */
   CUT_CONTEXT(

@@ -48,6 +48,9 @@ enum Fault {
   LOST_TAIL,
   /** A node comes back with an empty disk. */
   LOST_DISK,
+  /** A range of a table becomes unreadable; once that is noticed, the node is salvaged. */
+  DAMAGED_FILE,
+
   /** A node comes back with an older copy of its disk. */
   OLD_COPY,
   /** A node stops as it should. */

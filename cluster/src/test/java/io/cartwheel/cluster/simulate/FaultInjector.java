@@ -2,6 +2,7 @@ package io.cartwheel.cluster.simulate;
 
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.kit.VirtualNetwork;
+import io.cartwheel.cluster.membership.StartRefusedException;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.TransactionMessages;
 import java.util.ArrayList;
@@ -235,6 +236,11 @@ final class FaultInjector {
       machine.ioDelayNanos = 0;
       machine.stallPercent = 0;
       machine.thaw();
+      if (machine.isRunning() && machine.disk.isDamaged()) {
+        // A scrub finds what no read has.
+        calm.disturb(0);
+        machine.kill();
+      }
       if (!machine.isRunning()) {
         start(machine);
       }
@@ -353,6 +359,12 @@ final class FaultInjector {
         after(lasts, () -> ifIn(ofSeason, () -> machine.isDiskLow = false));
       }
       case FAILED_DISK -> machine.disk.mood.fails = true;
+      case DAMAGED_FILE -> {
+        if (!machine.takesRequests() || machine.disk.isDamaged()) {
+          return;
+        }
+        machine.disk.damage();
+      }
       case PAUSE -> {
         if (!machine.isRunning() || (plan.isMild() && isAnyPaused())) {
           return;
@@ -523,7 +535,15 @@ final class FaultInjector {
 
   private void start(Machine machine) {
     log.accept(machine + " starts");
-    machine.start();
+    try {
+      machine.start();
+    } catch (StartRefusedException tooOld) {
+      log.accept(machine + " gets an empty disk: " + tooOld.getMessage());
+      counts.add(Fault.LOST_DISK);
+      machine.loseDisk();
+      pointAtSurvivors();
+      machine.start();
+    }
     watcher.onReturned(machine);
   }
 

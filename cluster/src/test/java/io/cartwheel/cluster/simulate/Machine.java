@@ -8,6 +8,7 @@ import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.format.VersionRange;
 import io.cartwheel.cluster.kit.CacheWrite;
 import io.cartwheel.cluster.kit.FakeEventLoop;
+import io.cartwheel.cluster.kit.Salvages;
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.membership.Build;
@@ -208,6 +209,9 @@ final class Machine {
     return heldNanos + (frozen ? around.time.monotonicNanos() - frozenSinceNanos : 0);
   }
 
+  /**
+   * @throws StartRefusedException if the disk is a copy that is too old to rejoin
+   */
   void start() {
     process++;
     startedNanos = around.time.monotonicNanos();
@@ -223,9 +227,15 @@ final class Machine {
       loops.add(loop);
     }
     control = newLoop();
+    if (disk.isDamaged()) {
+      List<byte[]> hints = hints();
+      disk.salvage();
+      around.oracle.onSalvaged(index, keysOfForgotten(hints));
+    }
     engine = disk.open(this::hold);
 
     try {
+      Salvages.acceptLoss(engine);
       startInstalled();
     } catch (StorageException failed) {
       engine.abandon();
@@ -244,6 +254,10 @@ final class Machine {
     try {
       startNode();
     } catch (StartRefusedException refused) {
+      if (refused.getMessage().contains("is an old copy")) {
+        engine.abandon();
+        throw refused;
+      }
       releases.onRefused(this, refused.getMessage());
       startNode();
     }

@@ -174,6 +174,11 @@ final class Oracle {
     forgotten.onRestored(ageNanos);
   }
 
+  /** A salvage has removed rows, and perhaps the hints of these keys. */
+  void onSalvaged(int node, Set<String> hinted) {
+    copies.onLost(node, false, hinted);
+  }
+
   /** A client's write is acknowledged. */
   void onAcknowledged(Request request) {
     for (Write write : request.writes) {

@@ -153,6 +153,7 @@ record Plan(
 
   private static final int STALLS_ONE_IN = 5;
   private static final int FILLS_ONE_IN = 6;
+  private static final int DAMAGES_ONE_IN = 6;
   private static final int MOVES_ONE_IN = 5;
   private static final int COLLECTIONS_ONE_IN = 5;
   private static final int COUNTERS_ONE_IN = 10;
@@ -196,7 +197,12 @@ record Plan(
   /** The faults that a command can ask for. */
   static Set<Fault> injectable() {
     Set<Fault> all =
-        EnumSet.of(Fault.SLOW_LINK, Fault.UNMERGED, Fault.STALLED_ENGINE, Fault.LOW_DISK);
+        EnumSet.of(
+            Fault.SLOW_LINK,
+            Fault.UNMERGED,
+            Fault.STALLED_ENGINE,
+            Fault.LOW_DISK,
+            Fault.DAMAGED_FILE);
     all.addAll(DRAWN);
     return all;
   }
@@ -239,6 +245,10 @@ record Plan(
     SplittableRandom filling = new SplittableRandom(seed ^ 0x4cf5_ad43_2745_937fL);
     if (!calm && !mild && filling.nextInt(FILLS_ONE_IN) == 0) {
       faults.add(Fault.LOW_DISK);
+    }
+    SplittableRandom damaging = new SplittableRandom(seed ^ 0x7137_4491_23ef_65cdL);
+    if (!calm && !mild && damaging.nextInt(DAMAGES_ONE_IN) == 0) {
+      faults.add(Fault.DAMAGED_FILE);
     }
     SplittableRandom moving = new SplittableRandom(seed ^ 0x2545_f491_4f6c_dd1dL);
     boolean moves = (moving.nextInt(MOVES_ONE_IN) == 0 || given.moves) && !calm && !mild;

@@ -1,7 +1,12 @@
 package io.cartwheel.cluster.simulate;
 
+import io.cartwheel.cluster.kit.Salvages;
 import io.cartwheel.cluster.kit.SimulatedTime;
+import io.cartwheel.cluster.replica.rows.disk.NodeStore;
+import io.cartwheel.cluster.replica.salvage.SalvageRecovery;
+import io.cartwheel.storage.Damage;
 import io.cartwheel.storage.Durability;
+import io.cartwheel.storage.KeyRange;
 import io.cartwheel.storage.StorageEngine;
 import io.cartwheel.storage.StorageException;
 import io.cartwheel.storage.StorageIterator;
@@ -73,6 +78,12 @@ final class SimulatedDisk {
 
   /** The state before each batch that has not been synced, oldest first. */
   private final List<List<Undo>> unsynced = new ArrayList<>();
+
+  /** What cannot be read; null if the disk is sound. */
+  private Damage.Loss damage;
+
+  /** Set during a salvage, whose writes the observer sees as one loss. */
+  private boolean isSalvaging;
 
   private record Undo(String table, byte[] key, byte[] before) {}
 
@@ -150,7 +161,52 @@ final class SimulatedDisk {
     log.discard();
   }
 
+  /** Makes the range between two stored keys unreadable, mostly of rows or of indexes. */
+  void damage() {
+    List<Table> tables =
+        List.of(
+            NodeStore.ROWS,
+            NodeStore.ROWS,
+            NodeStore.ROWS,
+            NodeStore.PAGES,
+            NodeStore.HINTS,
+            NodeStore.EXPIRIES);
+    Table table = tables.get(random.nextInt(tables.size()));
+    List<byte[]> keys = List.copyOf(table(table).keySet());
+    KeyRange range = KeyRange.ALL;
+    if (!keys.isEmpty() && random.nextInt(5) > 0) {
+      int first = random.nextInt(keys.size());
+      int last = Math.min(keys.size() - 1, first + random.nextInt(1 + keys.size() / 3));
+      range = KeyRange.closed(keys.get(first), keys.get(last));
+    }
+    damage = new Damage.Loss(table, range);
+  }
+
+  boolean isDamaged() {
+    return damage != null;
+  }
+
+  /** Removes the unreadable range; no process may be running. */
+  void salvage() {
+    Damage.Loss lost = damage;
+    damage = null;
+    isSalvaging = true;
+    try (Engine engine = open(nanos -> {})) {
+      Salvages.lose(engine, lost.table(), lost.range());
+      SalvageRecovery.run(engine);
+    }
+    isSalvaging = false;
+    observer.onLost(Excuse.LOST_DISK);
+  }
+
+  private void requireReadable(Table table, byte[] key) {
+    if (damage != null && damage.table().equals(table) && damage.range().contains(key)) {
+      throw new StorageException("block checksum mismatch");
+    }
+  }
+
   void lose() {
+    damage = null;
     contents = empty();
     unsynced.clear();
     observer.onLost(Excuse.LOST_DISK);
@@ -163,6 +219,7 @@ final class SimulatedDisk {
   }
 
   void restore(Copy copy) {
+    damage = null;
     contents = copyOf(copy.contents);
     unsynced.clear();
     observer.onLost(Excuse.LOST_DISK);
@@ -210,6 +267,7 @@ final class SimulatedDisk {
     @Override
     public byte[] get(Table table, byte[] key) {
       requireOpen();
+      requireReadable(table, key);
       byte[] found = log.get(table, key);
       if (!Arrays.equals(found, row(table, key))) {
         throw new Violation("the log has another row in " + table + " than was written");
@@ -224,6 +282,7 @@ final class SimulatedDisk {
         counts.add(Fault.COLD_READ);
         return COLD;
       }
+      requireReadable(table, key);
       return row(table, key);
     }
 
@@ -238,7 +297,7 @@ final class SimulatedDisk {
       SortedMap<byte[], byte[]> range = table(table);
       range = from == null ? range : range.tailMap(from);
       range = to == null ? range : range.headMap(to);
-      return new Walk(new TreeMap<>(range).entrySet().iterator());
+      return new Walk(table, new TreeMap<>(range).entrySet().iterator());
     }
 
     @Override
@@ -249,7 +308,7 @@ final class SimulatedDisk {
     @Override
     public void write(WriteBatch batch, Durability durability) {
       requireOpen();
-      boolean fails = mood.fails;
+      boolean fails = mood.fails && !isSalvaging;
       if (!fails || random.nextBoolean()) {
         apply(batch.operations());
         log.write(batch.operations(), fails ? Durability.BUFFERED : durability);
@@ -279,13 +338,15 @@ final class SimulatedDisk {
 
     private void apply(List<WriteBatch.Operation> operations) {
       List<Undo> undo = new ArrayList<>(operations.size());
-      observer.onBatch();
+      if (!isSalvaging) {
+        observer.onBatch();
+      }
       PackedChanges packed = new PackedChanges(SimulatedDisk.this, operations);
       for (WriteBatch.Operation operation : operations) {
         byte[] key = operation.key();
         TreeMap<byte[], byte[]> table = table(operation.table());
         byte[] before = table.get(key);
-        if (!packed.hides(operation)) {
+        if (!isSalvaging && !packed.hides(operation)) {
           observer.onWrite(operation.table(), key, before, operation.value());
         }
         undo.add(new Undo(operation.table().name(), key, before));
@@ -296,9 +357,11 @@ final class SimulatedDisk {
         }
       }
       unsynced.add(undo);
-      packed.report(observer, counts);
-      OrphanMarks.check(SimulatedDisk.this, operations);
-      observer.onApplied();
+      if (!isSalvaging) {
+        packed.report(observer, counts);
+        OrphanMarks.check(SimulatedDisk.this, operations);
+        observer.onApplied();
+      }
     }
 
     @Override
@@ -337,17 +400,22 @@ final class SimulatedDisk {
     }
   }
 
-  private static final class Walk implements StorageIterator {
+  private final class Walk implements StorageIterator {
+    private final Table table;
     private final Iterator<Map.Entry<byte[], byte[]>> entries;
     private Map.Entry<byte[], byte[]> present;
 
-    Walk(Iterator<Map.Entry<byte[], byte[]>> entries) {
+    Walk(Table table, Iterator<Map.Entry<byte[], byte[]>> entries) {
+      this.table = table;
       this.entries = entries;
     }
 
     @Override
     public boolean next() {
       present = entries.hasNext() ? entries.next() : null;
+      if (present != null) {
+        requireReadable(table, present.getKey());
+      }
       return present != null;
     }
 

@@ -26,9 +26,11 @@ public final class Cli {
 
   private static final int HELP_COLUMNS = 100;
 
+  /** What the subcommands do with the settings of a node on this machine. */
+  public record NodeActions(NodeStarter starter, SettingsCheck check, Salvager salvager) {}
+
   private final Class<?> main;
-  private final NodeStarter starter;
-  private final SettingsCheck check;
+  private final NodeActions node;
   private final ScratchNode.Starter scratch;
   private final Supplier<Set<String>> clusterWideSettings;
 
@@ -38,27 +40,26 @@ public final class Cli {
    */
   public Cli(
       Class<?> main,
-      NodeStarter starter,
-      SettingsCheck check,
+      NodeActions node,
       ScratchNode.Starter scratch,
       Supplier<Set<String>> clusterWideSettings) {
     this.clusterWideSettings = clusterWideSettings;
     this.main = main;
-    this.starter = starter;
-    this.check = check;
+    this.node = node;
     this.scratch = scratch;
   }
 
   /** In the order of the help text. */
   private List<Callable<Integer>> subcommands() {
     return List.of(
-        new ServerCommand(starter, check),
+        new ServerCommand(node.starter, node.check),
         new LocalCommand(main),
         new RingCommand(),
         new ImportCommand(scratch),
         new ExportCommand(),
         new BackupCommand(),
         new RestoreCommand(),
+        new SalvageCommand(node.salvager),
         new DoctorCommand(clusterWideSettings),
         new CompletionCommand(this::everything),
         new ManPageCommand(this::everything));
@@ -88,7 +89,8 @@ public final class Cli {
       return UserError.USAGE;
     }
     List<String> rest = args.subList(1, args.size());
-    if (args.get(0).equals("server") && new ServerCommand(starter, check).startIfPlain(rest)) {
+    if (args.get(0).equals("server")
+        && new ServerCommand(node.starter, node.check).startIfPlain(rest)) {
       return 0;
     }
     String first = args.get(0);

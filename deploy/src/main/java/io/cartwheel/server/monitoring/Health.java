@@ -46,6 +46,16 @@ public final class Health implements NodeState {
         "/health/ready", Access.PUBLIC, Handler.immediate(request -> answer(node.unreadyReason())));
   }
 
+  /** For a process whose node is stopped for a salvage: it is live, and can do nothing else. */
+  public static Handler whileSalvaging() {
+    return Handler.immediate(
+        request ->
+            answer(
+                request.path().equals("/health/live")
+                    ? null
+                    : "the node is salvaging damaged files"));
+  }
+
   /** The ports for clients are open. */
   public void onStarted() {
     started = true;

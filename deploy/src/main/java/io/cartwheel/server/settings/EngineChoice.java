@@ -158,6 +158,31 @@ public final class EngineChoice {
                 rule(byPrefix)));
   }
 
+  /** One of a node's engines, with the directory and the tables that it has by itself. */
+  public record Part(
+      StorageEngineProvider provider,
+      Path directory,
+      List<Table> tables,
+      Map<String, String> settings) {
+    public boolean has(Table table) {
+      return tables.contains(table);
+    }
+  }
+
+  /** What {@link #open} puts together; the first has all tables. */
+  public List<Part> parts(
+      @Nullable Path plugins, Path directory, List<Table> tables, int filesEach) {
+    return names.stream()
+        .map(
+            name ->
+                new Part(
+                    provider(plugins, name),
+                    names.size() == 1 ? directory : DividedEngine.directoryOf(directory, name),
+                    name.equals(names.get(0)) ? tables : List.of(NodeStore.ROWS),
+                    settingsOf(name, filesEach)))
+        .toList();
+  }
+
   /** As {@link StorageEngineProvider#openUnconverted}. */
   private @Nullable StorageEngine openUnconverted(
       List<Division.Source> sources, Path directory, List<Table> tables, Keyspaces keyspaces) {

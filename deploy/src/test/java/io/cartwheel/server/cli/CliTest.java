@@ -243,8 +243,10 @@ class CliTest {
       Cli cli =
           new Cli(
               CliTest.class,
-              (file, overrides) -> started.add(file + " " + overrides),
-              (file, overrides) -> List.of("about " + file),
+              new Cli.NodeActions(
+                  (file, overrides) -> started.add(file + " " + overrides),
+                  (file, overrides) -> List.of("about " + file),
+                  (file, overrides, mode, isDryRun) -> Salvager.Result.NOTHING),
               settings -> () -> {},
               Set::of);
       return new Ended(cli.run(words), out.toString(UTF_8), err.toString(UTF_8));

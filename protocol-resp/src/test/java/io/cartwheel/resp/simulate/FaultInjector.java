@@ -1,8 +1,11 @@
 package io.cartwheel.resp.simulate;
 
+import io.cartwheel.cluster.kit.Salvages;
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.replica.rows.disk.NodeStore;
+import io.cartwheel.storage.KeyRange;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -165,8 +168,15 @@ final class FaultInjector {
 
   private Runnable loseDisk(SimulatedNode victim) {
     Runnable restart = kill(List.of(victim));
-    victim.disk().erase();
-    simulation.count("lost disks");
+    if (random.nextInt(3) > 0) {
+      victim.disk().erase();
+      simulation.count("lost disks");
+    } else {
+      byte[] from = {(byte) random.nextInt(0x80)};
+      KeyRange range = new KeyRange(from, new byte[] {(byte) random.nextInt(0x80, 0x100)});
+      Salvages.lose(victim.disk(), random.nextInt(3) > 0 ? NodeStore.ROWS : NodeStore.PAGES, range);
+      simulation.count("salvages");
+    }
     return restart;
   }
 

@@ -4,9 +4,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.kit.DiskImage;
+import io.cartwheel.cluster.kit.Salvages;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.node.NodeProbe;
+import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.ring.Consistency;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.StorageKey;
+import io.cartwheel.storage.KeyRange;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -198,6 +205,28 @@ class LinearizableRulesTest extends LinearizableScenario {
     kill(a);
     c.start();
     loseDisk(b);
+    assertNextPushSeesIt();
+  }
+
+  @Test
+  void salvagedOwner_doesNotCount() {
+    pushWithout(c);
+    kill(a);
+    c.start();
+    byte[] head = StorageKey.bytesOf(new Key(key.getBytes(StandardCharsets.UTF_8)));
+    restart(disk -> Salvages.lose(disk, NodeStore.ROWS, KeyRange.closed(head, head)), b);
+    assertNextPushSeesIt();
+  }
+
+  @Test
+  void ownerOnAnOldSnapshot_doesNotCount() {
+    DiskImage snapshot = DiskImage.of(b.disk());
+    pushWithout(c);
+    c.start();
+    simulation.time.advanceMillis(3_000);
+    kill(a);
+    restart(snapshot::restoreTo, b);
+    simulation.time.advanceMillis(2_000);
     assertNextPushSeesIt();
   }
 

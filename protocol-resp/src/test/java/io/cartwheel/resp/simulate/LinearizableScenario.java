@@ -152,7 +152,7 @@ abstract class LinearizableScenario {
     restart(VolatileDisk::erase, node);
   }
 
-  private void restart(Consumer<VolatileDisk> damage, SimulatedNode... nodes) {
+  void restart(Consumer<VolatileDisk> damage, SimulatedNode... nodes) {
     kill(nodes);
     for (SimulatedNode node : nodes) {
       damage.accept(node.disk());

@@ -8,6 +8,7 @@ import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.kit.FakeEventLoop;
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.kit.VirtualNetwork;
+import io.cartwheel.cluster.membership.OldCopyException;
 import io.cartwheel.cluster.node.Node;
 import io.cartwheel.cluster.node.NodePorts;
 import io.cartwheel.cluster.node.NodeSettings;
@@ -40,6 +41,7 @@ import org.jspecify.annotations.Nullable;
 /** A machine with its disk, on which a server process comes and goes. */
 final class SimulatedNode {
   private static final int PARTITIONS = 16;
+  private static final long RESTART_NANOS = 100_000_000;
   private static final long PURGE_MILLIS = 6_000;
   private static final Keyspaces KEYSPACES =
       new Keyspaces(
@@ -217,7 +219,11 @@ final class SimulatedNode {
             commands.updates(),
             metrics,
             cause -> {
-              throw new AssertionError(name + " has stopped itself", cause);
+              if (!(cause instanceof OldCopyException)) {
+                throw new AssertionError(name + " has stopped itself", cause);
+              }
+              kill();
+              time.after(RESTART_NANOS, this::start);
             });
     node.start();
     ServerFacts facts =

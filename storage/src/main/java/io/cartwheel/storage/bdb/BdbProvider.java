@@ -3,9 +3,11 @@ package io.cartwheel.storage.bdb;
 import com.sleepycat.je.DatabaseException;
 import io.cartwheel.storage.BackingStore;
 import io.cartwheel.storage.GuardedStore;
+import io.cartwheel.storage.Salvage;
 import io.cartwheel.storage.Table;
 import io.cartwheel.storage.log.LogSettings;
 import io.cartwheel.storage.log.LoggedProvider;
+import io.cartwheel.storage.salvage.CopySalvage;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -43,5 +45,11 @@ public final class BdbProvider extends LoggedProvider {
         new GuardedStore.Kind(NAME, FORMAT_VERSION, DatabaseException.class, opener),
         directory,
         List.copyOf(tables));
+  }
+
+  @Override
+  public Salvage salvage(
+      Path directory, List<Table> tables, Map<String, String> settings, Salvage.Mode mode) {
+    return CopySalvage.of(directory, tables, path -> openBehindLog(path, tables, settings));
   }
 }

@@ -47,6 +47,11 @@ public final class DividedEngine {
     return LoggedEngine.open(store, path, tables, log);
   }
 
+  /** The data directory of one of the engines. */
+  public static Path directoryOf(Path path, String engine) {
+    return path.resolve("data").resolve(engine);
+  }
+
   private static LogSettings logSettings(Division.Source first) {
     Map<String, String> ofLog = new TreeMap<>(first.settings());
     ofLog.keySet().retainAll(LogSettings.NAMES);
@@ -61,7 +66,7 @@ public final class DividedEngine {
     try {
       boolean isMade = Rule.check(directory, division);
       for (Division.Source source : division.engines()) {
-        Path own = data.resolve(source.name());
+        Path own = directoryOf(directory.path(), source.name());
         if (isMade && !Files.isDirectory(own)) {
           // Created anew it would be empty, and the node would not know what it has lost.
           throw new IOException(own + " is missing");

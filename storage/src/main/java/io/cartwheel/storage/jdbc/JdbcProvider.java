@@ -2,9 +2,12 @@ package io.cartwheel.storage.jdbc;
 
 import io.cartwheel.storage.BackingStore;
 import io.cartwheel.storage.GuardedStore;
+import io.cartwheel.storage.Salvage;
+import io.cartwheel.storage.StorageException;
 import io.cartwheel.storage.Table;
 import io.cartwheel.storage.log.LogSettings;
 import io.cartwheel.storage.log.LoggedProvider;
+import io.cartwheel.storage.salvage.CopySalvage;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -45,5 +48,14 @@ public final class JdbcProvider extends LoggedProvider {
         new GuardedStore.Kind(NAME, FORMAT_VERSION, DatabaseFailure.class, opener, copies),
         directory,
         List.copyOf(tables));
+  }
+
+  @Override
+  public Salvage salvage(
+      Path directory, List<Table> tables, Map<String, String> settings, Salvage.Mode mode) {
+    if (!JdbcSettings.of(settings).isFile()) {
+      throw new StorageException("the rows are on a database server; repair it with its own tools");
+    }
+    return CopySalvage.of(directory, tables, path -> openBehindLog(path, tables, settings));
   }
 }

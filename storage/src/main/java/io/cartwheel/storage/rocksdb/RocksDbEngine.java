@@ -6,6 +6,7 @@ import io.cartwheel.storage.DiskFullException;
 import io.cartwheel.storage.DiskUsage;
 import io.cartwheel.storage.Durability;
 import io.cartwheel.storage.Gate;
+import io.cartwheel.storage.KeyRange;
 import io.cartwheel.storage.StorageEngine;
 import io.cartwheel.storage.StorageException;
 import io.cartwheel.storage.StorageIterator;
@@ -276,6 +277,18 @@ final class RocksDbEngine implements StorageEngine {
         // too.
         db.ingestExternalFile(handle, List.of(file), options.setMoveFiles(false));
       }
+    }
+  }
+
+  /** Deletes all versions of the keys in a range; durable after a {@link #flush}. */
+  void deleteRange(Table table, KeyRange range) {
+    gate.enter();
+    try {
+      db.deleteRange(handle(table), unlogged, range.from(), range.to());
+    } catch (RocksDBException e) {
+      throw gate.breakDown(e);
+    } finally {
+      gate.leave();
     }
   }
 

@@ -2,6 +2,7 @@ package io.cartwheel.storage.rocksdb;
 
 import io.cartwheel.storage.BackingStore;
 import io.cartwheel.storage.DataDirectory;
+import io.cartwheel.storage.Salvage;
 import io.cartwheel.storage.StorageEngine;
 import io.cartwheel.storage.StorageEngineProvider;
 import io.cartwheel.storage.Table;
@@ -10,6 +11,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
@@ -80,6 +83,21 @@ public final class RocksDbProvider implements StorageEngineProvider {
       // The regular opening tells damage from absence.
       return List.of();
     }
+  }
+
+  @Override
+  public boolean isDamage(Throwable failure) {
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+        .anyMatch(cause -> cause instanceof RocksDBException e && TableFile.isDamage(e));
+  }
+
+  @Override
+  public Salvage salvage(
+      Path directory, List<Table> tables, Map<String, String> settings, Salvage.Mode mode) {
+    RocksDbSettings checked = RocksDbSettings.of(settings);
+    DataDirectory owned =
+        DataDirectory.openUnconverted(directory, RocksDbEngine.NAME, RocksDbEngine.FORMAT_VERSION);
+    return new RocksDbSalvage(owned, List.copyOf(tables), checked).run(mode);
   }
 
   @Override

@@ -149,6 +149,10 @@ final class RocksDbSpace {
     try {
       return call.run();
     } catch (RocksDBException e) {
+      if (TableFile.isDamage(e)) {
+        // A compaction that has met damage makes RocksDB refuse all writes.
+        throw gate.breakDown(e);
+      }
       throw isDiskFull(e) ? new DiskFullException(directory.path(), e) : gate.failedRead(e);
     } finally {
       gate.leave();

@@ -87,20 +87,24 @@ final class IndexRoot {
       Orphans.mark(batch, key, !isMarked);
     }
     if (hasHead || !index.isVacant() || index.abandonedPages() > 0 || journal != null) {
-      ByteWriter out =
-          new ByteWriter(index.tree().rootBytes() + Byte.MAX_VALUE)
-              .writeVarint((hasHead ? HAS_HEAD : 0) | (journal == null ? 0 : HAS_JOURNAL));
-      index.write(out);
-      if (journal != null) {
-        journal.write(out);
-      }
-      byte[] root = out.toByteArray();
+      byte[] root = encode(hasHead, index, journal);
       pages.write(batch, 0, root);
       stored.onWritten(key);
       cache(root);
     } else {
       delete(batch);
     }
+  }
+
+  static byte[] encode(boolean hasHead, ElementIndex index, PageJournal.@Nullable Range journal) {
+    ByteWriter out =
+        new ByteWriter(index.tree().rootBytes() + Byte.MAX_VALUE)
+            .writeVarint((hasHead ? HAS_HEAD : 0) | (journal == null ? 0 : HAS_JOURNAL));
+    index.write(out);
+    if (journal != null) {
+      journal.write(out);
+    }
+    return out.toByteArray();
   }
 
   /** Adds the deletion of the root to the commit. */

@@ -88,6 +88,10 @@ final class PageFile implements Pages {
   }
 
   byte[] placeOf(long number) {
+    return placeOf(place, number);
+  }
+
+  static byte[] placeOf(byte[] place, long number) {
     return ByteBuffer.allocate(place.length + Long.BYTES).put(place).putLong(number).array();
   }
 

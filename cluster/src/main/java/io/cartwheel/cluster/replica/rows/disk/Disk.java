@@ -204,7 +204,21 @@ public final class Disk {
     on(io, work, loop, then);
   }
 
-  /** The same on one of the {@link #readThreads}, where it holds up no sync and no walk. */
+  /** Runs a task on an I/O thread, once; a failure of the engine breaks the disk. */
+  public void execute(Runnable task) {
+    io.execute(
+        () -> {
+          try {
+            task.run();
+          } catch (StorageException failure) {
+            fail(failure);
+          }
+        });
+  }
+
+  /**
+   * As {@link #onIo}, on one of the {@link #readThreads}, where it holds up no sync and no walk.
+   */
   public <T> void onReader(DiskWork<T> work, EventLoop loop, Consumer<T> then) {
     on(readers, work, loop, then);
   }
@@ -417,6 +431,11 @@ public final class Disk {
   /** Whether a commit is on the disk by now. */
   public boolean isSynced(long commit) {
     return commit <= syncedUpTo.get();
+  }
+
+  /** The number of the last commit that is on the disk. */
+  public long syncedCommits() {
+    return syncedUpTo.get();
   }
 
   /** Whether a row is waiting that must be on the disk within a second. */

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class NodeStore implements Memory {
   public static final Table ROWS = new Table("rows");
-  static final Table META = new Table("meta");
+  public static final Table META = new Table("meta");
 
   /** Which rows are kept for which other nodes. */
   public static final Table HINTS = new Table("hints");
@@ -63,6 +63,11 @@ public final class NodeStore implements Memory {
 
   /** Stored once the node's replicas have held all they should. */
   private static final String FILLED = "filled";
+
+  /** Mixed into the directory's id, after a salvage that has lost promises. */
+  private static final String ID_SALT = "id-salt";
+
+  private static final String SALVAGES = "salvages";
 
   private static final byte[] YES = {1};
   private static final Logger log = LoggerFactory.getLogger(NodeStore.class);
@@ -127,7 +132,7 @@ public final class NodeStore implements Memory {
   }
 
   /** What a directory remembers, without any check or change; for reading before {@link #open}. */
-  public static Memory peek(StorageEngine engine) {
+  public static NodeStore peek(StorageEngine engine) {
     return new NodeStore(engine, 0);
   }
 
@@ -187,6 +192,40 @@ public final class NodeStore implements Memory {
       // finds out.
       log.warn("cannot remember that all rows are here: {}", failed.getMessage());
     }
+  }
+
+  /** Adds to a batch that the replicas no longer hold all they should. */
+  public void markUnfilled(WriteBatch batch) {
+    batch.delete(META, FILLED.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** 0 in a new directory. */
+  public int storedPartitions() {
+    return (int) numberOrZero(IDENTITY_PREFIX + "partitions");
+  }
+
+  /** Adds to a batch that the peers are to take this directory for another one. */
+  public void renewId(WriteBatch batch, long random) {
+    put(batch, ID_SALT, bytes(random));
+  }
+
+  /** What {@link #renewId} has last been given; 0 if it has never been called. */
+  public long idSalt() {
+    return numberOrZero(ID_SALT);
+  }
+
+  /** How often this directory has been salvaged. */
+  public long salvages() {
+    return numberOrZero(SALVAGES);
+  }
+
+  public void countSalvage(WriteBatch batch) {
+    put(batch, SALVAGES, bytes(salvages() + 1));
+  }
+
+  private long numberOrZero(String name) {
+    byte[] stored = get(name);
+    return stored == null ? 0 : number(name, stored);
   }
 
   private void check(String name, long ours, String oursIs) {

@@ -1,7 +1,9 @@
 package io.cartwheel.cluster.replica.rows.disk;
 
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.RowRange;
 import io.cartwheel.cluster.ring.StorageKey;
+import io.cartwheel.storage.KeyRange;
 import io.cartwheel.storage.StorageIterator;
 import io.cartwheel.storage.WriteBatch;
 import java.nio.ByteBuffer;
@@ -37,6 +39,22 @@ public final class Orphans {
       }
     }
     return keys;
+  }
+
+  /** Removes the marks of all keys in a range. */
+  public static void unmarkAll(BulkWriter writer, RowRange keys) {
+    writer.deleteRange(NodeStore.PAGES, markAt(keys.from()), markAt(keys.to()));
+  }
+
+  /** The keys whose marks would lie in a range of the table. */
+  public static RowRange keysMarkedIn(KeyRange marks) {
+    return RowRange.of(keyAt(marks.from()), keyAt(marks.to()));
+  }
+
+  private static byte[] keyAt(byte[] bound) {
+    return Arrays.compareUnsigned(bound, PREFIX) < 0
+        ? new byte[0]
+        : Arrays.copyOfRange(bound, PREFIX.length, bound.length);
   }
 
   private static byte[] markAt(StorageKey storageKey) {

@@ -1,0 +1,109 @@
+package io.cartwheel.storage;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.Comparator;
+import java.util.stream.Stream;
+
+/**
+ * Where a {@link Salvage} keeps its files in a data directory, and how they replace the engine's. A
+ * crash at any point leaves either the damaged files or the complete copy in effect.
+ *
+ * <pre>
+ * salvage/         the copy, while it is being made
+ * data.salvaged/   the committed copy, until the next opening renames it to data/
+ * damaged/N/       what was data/ before salvage number N
+ * </pre>
+ */
+public final class SalvageFiles {
+  private static final String DATA = "data";
+  private static final String STAGE = "salvage";
+  private static final String COMMITTED = "data.salvaged";
+  private static final String SET_ASIDE = "damaged";
+
+  /** Beyond the copy: for the engine's small files, and for the log's replay afterwards. */
+  private static final long SPARE_BYTES = 16 << 20;
+
+  private SalvageFiles() {}
+
+  /**
+   * An absent path for the copy's data directory. The caller has locked the damaged one.
+   *
+   * @param neededBytes about how much the copy will add to the disk
+   * @throws IOException also if the disk has too little free space
+   */
+  public static Path stage(Path directory, long neededBytes) throws IOException {
+    deleteTree(directory.resolve(STAGE));
+    long freeBytes = Files.getFileStore(directory).getUsableSpace();
+    if (freeBytes < neededBytes + SPARE_BYTES) {
+      throw new IOException(
+          "it needs %d MiB of free space, and the disk has %d"
+              .formatted((neededBytes + SPARE_BYTES) >> 20, freeBytes >> 20));
+    }
+    return directory.resolve(STAGE);
+  }
+
+  /** Deletes an unfinished copy, as far as that is possible. */
+  public static void discardStage(Path directory) {
+    try {
+      deleteTree(directory.resolve(STAGE));
+    } catch (IOException e) {
+      // Nothing reads it, and the next salvage deletes it.
+    }
+  }
+
+  static void commit(Path directory) throws IOException {
+    move(directory.resolve(STAGE).resolve(DATA), directory.resolve(COMMITTED));
+  }
+
+  /** Puts a committed copy in place, if there is one. The caller has locked the directory. */
+  static void install(Path directory) throws IOException {
+    Path data = directory.resolve(DATA);
+    if (!Files.exists(directory.resolve(COMMITTED))) {
+      return;
+    }
+    if (Files.exists(data)) {
+      Path all = Files.createDirectories(setAside(directory));
+      int number = 1;
+      while (Files.exists(all.resolve(Integer.toString(number)))) {
+        number++;
+      }
+      move(data, all.resolve(Integer.toString(number)));
+    }
+    move(directory.resolve(COMMITTED), data);
+  }
+
+  /** Where the files are that salvages have replaced; absent if there are none. */
+  public static Path setAside(Path directory) {
+    return directory.resolve(SET_ASIDE);
+  }
+
+  /** Deletes a directory with all that is in it, if it exists. */
+  public static void deleteTree(Path root) throws IOException {
+    if (Files.exists(root)) {
+      try (Stream<Path> files = Files.walk(root)) {
+        for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+          Files.deleteIfExists(file);
+        }
+      }
+    }
+  }
+
+  /** Makes a file's contents, or the names in a directory, durable. */
+  public static void sync(Path path) throws IOException {
+    try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
+      channel.force(true);
+    }
+  }
+
+  private static void move(Path from, Path to) throws IOException {
+    sync(from);
+    Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+    sync(to.resolveSibling("."));
+    sync(from.resolveSibling("."));
+  }
+}

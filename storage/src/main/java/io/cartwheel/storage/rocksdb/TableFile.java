@@ -1,0 +1,93 @@
+package io.cartwheel.storage.rocksdb;
+
+import io.cartwheel.storage.KeyRange;
+import io.cartwheel.storage.Table;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.BloomFilter;
+import org.rocksdb.Cache;
+import org.rocksdb.Filter;
+import org.rocksdb.LRUCache;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileReader;
+import org.rocksdb.Status;
+
+/**
+ * A table file, as the manifest describes it.
+ *
+ * @param family the id of its column family
+ */
+record TableFile(Path path, Table table, int family, int level, long sizeBytes, KeyRange keys) {
+  static final String SUFFIX = ".sst";
+
+  private static final long CHECK_CACHE_BYTES = 1 << 20;
+
+  /** What a check of all its blocks finds. */
+  enum Health {
+    /** Every checksum is right. */
+    SOUND,
+    /** It opens, but some blocks of rows, of the index or of the filter are bad. */
+    BAD_BLOCKS,
+    /** It is missing, has another size, or lacks what leads to its blocks. */
+    UNREADABLE
+  }
+
+  /** Whether an error tells of a bad or missing file, rather than of a full disk or a limit. */
+  static boolean isDamage(RocksDBException e) {
+    Status.Code code = e.getStatus() == null ? null : e.getStatus().getCode();
+    String text = String.valueOf(e.getMessage());
+    return code == Status.Code.Corruption
+        || (code == Status.Code.IOError
+            && text.contains(SUFFIX)
+            && (text.contains("No such file")
+                || (text.contains("pread") && text.contains("Input/output error"))));
+  }
+
+  static long numberOf(Path file) {
+    String name = String.valueOf(file.getFileName());
+    return Long.parseLong(name.substring(0, name.length() - SUFFIX.length()));
+  }
+
+  /** Reads blocks only when they are needed, and no filter, so that little can fail the opening. */
+  static BlockBasedTableConfig lazyFormat() {
+    return new BlockBasedTableConfig().setNoBlockCache(true);
+  }
+
+  long number() {
+    return numberOf(path);
+  }
+
+  /** Reads the whole file. */
+  Health check() throws RocksDBException {
+    if (!Files.exists(path) || path.toFile().length() != sizeBytes) {
+      return Health.UNREADABLE;
+    }
+    // Only an opening with a cache and a filter reads all partitions of the filter.
+    try (Cache cache = new LRUCache(CHECK_CACHE_BYTES);
+        Filter filter = new BloomFilter()) {
+      if (passes(new BlockBasedTableConfig().setBlockCache(cache).setFilterPolicy(filter), true)) {
+        return Health.SOUND;
+      }
+    }
+    return passes(lazyFormat(), false) ? Health.BAD_BLOCKS : Health.UNREADABLE;
+  }
+
+  private boolean passes(BlockBasedTableConfig format, boolean readsAll) throws RocksDBException {
+    try (Options options = new Options().setTableFormatConfig(format);
+        SstFileReader reader = new SstFileReader(options)) {
+      reader.open(path.toString());
+      if (readsAll) {
+        reader.verifyChecksum();
+      }
+      return true;
+    } catch (RocksDBException e) {
+      // Damage in a footer can also look like an unknown format.
+      if (isDamage(e) || e.getStatus() == null || e.getStatus().getCode() != Status.Code.IOError) {
+        return false;
+      }
+      throw e;
+    }
+  }
+}
