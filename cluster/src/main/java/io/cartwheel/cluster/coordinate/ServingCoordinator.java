@@ -128,15 +128,31 @@ public final class ServingCoordinator implements Coordinator {
   }
 
   @Override
-  public <R> void write(WriteRequest<R> request, Consumer<Result<R>> done) {
-    if (request.kind().reads()) {
-      caches.onRead(request.entries());
-    }
+  public <R> void write(WriteRequest<R> request, Consumer<Result<R>> reply) {
+    Consumer<Result<R>> done = request.kind().reads() ? notingUse(request.entries(), reply) : reply;
     if (caches.isOverfull(request.entries())) {
       caches.delay(request.entries(), () -> beginWrite(request, done));
     } else {
       beginWrite(request, done);
     }
+  }
+
+  /**
+   * The replicas count the writes of a cached key, so a request that changes its only key is no
+   * read besides: each new key would pass for used. Of several keys, any may be only read.
+   */
+  private <R> Consumer<Result<R>> notingUse(
+      List<? extends EntryId> keys, Consumer<Result<R>> done) {
+    if (keys.size() != 1 || !caches.isCached(keys.get(0))) {
+      caches.onRead(keys);
+      return done;
+    }
+    return result -> {
+      if (result.failure() == null && result.owners() == Result.NOT_WRITTEN) {
+        caches.onRead(keys);
+      }
+      done.accept(result);
+    };
   }
 
   private <R> void beginWrite(WriteRequest<R> request, Consumer<Result<R>> done) {
@@ -213,8 +229,8 @@ public final class ServingCoordinator implements Coordinator {
   }
 
   @Override
-  public <R> void transact(TransactionRequest<R> request, Consumer<Result<R>> done) {
-    caches.onRead(request.keys());
+  public <R> void transact(TransactionRequest<R> request, Consumer<Result<R>> reply) {
+    Consumer<Result<R>> done = notingUse(request.keys(), reply);
     if (caches.isOverfull(request.keys())) {
       caches.delay(request.keys(), () -> beginTransaction(request, done));
     } else {

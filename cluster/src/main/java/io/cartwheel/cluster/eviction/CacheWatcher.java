@@ -24,10 +24,10 @@ import java.util.function.Consumer;
  */
 final class CacheWatcher implements RowStore.Listener {
   /**
-   * Writes of a key that follow each other within this time are one use, as are the commands that
-   * fill a collection and set its expiry.
+   * The clock is divided into periods of this length. A key's writes in one period are one use, and
+   * none in the period of its creation: these fill a collection and set its expiry.
    */
-  private static final long CORRELATED_MILLIS = 1_000;
+  private static final long PERIOD_MILLIS = 1_000;
 
   private record Found(Cache cache, KeyQueue queue, QueuedKey key) {}
 
@@ -79,11 +79,9 @@ final class CacheWatcher implements RowStore.Listener {
     } else if (!hadValue) {
       cache.counts.reset(key.position(), cache.ghosts.remove(key.position()));
       enqueue(new Found(cache, cache.probation, QueuedKey.of(key, after)));
-    } else if (before.latestTime() != after.latestTime()) {
-      if (HybridClock.millisOf(after.latestTime() - before.latestTime()) >= CORRELATED_MILLIS) {
+    } else if (QueuedKey.versionOf(before) != QueuedKey.versionOf(after)) {
+      if (periodOf(after) > periodOf(before)) {
         cache.counts.addUse(key.position());
-      } else {
-        cache.counts.dropSingleUse(key.position());
       }
       enqueue(new Found(cache, cache.probation, QueuedKey.of(key, after)));
     }
@@ -93,6 +91,10 @@ final class CacheWatcher implements RowStore.Listener {
         && !elements.isPacked(key)) {
       cache.deleted.get(shard.index()).add(key, floor);
     }
+  }
+
+  private static long periodOf(Row row) {
+    return HybridClock.millisOf(QueuedKey.versionOf(row)) / PERIOD_MILLIS;
   }
 
   /** Every replica sees a removal, whichever has chosen the victim. */

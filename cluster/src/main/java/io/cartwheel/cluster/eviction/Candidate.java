@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.eviction;
 
+import io.cartwheel.cluster.message.CacheMessage.Victim;
 import io.cartwheel.cluster.replica.eviction.CollectionSizes.Sample;
 import io.cartwheel.cluster.replica.rows.VersionReader;
 import io.cartwheel.cluster.version.Lifetimes;
@@ -23,6 +24,9 @@ final class Candidate {
   QueuedKey entry;
   State state = State.OBSOLETE;
 
+  /** The version that the key's coordinator compares. It leaves out most writes to elements. */
+  private long headVersion;
+
   Candidate(QueuedKey entry) {
     this.entry = entry;
   }
@@ -30,6 +34,10 @@ final class Candidate {
   /** Whether the key holds this write. */
   boolean isCurrent() {
     return state == State.LIVE || state == State.EXPIRED;
+  }
+
+  Victim asVictim() {
+    return new Victim(entry.key(), headVersion);
   }
 
   /** Compares candidates with the rows of their shard. On that shard's loop, like the others. */
@@ -42,7 +50,10 @@ final class Candidate {
                 one ->
                     new VersionReader.Read(
                         one.entry.key(),
-                        stored -> one.state = one.stateIn(stored.row(), deleted, nowMillis)))
+                        stored -> {
+                          one.state = one.stateIn(stored.row(), deleted, nowMillis);
+                          one.headVersion = stored.row().latestTime();
+                        }))
             .toList();
     // The elements of a deleted pack leave the cache's size with the commit.
     shard.reader().readAll(reads, () -> shard.rows().atBoundary(done));
@@ -52,7 +63,7 @@ final class Candidate {
     if (QueuedKey.bytesOf(entry.key(), row) == 0) {
       return deleted.contains(entry.key()) ? State.UNSWEPT : State.OBSOLETE;
     }
-    if (row.latestTime() != entry.version()) {
+    if (QueuedKey.versionOf(row) != entry.version()) {
       return State.OBSOLETE;
     }
     return QueuedKey.hasElements(row) && Lifetimes.lastMillis(row) <= nowMillis

@@ -1,7 +1,6 @@
 package io.cartwheel.cluster.eviction;
 
 import io.cartwheel.cluster.eviction.Candidate.State;
-import io.cartwheel.cluster.message.CacheMessage.Victim;
 import io.cartwheel.cluster.replica.eviction.SegmentStore;
 import io.cartwheel.cluster.shard.Shard;
 import java.util.ArrayList;
@@ -112,19 +111,20 @@ final class EvictionPass implements Pass {
   }
 
   private void evict(KeyQueue queue, List<Candidate> batch, Runnable done) {
-    List<QueuedKey> chosen = choose(queue, batch);
+    List<Candidate> candidates = choose(queue, batch);
+    List<QueuedKey> chosen = candidates.stream().map(one -> one.entry).toList();
     long meanBytes = chosen.stream().mapToLong(QueuedKey::bytes).sum() / Math.max(1, chosen.size());
     chosen.forEach(requested::add);
     victims.evict(
-        chosen.stream().map(entry -> new Victim(entry.key(), entry.version())).toList(),
+        candidates.stream().map(Candidate::asVictim).toList(),
         obsolete -> {
           obsoleteBytes += obsolete * meanBytes;
           done.run();
         });
   }
 
-  private List<QueuedKey> choose(KeyQueue queue, List<Candidate> batch) {
-    List<QueuedKey> chosen = new ArrayList<>();
+  private List<Candidate> choose(KeyQueue queue, List<Candidate> batch) {
+    List<Candidate> chosen = new ArrayList<>();
     KeyQueue unused = new KeyQueue(store);
     for (Candidate candidate : batch) {
       QueuedKey entry = candidate.entry;
@@ -137,14 +137,14 @@ final class EvictionPass implements Pass {
       } else if (queue == cache.requested) {
         coveredBytes += entry.bytes();
         repeatedBytes += entry.bytes();
-        chosen.add(entry);
+        chosen.add(candidate);
       } else if (newBytes > 0 && newBytes + entry.bytes() > quotaBytes) {
         hasEnough = true;
         unused.add(entry);
       } else {
         coveredBytes += entry.bytes();
         newBytes += entry.bytes();
-        chosen.add(entry);
+        chosen.add(candidate);
       }
     }
     queue.prepend(unused);

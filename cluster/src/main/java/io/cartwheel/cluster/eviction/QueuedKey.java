@@ -9,7 +9,7 @@ import io.cartwheel.cluster.version.Row;
 /**
  * One write of a key, in its cache's queue. It is obsolete once the key has another version.
  *
- * @param version the latest hybrid time in the key's row
+ * @param version see {@link #versionOf}
  * @param bytes what the key counts toward the limit
  * @param isMeasured false for a collection whose elements are not yet included in the bytes
  */
@@ -18,7 +18,12 @@ record QueuedKey(Key key, long version, long bytes, boolean isMeasured) {
   private static final int ROW_OVERHEAD_BYTES = 64;
 
   static QueuedKey of(Key key, Row row) {
-    return new QueuedKey(key, row.latestTime(), bytesOf(key, row), !hasElements(row));
+    return new QueuedKey(key, versionOf(row), bytesOf(key, row), !hasElements(row));
+  }
+
+  /** The hybrid time of the latest write, also to an element, since that changes the key's size. */
+  static long versionOf(Row head) {
+    return head.latestTimeWithElements();
   }
 
   /** Whether a key with this row may have live elements. */

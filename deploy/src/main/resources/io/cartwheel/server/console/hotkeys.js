@@ -60,7 +60,7 @@ function ranking({ keys, silentNodes }) {
     silentNodes.length > 0 && notice("warning", `No answer from ${silentNodes.join(", ")}.`),
     rows.length > 0
       ? table("Hot keys", headings, rows)
-      : emptyState("No hot keys", "No command has named one of your keys in the last minute."),
+      : emptyState("No hot keys", "None of your keys is among the busiest of the last minute."),
     rows.length > 0 && h("p", { class: "caption" }, "On a busy node the counts are estimates from a sample."),
   ];
 }

@@ -101,6 +101,54 @@ class CachePolicyTest {
     assertEquals(List.of(), cache.read(used));
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"hash", "transaction", "absent"})
+  @Tag("long")
+  @Tag("simulation")
+  void writesThatCreateAKey_areNoUse_alsoThroughANodeWithoutACopy(String kind) {
+    start(5, LIMIT / 2);
+    List<String> used = keys("used", 0, 40);
+    cache.set(used, VALUE_BYTES);
+    cache.read(used);
+    String value = "v".repeat(VALUE_BYTES);
+    for (int from = 0; from < 1_200; from += 10) {
+      List<Call> calls = new ArrayList<>();
+      for (String key : keys("crawled", from, from + 10)) {
+        calls.addAll(
+            switch (kind) {
+              case "hash" -> List.of(new Call("HSET", key, "f", value));
+              case "absent" -> List.of(new Call("SET", key, value, "NX"));
+              default ->
+                  Call.transaction(
+                      List.of(new Call("SET", key, value), new Call("EXPIRE", key, 600)));
+            });
+      }
+      cache.run(calls);
+    }
+
+    assertEquals(List.of(), cache.read(used));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"GETEX %s EX 600", "SET %s 1", "HINCRBY %s f 1", "SETNX %s 1"})
+  void keysInConstantUseByWrites_outlastAScanDuringAPause(String command) {
+    start(3, LIMIT / 2);
+    List<String> hot = keys("hot", 0, 10);
+    if (command.startsWith("GETEX")) {
+      cache.set(hot, 1);
+    }
+    for (int turn = 0; turn < 10; turn++) {
+      cache.run(
+          hot.stream().map(key -> new Call(List.of(command.formatted(key).split(" ")))).toList());
+      simulation.time.advanceMillis(200);
+    }
+    for (int from = 0; from < 140; from += 4) {
+      cache.set(keys("crawled", from, from + 4), VALUE_BYTES);
+    }
+
+    assertEquals(List.of("10"), simulation.query("EXISTS", hot).texts());
+  }
+
   @Test
   void keysThatAreFirstReadLate_getALongerProbation() {
     start(3, LIMIT);
