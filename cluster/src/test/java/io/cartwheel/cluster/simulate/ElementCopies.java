@@ -214,10 +214,17 @@ final class ElementCopies {
     // Any write may remove fields that have expired.
     for (int i = 0; i < context.size() && ElementKind.of(id.element()) != ElementKind.FIELD; i++) {
       Visit by = minted.get(new Dot(context.actorAt(i), context.counterAt(i)));
-      if (by != null && by.put.stream().noneMatch(value -> value.id.equals(id))) {
+      if (by != null && !hasWritten(by, id)) {
         throw new Violation("an element that " + by + " has not written is stored with its dot");
       }
     }
+  }
+
+  /** During a catch-up, a delete gives a tombstone to each element that it has found. */
+  private boolean hasWritten(Visit by, EntryId id) {
+    return by.put.stream().anyMatch(value -> value.id.equals(id))
+        || (by.deletes
+            && stored.getOrDefault(id, List.of()).stream().anyMatch(old -> by.follows(old.by)));
   }
 
   /**
