@@ -95,8 +95,8 @@ public final class RingCommands {
                         .build("Shows what a commit would change.", local(PlanCommands::plan)),
                     change("commit", -2)
                         .complexity("O(N), N the number of partitions; the moves go on after")
-                        .build("Makes all that is planned so.", PlanCommands::commit),
-                    change("clear", 2).build("Drops all that is planned.", PlanCommands::clear),
+                        .build("Carries out the planned changes of members.", PlanCommands::commit),
+                    change("clear", 2).build("Cancels the planned changes.", PlanCommands::clear),
                     ring("transfers", 2)
                         .complexity("O(N), N the number of partitions")
                         .build(
@@ -196,9 +196,9 @@ public final class RingCommands {
                                 "Show for each node what it owns and is to own, and how many copies"
                                     + " of partitions that moves.",
                                 "COMMIT [FORCE]",
-                                "Make all that is planned so; TRANSFERS shows how far it is. FORCE accepts the loss of two owners of linearizable keys.",
+                                "Carry out the planned changes; TRANSFERS shows the progress. FORCE accepts the loss of two owners of linearizable keys.",
                                 "CLEAR",
-                                "Drop all that is planned.",
+                                "Cancel the planned changes.",
                                 "TRANSFERS",
                                 "Show the partitions that are to get other owners.",
                                 "KEYSPACE SET <prefix>|default [DB <index>] [N <n>] [R <r>] [W <w>]"
