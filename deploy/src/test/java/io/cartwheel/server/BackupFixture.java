@@ -89,6 +89,16 @@ abstract class BackupFixture {
   RedisConnection connect(OneNode node) throws IOException {
     opened.add(node);
     node.connectWhenServing().close();
+    return open(node);
+  }
+
+  /** As {@link #connect}, for a node that may never be ready. */
+  RedisConnection connectAtOnce(OneNode node) throws IOException {
+    opened.add(node);
+    return open(node);
+  }
+
+  private RedisConnection open(OneNode node) throws IOException {
     RedisConnection connection =
         RedisConnection.open(new ServerUrl("127.0.0.1", node.port(), null));
     opened.add(connection);

@@ -53,27 +53,30 @@ class SiteStateTest extends BackupFixture {
   }
 
   private Site start(String name, int port, String engine) throws IOException {
-    OneNode node =
-        new OneNode(
-            temporary.resolve(name),
-            Map.of(
-                "resp.port",
-                "" + port,
-                "site.port",
-                "" + (port + SITE_PORT_OFFSET),
-                "sentinel.port",
-                "" + (port + SENTINEL_PORT_OFFSET),
-                "storage.engine",
-                engine,
-                "site.name",
-                name,
-                "node.loops",
-                "1",
-                "cluster.partitions",
-                "4",
-                "keyspaces.default.conflicts",
-                "newest"));
+    OneNode node = launch(name, port, engine);
     return new Site(name, node, connect(node));
+  }
+
+  private OneNode launch(String name, int port, String engine) throws IOException {
+    return new OneNode(
+        temporary.resolve(name),
+        Map.of(
+            "resp.port",
+            "" + port,
+            "site.port",
+            "" + (port + SITE_PORT_OFFSET),
+            "sentinel.port",
+            "" + (port + SENTINEL_PORT_OFFSET),
+            "storage.engine",
+            engine,
+            "site.name",
+            name,
+            "node.loops",
+            "1",
+            "cluster.partitions",
+            "4",
+            "keyspaces.default.conflicts",
+            "newest"));
   }
 
   private static void link(Site old, Site added) throws IOException {
@@ -181,7 +184,8 @@ class SiteStateTest extends BackupFixture {
     west.node.close();
     run(east.client, "RING SITE REMOVE west FORCE");
 
-    assertNotReady(start("west", west.node.port(), "memory-log"), Condition.SITE_REMOVED);
+    OneNode again = launch("west", west.node.port(), "memory-log");
+    assertNotReady(new Site("west", again, connectAtOnce(again)), Condition.SITE_REMOVED);
   }
 
   @Test

@@ -163,6 +163,8 @@ class ReapClusterTest {
     sent.clear();
     cluster.time.advanceMillis(1_000 + TOLERANCE_MILLIS + FLOOR_MILLIS);
     assertEquals(0, holders("k"));
+    // Like heartbeats, the disks' counters go out whatever the rows are.
+    sent.removeIf(Control.TellCounter.class::isInstance);
     assertTrue(sent.stream().allMatch(Control.Heartbeat.class::isInstance), sent::toString);
   }
 

@@ -54,7 +54,7 @@ class CliTest {
           ring -a secret nodes    | option '-a'; allowed: --url URL, --host HOST, --port PORT, --user NAME, --tls, --cacert FILE, --cert FILE, --key FILE, --json, --wait, --help
           ring -1 nodes           | option '-1'; allowed: --url URL, --host HOST, --port PORT, --user NAME, --tls, --cacert FILE, --cert FILE, --key FILE, --json, --wait, --help
           ring --host u:secret@h  | option --host has a user or password; allowed: a password in REDISCLI_AUTH
-          import                  | import: no source given; allowed: a file, a directory, redis://host:port, status, stop, verify [URL]
+          import                  | import: no source given; allowed: a file, a directory, redis://host:port, status, stop, resume, verify [URL]
           import u:secret@h       | import: no such file; a URL begins with redis://
           import redis://:secret@ | the URL is malformed; allowed: redis://[user:password@]host[:port][/db], or rediss:// for TLS
           import a.rdb --once     | option --once does not apply to the import of a file

@@ -7,6 +7,7 @@ import io.cartwheel.resp.command.CommandSpec.Order;
 import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.plan.Fanout;
 import io.cartwheel.resp.command.plan.Plan;
+import io.cartwheel.resp.command.plan.PlanExecutor;
 import io.cartwheel.resp.command.transaction.BatchBuilder;
 import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
@@ -28,7 +29,24 @@ import org.jspecify.annotations.Nullable;
  * others back to the {@link CommandOrder}. On the connection's loop.
  */
 final class ConnectionBatch {
-  private final SessionCommands commands;
+  /** The connection's commands. */
+  interface Host {
+    ClientState client();
+
+    PlanExecutor executor();
+
+    boolean isDropped();
+
+    void enterBatch(PendingCall call);
+
+    void leaveBatch(PendingCall call);
+
+    void tellMonitors(PendingCall call);
+
+    void onBatchEnded();
+  }
+
+  private final Host commands;
   private final SessionScheduler scheduler;
   private final List<BatchMember> members;
 
@@ -42,8 +60,7 @@ final class ConnectionBatch {
   /** How many commands it counts as for the concurrency limit; 0 once it no longer does. */
   private int weight;
 
-  private ConnectionBatch(
-      SessionCommands commands, SessionScheduler scheduler, List<BatchMember> members) {
+  private ConnectionBatch(Host commands, SessionScheduler scheduler, List<BatchMember> members) {
     this.commands = commands;
     this.scheduler = scheduler;
     this.members = members;
@@ -56,7 +73,7 @@ final class ConnectionBatch {
    * batch even without company, because later scripts can join it.
    */
   static @Nullable ConnectionBatch of(
-      SessionCommands commands, SessionScheduler scheduler, List<PendingCall> candidates) {
+      Host commands, SessionScheduler scheduler, List<PendingCall> candidates) {
     List<PendingCall> calls = candidates.subList(0, BatchRules.bestSize(candidates));
     if (calls.size() == 1 && calls.get(0).spec().order() != Order.SCRIPT) {
       return null;

@@ -1,6 +1,7 @@
 package io.cartwheel.resp.server.dispatch;
 
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.resp.server.dispatch.Ticket.Use;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -122,26 +123,5 @@ final class KeyUses {
 
   private int listOf(Key key) {
     return (int) ((key.position() * SEED) >>> Integer.SIZE) & (uses.length - 1);
-  }
-
-  /** A key of an unfinished command, in the list of its hash. */
-  static final class Use {
-    private final Key key;
-    private final Ticket ticket;
-
-    /** The last writer before a reader, null if there was none. */
-    private final @Nullable Use writer;
-
-    private final @Nullable Use nextOfTicket;
-    private @Nullable Use newer;
-    private @Nullable Use older;
-    private boolean isOver;
-
-    Use(Key key, Ticket ticket, @Nullable Use writer) {
-      this.key = key;
-      this.ticket = ticket;
-      this.writer = writer;
-      this.nextOfTicket = ticket.firstUse;
-    }
   }
 }

@@ -1,8 +1,6 @@
 package io.cartwheel.resp.server.dispatch;
 
-import io.cartwheel.cluster.request.Coordinator;
-import io.cartwheel.resp.command.CommandSpec.Order;
-import java.util.List;
+import io.cartwheel.cluster.ring.Consistency;
 import java.util.Set;
 
 /** What a command on keys waits for, besides its connection's earlier commands on those keys. */
@@ -38,23 +36,19 @@ enum Precedence {
           "unlink",
           "txn");
 
-  static Precedence of(PendingCall call, Coordinator cluster) {
-    if (call.order() != Order.KEYS) {
-      return NONE;
-    } else if (cluster.consistencyOf(call.keys()).isTransactional()) {
-      return call.isRead() ? ORDERED_READ : ORDERED_WRITE;
+  /**
+   * @param level the highest among the command's keys
+   * @param handsOver as {@link #isHandover}, for a write or any command that it has queued
+   */
+  static Precedence of(Consistency level, boolean isRead, boolean handsOver) {
+    if (level.isTransactional()) {
+      return isRead ? ORDERED_READ : ORDERED_WRITE;
     }
-    return !call.isRead() && handsOver(call) ? HANDOVER : NONE;
+    return handsOver ? HANDOVER : NONE;
   }
 
-  private static boolean handsOver(PendingCall call) {
-    List<PendingCall> queued = call.queued();
-    for (int i = 0; i < queued.size(); i++) {
-      if (handsOver(queued.get(i))) {
-        return true;
-      }
-    }
-    return HANDOVERS.contains(call.name());
+  static boolean isHandover(String command) {
+    return HANDOVERS.contains(command);
   }
 
   boolean isOrdered() {

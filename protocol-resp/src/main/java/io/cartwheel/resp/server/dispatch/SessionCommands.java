@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * The commands of one session, from their arrival ({@link SessionIntake}) to their replies: which
  * may run now ({@link CommandOrder}), and what becomes of an answer. On the session's loop.
  */
-public final class SessionCommands {
+public final class SessionCommands implements ConnectionBatch.Host {
   private static final Logger LOG = LoggerFactory.getLogger(SessionCommands.class);
   private static final long NANOS_PER_MICRO = 1000;
   private static final long NANOS_PER_MILLI = 1_000_000;
@@ -83,7 +83,8 @@ public final class SessionCommands {
     this.budget = new ReplyBudget(budget, replies);
   }
 
-  ClientState client() {
+  @Override
+  public ClientState client() {
     return client;
   }
 
@@ -95,11 +96,13 @@ public final class SessionCommands {
     return scheduler.loop;
   }
 
-  PlanExecutor executor() {
+  @Override
+  public PlanExecutor executor() {
     return executor;
   }
 
-  boolean isDropped() {
+  @Override
+  public boolean isDropped() {
     return dropped;
   }
 
@@ -172,13 +175,15 @@ public final class SessionCommands {
     }
   }
 
-  void enterBatch(PendingCall call) {
+  @Override
+  public void enterBatch(PendingCall call) {
     order.enterBatch(call);
     onBegun(call);
   }
 
   /** The batch has not run the command. */
-  void leaveBatch(PendingCall call) {
+  @Override
+  public void leaveBatch(PendingCall call) {
     call.state = PendingCall.State.WAITING;
     values -= call.answersValues ? 1 : 0;
     if (!dropped) {
@@ -186,7 +191,8 @@ public final class SessionCommands {
     }
   }
 
-  void onBatchEnded() {
+  @Override
+  public void onBatchEnded() {
     batch = null;
     if (dropped) {
       dropUnbegun();
@@ -332,7 +338,8 @@ public final class SessionCommands {
   }
 
   /** Shows a command once, however often it begins. */
-  void tellMonitors(PendingCall call) {
+  @Override
+  public void tellMonitors(PendingCall call) {
     if (services.monitors().isWatched() && !call.isShownToMonitors) {
       call.isShownToMonitors = true;
       call.queued().forEach(this::tellMonitors);

@@ -131,7 +131,7 @@ public final class SessionIntake {
     if (call.spec().order() == Order.READING) {
       commands.execute(call);
     } else {
-      call.precedence = Precedence.of(call, services.coordinator());
+      call.precedence = precedenceOf(call);
       order.arrive(call);
       commands.onArrived();
     }
@@ -193,5 +193,24 @@ public final class SessionIntake {
   private void enter(PendingCall call) {
     call.protocolVersion = client.protocolVersion();
     replies.enter(call);
+  }
+
+  private Precedence precedenceOf(PendingCall call) {
+    if (call.order() != Order.KEYS) {
+      return Precedence.NONE;
+    }
+    boolean isRead = call.isRead();
+    return Precedence.of(
+        services.coordinator().consistencyOf(call.keys()), isRead, !isRead && handsOver(call));
+  }
+
+  private static boolean handsOver(PendingCall call) {
+    List<PendingCall> queued = call.queued();
+    for (int i = 0; i < queued.size(); i++) {
+      if (handsOver(queued.get(i))) {
+        return true;
+      }
+    }
+    return Precedence.isHandover(call.name());
   }
 }

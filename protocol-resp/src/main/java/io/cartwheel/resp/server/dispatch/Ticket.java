@@ -36,7 +36,7 @@ class Ticket {
   /** Whether an earlier write on one of its keys had not ended when it arrived. */
   boolean followsWrite;
 
-  KeyUses.@Nullable Use firstUse;
+  @Nullable Use firstUse;
 
   /** As {@link #measureDepths} has left it. */
   int depth;
@@ -114,6 +114,27 @@ class Ticket {
       for (Ticket later : ticket.whenFinished) {
         later.depth = Math.max(later.depth, ticket.depth + 1);
       }
+    }
+  }
+
+  /** A key of an unfinished command, in the list that holds the keys of its hash. */
+  static final class Use {
+    final Key key;
+    final Ticket ticket;
+
+    /** The last writer before a reader, null if there was none. */
+    final @Nullable Use writer;
+
+    final @Nullable Use nextOfTicket;
+    @Nullable Use newer;
+    @Nullable Use older;
+    boolean isOver;
+
+    Use(Key key, Ticket ticket, @Nullable Use writer) {
+      this.key = key;
+      this.ticket = ticket;
+      this.writer = writer;
+      this.nextOfTicket = ticket.firstUse;
     }
   }
 }
