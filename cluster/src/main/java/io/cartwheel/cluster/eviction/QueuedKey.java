@@ -21,9 +21,9 @@ record QueuedKey(Key key, long version, long bytes, boolean isMeasured) {
     return new QueuedKey(key, versionOf(row), bytesOf(key, row), !hasElements(row));
   }
 
-  /** The hybrid time of the latest write, also to an element, since that changes the key's size. */
+  /** The hybrid time of the latest write; one to an element writes the head too. */
   static long versionOf(Row head) {
-    return head.latestTimeWithElements();
+    return head.latestTime();
   }
 
   /** Whether a key with this row may have live elements. */

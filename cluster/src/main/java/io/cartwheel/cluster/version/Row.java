@@ -470,11 +470,6 @@ public final class Row {
     return context.latestTime();
   }
 
-  /** The same with the writes to elements, most of which leave the head's own version as it is. */
-  public long latestTimeWithElements() {
-    return Math.max(latestTime(), elements.written().latestBeyond(Frontier.EMPTY));
-  }
-
   @Override
   public boolean equals(Object other) {
     return other instanceof Row that

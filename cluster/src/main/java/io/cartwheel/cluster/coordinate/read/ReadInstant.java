@@ -14,8 +14,7 @@ final class ReadInstant {
 
   /** The time of the question, or that of the row's latest write if it came in between. */
   static long of(Row row, long askedMillis, long nowMillis) {
-    long writtenMillis = HybridClock.millisOf(row.latestTimeWithElements());
-    return Math.min(nowMillis, Math.max(askedMillis, writtenMillis));
+    return Math.min(nowMillis, Math.max(askedMillis, HybridClock.millisOf(row.latestTime())));
   }
 
   /**

@@ -92,7 +92,7 @@ final class AttemptClock {
       return;
     }
     if (isFixed && key.loadedMillis() > instantMillis) {
-      isLate |= HybridClock.millisOf(copy.head().latestTimeWithElements()) > hybridMillis;
+      isLate |= HybridClock.millisOf(copy.head().latestTime()) > hybridMillis;
     }
     if (key.replicas().keyspace().consistency().isTransactional()) {
       requireLockBefore(key, expiryMillis);
