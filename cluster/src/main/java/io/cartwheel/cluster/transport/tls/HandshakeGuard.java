@@ -33,6 +33,10 @@ final class HandshakeGuard extends ChannelDuplexHandler {
   private long receivedBytes;
   private long takenBytes;
   private int tasks;
+
+  /** Whether a thread has taken up the first task. */
+  private volatile boolean hasBegun;
+
   private boolean hasInputEnded;
   private boolean isEstablished;
   private @Nullable String refusal;
@@ -80,6 +84,7 @@ final class HandshakeGuard extends ChannelDuplexHandler {
     threads.execute(
         () -> {
           if (context.channel().isOpen()) {
+            hasBegun = true;
             task.run();
             context.executor().execute(this::onTaskDone);
           }
@@ -92,7 +97,10 @@ final class HandshakeGuard extends ChannelDuplexHandler {
   }
 
   private void proceed() {
-    if (tasks == 0 && hasInputEnded) {
+    // Who leaves before the first answer cannot finish. To sign for clients that have timed out
+    // would
+    // make the next ones time out too.
+    if (hasInputEnded && (tasks == 0 || !hasBegun)) {
       passOnEnd();
     } else if (!isEstablished) {
       read(context);

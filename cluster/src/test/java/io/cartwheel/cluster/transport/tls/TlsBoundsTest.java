@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.environment.ByteBudget;
@@ -30,7 +31,9 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -147,6 +150,32 @@ class TlsBoundsTest {
       }
       assertEquals(0, budget.bytes(), "received beyond the allowance");
     }
+  }
+
+  @Test
+  void clientThatLeavesWhileItsTaskWaits_isNotSignedFor() throws Exception {
+    assumeTrue(Io.best() != Io.NIO, "NIO sees the end only by reading");
+    BlockingQueue<Runnable> waiting = new LinkedBlockingQueue<>();
+    listen(
+        Io.best(),
+        channel -> {
+          HandshakeGuard guard = new HandshakeGuard(waiting::add, ByteBudget.unlimited(), "");
+          Executor counted = task -> guard.runTask(() -> events.add("signed"));
+          channel
+              .pipeline()
+              .addLast(guard, new TlsHandler(TLS.serverEngine(ClientAuth.NO), counted));
+          established.add(channel);
+        });
+    Runnable task;
+    try (SocketChannel client = SocketChannel.open(address)) {
+      ByteBuffer hello = ByteBuffer.allocate(1 << 16);
+      TLS.clientEngine().wrap(ByteBuffer.allocate(0), hello);
+      client.write(hello.flip());
+      task = waiting.take();
+    }
+    established.take().closeFuture().sync();
+    task.run();
+    assertEquals(List.of(), List.copyOf(events));
   }
 
   @ParameterizedTest
