@@ -27,17 +27,54 @@ find_java() {
   [ "${major:-0}" -ge 17 ] || return 1
 }
 
-# Whether an option that the user gives to the JVM, in a variable or in a file named there, matches a pattern.
-user_sets() { # extended regular expression
-  local word words
-  read -r -d '' -a words <<<"${CARTWHEEL_JAVA_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}"
+# Sets matches to the options that fit a pattern, of those that the user gives to the JVM in a variable or in a file named
+# there. They are in the JVM's order, in which the last one wins.
+find_user_options() { # extended regular expression
+  local word words option options=()
+  read -r -d '' -a words <<<"${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${CARTWHEEL_JAVA_OPTS:-} ${_JAVA_OPTIONS:-}"
+  matches=()
   for word in ${words[@]+"${words[@]}"}; do
     case "$word" in
-      @* | -XX:VMOptionsFile=*) word="${word#@}" && grep -Eqs -e "^[^#]*$1" "${word#-XX:VMOptionsFile=}" && return 0 ;;
-      *) [[ $word =~ ^$1 ]] && return 0 ;;
+      @* | -XX:VMOptionsFile=*)
+        word="${word#@}"
+        read -r -d '' -a options < <(sed "s/#.*//; s/[\"']//g" "${word#-XX:VMOptionsFile=}" 2>/dev/null)
+        ;;
+      *) options=("$word") ;;
     esac
+    for option in ${options[@]+"${options[@]}"}; do
+      [[ ! $option =~ ^$1 ]] || matches+=("$option")
+    done
   done
-  return 1
+}
+
+user_sets() { # extended regular expression
+  find_user_options "$1"
+  [ ${#matches[@]} -gt 0 ]
+}
+
+plain_java() { env -u JAVA_TOOL_OPTIONS -u JDK_JAVA_OPTIONS -u _JAVA_OPTIONS "$java" "$@"; }
+
+# Only the JVM knows what it makes of the options, the machine's memory and a container's limit.
+heap_mib() {
+  local flags
+  find_user_options '-(Xmx|Xms|XX:(MaxHeapSize|MaxRAM|MinRAM|.UseContainerSupport))'
+  flags="$(plain_java ${matches[@]+"${matches[@]}"} -XX:+UseSerialGC -XX:+PrintFlagsFinal -version 2>/dev/null)"
+  if [[ $flags =~ \ MaxHeapSize\ +=\ ([0-9]+) ]]; then echo $((BASH_REMATCH[1] >> 20)); else echo 0; fi
+}
+
+# Sets collector to the options of a server's garbage collector. docs/internals/memory.md has the reasons.
+choose_collector() {
+  local heap
+  heap="$(heap_mib)"
+  if [ "$heap" -lt 2048 ]; then
+    collector=(-XX:+UseParallelGC)
+  elif [[ $heap -ge 4096 && $(major_in "$java_version") -ge 25 ]]; then
+    collector=(-XX:+UseZGC)
+  else
+    # Large regions let values share them. What survives one collection is a page of a cache: copy it only once.
+    collector=(-XX:+UseG1GC -XX:G1HeapRegionSize=$((heap < 4096 ? 16 : 32))m -XX:MaxGCPauseMillis=50
+      -XX:MaxTenuringThreshold=1)
+  fi
 }
 
 # The JVM decodes arguments, variables and file names by the locale; without one it replaces every accent.
@@ -82,8 +119,7 @@ use_class_archive() { # directory, subcommand
   if [ ! -f "$archive" ] || [ "$stamp" -nt "$archive" ] || [ "$stamp" -ot "$archive" ]; then
     [[ $2 = server || $2 = local ]] && mkdir -p "$1" 2>/dev/null && [ -w "$1" ] || return 0
     # Without the user's options, which may choose another collector.
-    env -u JAVA_TOOL_OPTIONS -u JDK_JAVA_OPTIONS -u _JAVA_OPTIONS \
-      "$java" "${java_flags[@]}" -XX:+UseSerialGC -XX:ArchiveClassesAtExit="$archive.$$" -Xlog:disable -cp "$lib/*" \
+    plain_java "${java_flags[@]}" -XX:+UseSerialGC -XX:ArchiveClassesAtExit="$archive.$$" -Xlog:disable -cp "$lib/*" \
       io.cartwheel.server.TrialRun >/dev/null 2>&1
     status=$?
     [ "$status" = 0 ] || : >"$archive.$$"
@@ -96,26 +132,23 @@ use_class_archive() { # directory, subcommand
 
 # Replaces this shell by Cartwheel, on the Java that find_java has found.
 launch() { # path of the launcher, directory for the class archive, default directory of a local cluster, arguments...
-  local launcher="$1" cache="$2" local_dir="$3" collector user_flags
+  local launcher="$1" cache="$2" local_dir="$3" collector=(-XX:+UseSerialGC) user_flags
   shift 3
   set_java_flags
   use_utf8
   use_class_archive "$cache" "${1:-}"
   read -r -d '' -a user_flags <<<"${CARTWHEEL_JAVA_OPTS:-}"
   if [ "${1:-}" = server ]; then
-    # G1 has shorter pauses, but rounds a large array up to whole regions, which no budget counts.
-    collector=-XX:+UseParallelGC
+    choose_collector
   elif [[ ${1:-} = import || ${1:-} = export || ${1:-} = salvage ]]; then
     # They run long, hold whole values, and may start a temporary node.
-    collector=-XX:+UseSerialGC
     user_sets '-Xms' || java_flags+=(-Xmx1g)
   else
-    collector=-XX:+UseSerialGC
     java_flags+=(-XX:TieredStopAtLevel=1)
     user_sets '-Xms' || java_flags+=(-Xmx128m)
   fi
   # The JVM does not start with two collectors.
-  user_sets '-XX:\+Use(Serial|Parallel|G1|Z|Shenandoah|Epsilon)GC' || java_flags+=("$collector")
+  user_sets '-XX:\+Use(Serial|Parallel|G1|Z|Shenandoah|Epsilon)GC' || java_flags+=("${collector[@]}")
   exec "$java" "${java_flags[@]}" ${user_flags[@]+"${user_flags[@]}"} -Dcartwheel-launcher="$launcher" \
     -Dcartwheel-local-dir="$local_dir" -cp "$lib/*" io.cartwheel.server.Main "$@"
 }

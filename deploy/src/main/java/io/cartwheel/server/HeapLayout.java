@@ -1,7 +1,9 @@
 package io.cartwheel.server;
 
+import io.cartwheel.cluster.environment.Footprint;
 import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.server.settings.Settings;
+import io.cartwheel.storage.HeapArrays;
 import java.util.Map;
 
 /** Divides the heap between the node's total, the storage engines and the JVM. */
@@ -25,9 +27,11 @@ final class HeapLayout {
             - heapBytes / COLLECTOR_SHARE
             - IDLE_BYTES
             - settings.engines().writeBufferBytes(heapBytes);
+    HeapArrays arrays = HeapArrays.running();
     return new NodeMemory(
         Math.max(heapBytes / 4, leftBytes),
-        mayRowsGrow(settings) ? heapBytes / 100 * ROW_GROWTH_PERCENT : 0);
+        mayRowsGrow(settings) ? heapBytes / 100 * ROW_GROWTH_PERCENT : 0,
+        new Footprint(arrays::footprint, arrays::maxFootprint));
   }
 
   /** Not if the operator has asked for a small cache, or an engine needs the heap for its data. */

@@ -69,11 +69,37 @@ class LauncherScriptTest {
   void collectorOfTheUser_replacesTheDefault(
       String command, String variable, String options, String expected) throws Exception {
     Files.writeString(home.resolve("options"), "-Xmx1g\n-XX:+UseG1GC\n");
-    Ended ended = launch(command, Map.of(variable, options));
-    List<String> collectors =
-        ended.lines.stream().filter(flag -> flag.matches("-XX:.Use\\w{1,10}GC")).toList();
+    assertEquals(expected, collectorsOf(launch(command, Map.of(variable, options))));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "17, -Xmx1g, -XX:+UseParallelGC",
+    "17, -Xmx2g, -XX:+UseG1GC",
+    "17, -Xmx8g, -XX:+UseG1GC",
+    "17, -Xmx8g -Xmx512m, -XX:+UseParallelGC",
+    "17, -XX:MaxRAM=8g -XX:MaxRAMPercentage=50, -XX:+UseG1GC",
+    "17, @options, -XX:+UseG1GC",
+    "25, -Xmx2g, -XX:+UseG1GC",
+    "25, -Xmx4g, -XX:+UseZGC"
+  })
+  void collectorOfAServer_dependsOnHeapAndJdk(int jdk, String options, String expected)
+      throws Exception {
+    Files.writeString(home.resolve("options"), "-Xmx3g # not -Xmx1g\n");
+    program(
+        "java",
+        "case \"$*\" in *PrintFlagsFinal*) exec '%s/bin/java' \"$@\";; esac\n"
+                .formatted(System.getProperty("java.home"))
+            + "echo 'version \""
+            + jdk
+            + "\"'; printf '%s\\n' \"$@\"");
+    assertEquals(expected, collectorsOf(launch("server", Map.of("CARTWHEEL_JAVA_OPTS", options))));
+  }
+
+  private static String collectorsOf(Ended ended) {
     assertTrue(ended.lines.contains(MAIN), ended.toString());
-    assertEquals(expected, String.join(" ", collectors));
+    return String.join(
+        " ", ended.lines.stream().filter(flag -> flag.matches("-XX:.Use\\w{1,10}GC")).toList());
   }
 
   @Test

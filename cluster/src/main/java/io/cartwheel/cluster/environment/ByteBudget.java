@@ -33,6 +33,7 @@ public final class ByteBudget {
   /** Small pieces ask the total only when their sum crosses a multiple of this. */
   private static final int CHECK_EVERY_BYTES = 256 << 10;
 
+  private final Footprint footprint;
   private final BooleanSupplier isWithinTotal;
   private final long maxBytes;
   private final long maxBytesBesideSmall;
@@ -44,20 +45,24 @@ public final class ByteBudget {
   /** The bytes of all pieces that are not small. */
   private final AtomicLong large = new AtomicLong();
 
+  /** What the garbage collector wastes beside those pieces. */
+  private final AtomicLong padding = new AtomicLong();
+
   /** A budget that stands under no total. */
   public ByteBudget(long maxBytes) {
-    this(maxBytes, () -> true);
+    this(maxBytes, Footprint.NO_WASTE, () -> true);
   }
 
   /**
    * @param maxBytes the room
-   * @param isWithinTotal asked with the new piece already counted in {@link #bytes}
+   * @param isWithinTotal asked with the new piece already counted in {@link #heapBytes}
    */
-  public ByteBudget(long maxBytes, BooleanSupplier isWithinTotal) {
+  public ByteBudget(long maxBytes, Footprint footprint, BooleanSupplier isWithinTotal) {
     if (maxBytes < 1) {
       throw new IllegalArgumentException("room for " + maxBytes + " bytes");
     }
     this.maxBytes = maxBytes;
+    this.footprint = footprint;
     this.isWithinTotal = isWithinTotal;
     this.maxBytesBesideSmall = maxBytes - maxBytes / SMALL_SHARE;
   }
@@ -101,6 +106,7 @@ public final class ByteBudget {
 
   private boolean confirmLarge(long bytes) {
     boolean isAlone = large.getAndAdd(bytes) == 0;
+    padding.addAndGet(footprint.ofArray().applyAsLong(bytes) - bytes);
     if (isWithinTotal.getAsBoolean() || isAlone) {
       return true;
     }
@@ -117,6 +123,7 @@ public final class ByteBudget {
     }
     if (bytes > SMALL_BYTES) {
       large.addAndGet(-bytes);
+      padding.addAndGet(bytes - footprint.ofArray().applyAsLong(bytes));
     }
   }
 
@@ -144,6 +151,11 @@ public final class ByteBudget {
   /** How many bytes are kept now. */
   public long bytes() {
     return shared.get() + outsized.get();
+  }
+
+  /** What those bytes take on the heap, if each piece is one array. */
+  public long heapBytes() {
+    return bytes() + padding.get();
   }
 
   public long maxBytes() {

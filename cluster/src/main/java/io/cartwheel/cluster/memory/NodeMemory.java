@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.memory;
 
 import io.cartwheel.cluster.environment.ByteBudget;
+import io.cartwheel.cluster.environment.Footprint;
 import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -15,9 +16,10 @@ import java.util.stream.Stream;
  * by much. So small commands do not touch it, and it cannot drift. Safe for use by all threads.
  */
 public final class NodeMemory {
-  private record Budget(MemoryUse use, LongSupplier bytes) {}
+  private record Budget(MemoryUse use, LongSupplier bytes, LongSupplier heapBytes) {}
 
   private final long totalBytes;
+  private final Footprint footprint;
   private volatile List<Budget> budgets = List.of();
   private final CacheMemory caches;
 
@@ -25,6 +27,11 @@ public final class NodeMemory {
    * @param rowGrowthBytes how far the row caches together may outgrow their configured size
    */
   public NodeMemory(long totalBytes, long rowGrowthBytes) {
+    this(totalBytes, rowGrowthBytes, Footprint.NO_WASTE);
+  }
+
+  public NodeMemory(long totalBytes, long rowGrowthBytes, Footprint footprint) {
+    this.footprint = footprint;
     this.totalBytes = totalBytes;
     this.caches = new CacheMemory(totalBytes, rowGrowthBytes, this::usedBytes);
   }
@@ -34,9 +41,16 @@ public final class NodeMemory {
     return new NodeMemory(Long.MAX_VALUE / 2, 0);
   }
 
-  /** Counts a budget in the total; the budget asks {@link #spareBytes} as it grows. */
-  public synchronized void register(MemoryUse use, LongSupplier bytes) {
-    budgets = Stream.concat(budgets.stream(), Stream.of(new Budget(use, bytes))).toList();
+  /**
+   * Counts a budget in the total; the budget asks {@link #spareBytes} as it grows. It knows only
+   * the sum of its values, so it counts with the most that the garbage collector can make of that.
+   */
+  public void register(MemoryUse use, LongSupplier bytes) {
+    add(new Budget(use, bytes, () -> footprint.ofSum().applyAsLong(bytes.getAsLong())));
+  }
+
+  private synchronized void add(Budget budget) {
+    budgets = Stream.concat(budgets.stream(), Stream.of(budget)).toList();
   }
 
   /** A registered budget with this ceiling. */
@@ -44,8 +58,9 @@ public final class NodeMemory {
     // A command needs all its elements at once, so one piece at a time would not let it finish.
     boolean isGuaranteed = use == MemoryUse.ELEMENTS;
     ByteBudget budget =
-        new ByteBudget(Math.max(1, maxBytes), () -> spareBytes(use) >= 0 || isGuaranteed);
-    register(use, budget::bytes);
+        new ByteBudget(
+            Math.max(1, maxBytes), footprint, () -> spareBytes(use) >= 0 || isGuaranteed);
+    add(new Budget(use, budget::bytes, budget::heapBytes));
     return budget;
   }
 
@@ -70,13 +85,16 @@ public final class NodeMemory {
     return totalBytes;
   }
 
-  /** What all budgets hold. */
+  /** What all budgets take of the total, with what the garbage collector may waste on them. */
   public long usedBytes() {
     return sum(any -> true);
   }
 
   public long usedBytes(MemoryUse use) {
-    return sum(use::equals);
+    return budgets.stream()
+        .filter(one -> one.use == use)
+        .mapToLong(one -> one.bytes.getAsLong())
+        .sum();
   }
 
   public CacheMemory caches() {
@@ -86,7 +104,7 @@ public final class NodeMemory {
   private long sum(Predicate<MemoryUse> counts) {
     long bytes = 0;
     for (Budget budget : budgets) {
-      bytes += counts.test(budget.use) ? budget.bytes.getAsLong() : 0;
+      bytes += counts.test(budget.use) ? budget.heapBytes.getAsLong() : 0;
     }
     return bytes;
   }

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.environment.ByteBudget;
+import io.cartwheel.cluster.environment.Footprint;
+import io.cartwheel.storage.HeapArrays;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -33,6 +35,21 @@ class NodeMemoryTest {
 
     assertEquals(1, fill(merges, MB));
     assertEquals(100 * MB, memory.usedBytes());
+  }
+
+  @Test
+  void largePieces_countInTheTotalAsTheCollectorStoresThem() {
+    HeapArrays g1 = HeapArrays.g1(1 << 20);
+    NodeMemory regions =
+        new NodeMemory(100 << 20, 0, new Footprint(g1::footprint, g1::maxFootprint));
+    ByteBudget budget = regions.newBudget(MemoryUse.WRITES, 200 << 20);
+
+    assertEquals(50, fill(budget, 1 << 20));
+    assertEquals(50 << 20, regions.usedBytes(MemoryUse.WRITES));
+
+    IntStream.range(0, 50).forEach(i -> budget.giveBack(1 << 20));
+    regions.register(MemoryUse.CLIENTS, () -> 10 << 20);
+    assertEquals(20 << 20, regions.usedBytes());
   }
 
   @Test

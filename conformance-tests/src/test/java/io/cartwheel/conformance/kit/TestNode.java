@@ -35,6 +35,7 @@ public final class TestNode {
   private final List<String> settings;
   private final List<String> jvmOptions = new ArrayList<>();
   private final Map<String, String> variables = new TreeMap<>();
+  private Path jdk = Path.of(System.getProperty("java.home"));
   private SocketFactory sockets = SocketFactory.getDefault();
   private int clientPort;
   private Process process;
@@ -59,6 +60,12 @@ public final class TestNode {
   /** Drops the settings with this prefix from the next start on. */
   public TestNode without(String prefix) {
     settings.removeIf(setting -> setting.startsWith(prefix));
+    return this;
+  }
+
+  /** Another JDK than that of the tests, from the next start on. */
+  public TestNode withJdk(Path home) {
+    jdk = home;
     return this;
   }
 
@@ -152,7 +159,7 @@ public final class TestNode {
   public TestNode start() {
     endWasSeen = false;
     List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.add(jdk.resolve("bin/java").toString());
     command.addAll(
         List.of(
             "-Xmx384m",

@@ -1,20 +1,25 @@
 package io.cartwheel.conformance.load;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import io.cartwheel.conformance.kit.LocalCluster;
 import io.cartwheel.conformance.kit.MemoryBudgets;
 import io.cartwheel.conformance.kit.RawClient;
 import io.cartwheel.conformance.kit.TestCluster;
 import io.cartwheel.conformance.kit.TestNode;
 import java.io.IOException;
 import java.net.Socket;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
@@ -22,12 +27,14 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Large values, transactions, scripts, subscribers and dropped connections, all at once on heaps of
- * 512 MB. The seed ({@code -Dcartwheel.seed}) decides what each client does, though not when.
+ * Large values, transactions, scripts, subscribers and dropped connections, all at once on the
+ * smallest heap for which {@code cartwheel server} chooses each garbage collector. The seed ({@code
+ * -Dcartwheel.seed}) decides what each client does, though not when.
  */
 @Tag("long")
 @Tag("load")
@@ -44,53 +51,79 @@ class MixedLoadTest {
     void run(TestNode node, SplittableRandom random) throws IOException;
   }
 
+  /** The heap, the JDK that it needs, and the size of values on which it wastes the most. */
+  private enum Collector {
+    PARALLEL(512, 17, MIB),
+    G1(2_048, 17, 8 * MIB),
+    ZGC(4_096, 25, 4 * MIB);
+
+    final int heapMib;
+    final int jdk;
+    final int valueBytes;
+
+    Collector(int heapMib, int jdk, int valueBytes) {
+      this.heapMib = heapMib;
+      this.jdk = jdk;
+      this.valueBytes = valueBytes;
+    }
+
+    /** As many values as take the share of the heap that so many MiB take of 512. */
+    int values(int mib) {
+      return Math.max(1, (int) ((long) mib * MIB * heapMib / 512 / valueBytes));
+    }
+  }
+
   private final AtomicLong scripts = new AtomicLong();
 
-  @Test
+  @ParameterizedTest
+  @EnumSource
   @Timeout(1_200)
-  void noNodeExits_noCommandFails_noKeyHasSiblings_andAllBudgetsComeFree() throws Exception {
+  void noNodeExits_noCommandFails_noKeyHasSiblings_andAllBudgetsComeFree(Collector collector)
+      throws Exception {
     List<Action> actions = new ArrayList<>();
     actions.addAll(
         Collections.nCopies(
             4,
             (node, random) ->
-                transaction(node, "multi:" + random.nextInt(4), random.nextInt(2, 31))));
+                transaction(node, "multi:" + random.nextInt(4), collector, random.nextInt(2, 31))));
     actions.addAll(Collections.nCopies(4, MixedLoadTest::largeValue));
     actions.addAll(
         Collections.nCopies(2, (node, random) -> script(node, random, random.nextInt(1, 71))));
     actions.addAll(
         List.of(MixedLoadTest::fillCache, MixedLoadTest::broadcast, MixedLoadTest::hangUp));
-    assertSurvives(actions, SECONDS);
+    assertSurvives(collector, actions, SECONDS);
   }
 
-  @Test
+  @ParameterizedTest
+  @EnumSource
   @Timeout(1_200)
-  void transactionsScriptsAndValuesAllNearTheirLimits_fitTheHeap() throws Exception {
+  void transactionsScriptsAndValuesAllNearTheirLimits_fitTheHeap(Collector collector)
+      throws Exception {
     List<Action> actions = new ArrayList<>(List.of(MixedLoadTest::fillCache));
     for (int i = 0; i < 8; i++) {
       String prefix = "multi:" + i;
-      actions.add((node, random) -> transaction(node, prefix, 36));
+      actions.add((node, random) -> transaction(node, prefix, collector, 36));
     }
     actions.addAll(Collections.nCopies(2, (node, random) -> script(node, random, 70)));
     actions.addAll(
         Collections.nCopies(
             4, (node, random) -> setAndGet(node, "large:" + random.nextInt(4), 15 * MIB)));
-    assertSurvives(actions, SECONDS / 3);
+    assertSurvives(collector, actions, SECONDS / 3);
   }
 
-  private void assertSurvives(List<Action> actions, int seconds) throws Exception {
+  private void assertSurvives(Collector collector, List<Action> actions, int seconds)
+      throws Exception {
+    String jdk = askLauncher("find_jdk " + collector.jdk);
+    assumeFalse(jdk.isEmpty(), "JDK " + collector.jdk + " is not installed");
+    List<String> options = launcherOptions(collector, jdk);
     long seed = Long.getLong("cartwheel.seed", System.nanoTime());
     System.out.println("MixedLoadTest: repeat with -Dcartwheel.seed=" + seed);
     try (TestCluster cluster = TestCluster.prepare(3)) {
-      // The collector of "cartwheel server", which leaves the least of the heap.
-      cluster
-          .nodes()
-          .forEach(
-              node ->
-                  node.withJvmOption("-Xmx512m")
-                      .withJvmOption("-XX:-UseSerialGC")
-                      .withJvmOption("-XX:+UseParallelGC")
-                      .start());
+      for (TestNode node : cluster.nodes()) {
+        node.withJvmOption("-Xmx" + collector.heapMib + "m").withJvmOption("-XX:-UseSerialGC");
+        options.forEach(node::withJvmOption);
+        node.withJdk(Path.of(jdk)).start();
+      }
       cluster.nodes().forEach(TestNode::awaitServing);
 
       runClients(cluster, actions, seconds, new SplittableRandom(seed));
@@ -102,6 +135,30 @@ class MixedLoadTest {
       assertNoSiblings(cluster.node(2));
       MemoryBudgets.awaitFree(cluster.nodes());
     }
+  }
+
+  /** Asks the launcher, so that the test cannot drift from what users get. */
+  private static List<String> launcherOptions(Collector collector, String jdk) throws IOException {
+    String options =
+        askLauncher(
+            "JAVA_HOME=$1 CARTWHEEL_JAVA_OPTS=$2; find_java; choose_collector; echo \"${collector[@]}\"",
+            jdk,
+            "-Xmx" + collector.heapMib + "m");
+    assertTrue(options.toUpperCase(Locale.ROOT).startsWith("-XX:+USE" + collector), options);
+    return List.of(options.split(" "));
+  }
+
+  private static String askLauncher(String script, String... arguments) throws IOException {
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                "bash",
+                "-c",
+                ". deploy/bin/toolchain.sh; . deploy/bin/test-tools.sh; " + script,
+                "bash"));
+    command.addAll(List.of(arguments));
+    Process shell = new ProcessBuilder(command).directory(LocalCluster.CHECKOUT.toFile()).start();
+    return new String(shell.getInputStream().readAllBytes(), UTF_8).trim();
   }
 
   private static void runClients(
@@ -140,17 +197,20 @@ class MixedLoadTest {
     }
   }
 
-  private static void transaction(TestNode node, String prefix, int values) throws IOException {
+  private static void transaction(TestNode node, String prefix, Collector collector, int mib)
+      throws IOException {
+    int values = collector.values(mib);
     try (RawClient client = node.connect(TIMEOUT_MILLIS)) {
-      queueValues(client, prefix, values);
+      queueValues(client, prefix, values, collector.valueBytes);
       assertEquals("*" + values + "\r\n" + "+OK\r\n".repeat(values), client.call("EXEC"));
     }
   }
 
-  private static void queueValues(RawClient client, String prefix, int values) throws IOException {
+  private static void queueValues(RawClient client, String prefix, int values, int bytes)
+      throws IOException {
     assertEquals("+OK", client.ask("MULTI"));
     for (int i = 0; i < values; i++) {
-      assertEquals("+QUEUED", client.ask("SET", prefix + ":" + i, "v".repeat(MIB)));
+      assertEquals("+QUEUED", client.ask("SET", prefix + ":" + i, "v".repeat(bytes)));
     }
   }
 
@@ -215,9 +275,9 @@ class MixedLoadTest {
     try (RawClient client = new RawClient(socket, node.port(), TIMEOUT_MILLIS)) {
       assertEquals("+OK", client.ask("WATCH", "watched"));
       switch (random.nextInt(4)) {
-        case 0 -> queueValues(client, "dropped", random.nextInt(8));
+        case 0 -> queueValues(client, "dropped", random.nextInt(8), MIB);
         case 1 -> {
-          queueValues(client, "dropped", 2);
+          queueValues(client, "dropped", 2, MIB);
           client.send("EXEC");
         }
         case 2 ->

@@ -1,5 +1,6 @@
 package io.cartwheel.storage.log;
 
+import io.cartwheel.storage.HeapArrays;
 import io.cartwheel.storage.WriteBatch;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -35,7 +36,7 @@ final class Records {
   private static final int LINE_BYTES = 64;
 
   private static final int PAGE_BITS = 20;
-  private static final int PAGE_BYTES = 1 << PAGE_BITS;
+  private static final int PAGE_BYTES = (1 << PAGE_BITS) - HeapArrays.HEADER_BYTES;
 
   /** Where the first record of a page begins: so no place is 0. */
   private static final int FIRST = 8;
@@ -79,7 +80,7 @@ final class Records {
   }
 
   private void turnPage(int size) {
-    earlierBytes += pages[current].length;
+    earlierBytes += footprint(pages[current]);
     current++;
     end = FIRST;
     int wanted = Math.max(PAGE_BYTES, FIRST + size);
@@ -94,6 +95,10 @@ final class Records {
       changed[current] = new byte[wanted];
       pages = changed;
     }
+  }
+
+  private static long footprint(byte[] page) {
+    return page.length == PAGE_BYTES ? PAGE_BYTES : HeapArrays.running().footprint(page.length);
   }
 
   /** Puts another value in place of a row's, if there is room for it. */
@@ -203,7 +208,7 @@ final class Records {
 
   /** The place of a long record's page is its first, so the offset is below a page's usual size. */
   private static int offsetOf(int place) {
-    return place << 3 & (PAGE_BYTES - 1);
+    return place << 3 & ((1 << PAGE_BITS) - 1);
   }
 
   private static int intAt(byte[] page, int at) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.storage.HeapArrays;
 import io.cartwheel.storage.Table;
 import io.cartwheel.storage.WriteBatch;
 import org.junit.jupiter.api.Test;
@@ -45,6 +46,6 @@ class RecordsTest {
 
     assertTrue(records.capacityBytes() < 13 << 20, records.capacityBytes() + " bytes");
     records.clear();
-    assertEquals(2 << 20, records.capacityBytes());
+    assertEquals(2 * ((1 << 20) - HeapArrays.HEADER_BYTES), records.capacityBytes());
   }
 }

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.replica.rows.cache;
 
+import io.cartwheel.storage.HeapArrays;
 import java.util.ArrayDeque;
 
 /**
@@ -13,9 +14,6 @@ final class RecordPages {
 
   private static final int MIN_PAGES = 32;
   private static final int MAX_PAGE_BYTES = 1 << 20;
-
-  /** With its header, an array of a full megabyte would take twice that in G1's regions. */
-  private static final int HEADER_BYTES = 64;
 
   /** The length of each array. */
   final int pageBytes;
@@ -32,7 +30,7 @@ final class RecordPages {
 
   RecordPages(long maxBytes) {
     int span = Integer.highestOneBit((int) Math.min(MAX_PAGE_BYTES, maxBytes / MIN_PAGES));
-    this.pageBytes = span == MAX_PAGE_BYTES ? span - HEADER_BYTES : span;
+    this.pageBytes = span == MAX_PAGE_BYTES ? span - HeapArrays.HEADER_BYTES : span;
     this.shift = Integer.numberOfTrailingZeros(span);
     this.pages = new byte[span == 0 ? 0 : (int) (maxBytes / span)][];
     this.ends = new int[pages.length];
