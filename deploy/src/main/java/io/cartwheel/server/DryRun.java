@@ -23,9 +23,7 @@ final class DryRun {
     Preflight.checkSettings(settings);
     String plugins = settings.text("node.plugins-dir");
     try (NodeSecurity security = new NodeSecurity(settings, new HdrMetricRegistry())) {
-      settings
-          .engines()
-          .check(plugins.isEmpty() ? null : Path.of(plugins), FileBudget.perEngine(files.limit()));
+      settings.engines().check(plugins.isEmpty() ? null : Path.of(plugins), files.engineFiles());
       settings.toNodeSettings(settings.waitingBytes(heapBytes), security.forPeers());
     } catch (StorageException e) {
       throw UserError.usage(String.valueOf(e.getMessage()));

@@ -124,8 +124,7 @@ final class Server implements AutoCloseable {
     NodeSecurity security = new NodeSecurity(settings, metrics, secretAtNextStart);
     OptionalLong checkpointMillis = CheckpointMark.find(data);
     OpeningEngine engine =
-        OpeningEngine.start(
-            settings, data, FileBudget.perEngine(files.limit()), checkpointMillis.isPresent());
+        OpeningEngine.start(settings, data, files.engineFiles(), checkpointMillis.isPresent());
     OptimizingCompiler.yieldToRequests();
     Commands.Catalogue commands = Commands.forNode(new PooledThreads());
     NodeMemory memory;

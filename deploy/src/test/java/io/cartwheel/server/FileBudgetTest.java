@@ -14,6 +14,13 @@ class FileBudgetTest {
   private final Settings settings = new Settings(Map.of("node.loops", "2"));
 
   @Test
+  void filesThatClientsDoNotNeed_goToRocksDb() {
+    assertTrue(FileBudget.of(settings, 65_536).engineFiles() > 16_000);
+    assertEquals(512, FileBudget.of(settings, 8_192).engineFiles());
+    assertTrue(FileBudget.of(settings.with("maxclients", "60000"), 65_536).maxClients() >= 60_000);
+  }
+
+  @Test
   void highLimit_leavesMaxClientsAndTheEngineAlone() {
     assertTrue(FileBudget.of(settings, 16_384).maxClients() > settings.number("maxclients"));
     assertEquals(Integer.MAX_VALUE, FileBudget.of(settings, Long.MAX_VALUE).maxClients());

@@ -44,6 +44,14 @@ public interface BackingStore extends AutoCloseable {
   StorageIterator iterate(Table table, byte @Nullable [] from, byte @Nullable [] to);
 
   /**
+   * Like {@link #iterate}, for entries that will not be read again soon. A store with a cache
+   * should leave them out of it.
+   */
+  default StorageIterator scan(Table table, byte @Nullable [] from, byte @Nullable [] to) {
+    return iterate(table, from, to);
+  }
+
+  /**
    * Takes the entries of one table in bulk; a value of null deletes. Their keys ascend and none
    * comes twice. Returns when they are on the disk, and may wait for the engine's background work;
    * until then a reader may see any part of them, and where the process ends any part may be there.

@@ -115,7 +115,7 @@ final class ScrubStep {
   private Read read(Range range) {
     int entries = 0;
     long bytes = 0;
-    try (StorageIterator stored = engine.iterate(range.table, range.from, range.to)) {
+    try (StorageIterator stored = engine.scan(range.table, range.from, range.to)) {
       while (stored.next()) {
         if (entries == SLICE_ENTRIES || bytes >= SLICE_BYTES) {
           return new Read(entries, bytes, new Range(range.table, stored.key(), range.to));

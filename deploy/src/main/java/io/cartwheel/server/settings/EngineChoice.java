@@ -201,11 +201,11 @@ public final class EngineChoice {
         : null;
   }
 
-  /** How many files and connections the engines keep open at most, if opened with this share. */
-  public long openFiles(int filesEach) {
+  /** How many files and connections the engines keep open at most, if opened with these shares. */
+  public long openFiles(int rocksDbFiles, int filesEach) {
     long files = 0;
     for (String engine : names) {
-      Map<String, String> own = settingsOf(engine, filesEach);
+      Map<String, String> own = settingsOf(engine, rocksDbFiles);
       String given = own.getOrDefault(MAX_OPEN_FILES, own.getOrDefault("connections", "")).trim();
       // The engine itself refuses what is no number.
       files += given.matches("\\d{1,9}") ? Integer.parseInt(given) : filesEach;

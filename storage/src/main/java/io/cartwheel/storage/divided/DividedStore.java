@@ -14,6 +14,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -62,12 +63,21 @@ final class DividedStore implements BackingStore {
 
   @Override
   public StorageIterator iterate(Table table, byte @Nullable [] from, byte @Nullable [] to) {
+    return merge(table, store -> store.iterate(table, from, to));
+  }
+
+  @Override
+  public StorageIterator scan(Table table, byte @Nullable [] from, byte @Nullable [] to) {
+    return merge(table, store -> store.scan(table, from, to));
+  }
+
+  private StorageIterator merge(Table table, Function<BackingStore, StorageIterator> walk) {
     if (!isDivided(table)) {
-      return stores.get(0).iterate(table, from, to);
+      return walk.apply(stores.get(0));
     }
     List<StorageIterator> walks = new ArrayList<>(stores.size());
     for (BackingStore store : stores) {
-      walks.add(store.iterate(table, from, to));
+      walks.add(walk.apply(store));
     }
     return new MergedIterator(walks);
   }

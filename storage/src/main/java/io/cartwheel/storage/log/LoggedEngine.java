@@ -19,6 +19,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -195,9 +196,19 @@ public final class LoggedEngine implements StorageEngine {
 
   @Override
   public StorageIterator iterate(Table table, byte @Nullable [] from, byte @Nullable [] to) {
+    return walk(table, from, to, () -> engine.iterate(table, from, to));
+  }
+
+  @Override
+  public StorageIterator scan(Table table, byte @Nullable [] from, byte @Nullable [] to) {
+    return walk(table, from, to, () -> engine.scan(table, from, to));
+  }
+
+  private StorageIterator walk(
+      Table table, byte @Nullable [] from, byte @Nullable [] to, Supplier<StorageIterator> stored) {
     enter(table);
     try {
-      return pending.iterate(table, from, to, this::requireUsable);
+      return pending.iterate(table, from, to, stored, this::requireUsable);
     } finally {
       gate.leave();
     }

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -147,9 +148,17 @@ final class PendingRows implements AutoCloseable {
     }
   }
 
-  /** A walk over the rows here and those of the engine, as they are at one moment. */
+  /**
+   * A walk over the rows here and those of the engine, as they are at one moment.
+   *
+   * @param stored begins the engine's walk over the same range
+   */
   StorageIterator iterate(
-      Table table, byte @Nullable [] from, byte @Nullable [] to, Runnable requireUsable) {
+      Table table,
+      byte @Nullable [] from,
+      byte @Nullable [] to,
+      Supplier<StorageIterator> stored,
+      Runnable requireUsable) {
     synchronized (commits) {
       List<Generation> walked = new ArrayList<>(2);
       walked.add(generations.filling);
@@ -159,10 +168,7 @@ final class PendingRows implements AutoCloseable {
       List<TableBuffer.Walk> walks = new ArrayList<>(2);
       walked.forEach(generation -> walks.add(generation.beginWalk(table, from, to)));
       return new LayeredIterator(
-          walks,
-          engine.iterate(table, from, to),
-          requireUsable,
-          () -> walked.forEach(Generation::endWalk));
+          walks, stored.get(), requireUsable, () -> walked.forEach(Generation::endWalk));
     }
   }
 

@@ -35,14 +35,10 @@ import org.rocksdb.Status;
 
 /** An open RocksDB with everything native that must live as long as it, closed in order. */
 final class OpenDatabase implements AutoCloseable {
-  /**
-   * So many loaded files are merged at once into the level below, which as a whole is written anew:
-   * it should not be much larger than they are together. When new rows are loaded, that saves a
-   * fifth of all CPU.
-   */
+  /** So many loaded files are merged at once into the base level, which is then written anew. */
   private static final int LOADED_FILES = 8;
 
-  private static final long BASE_LEVEL_BYTES = 64 << 20;
+  private static final long MIN_BASE_LEVEL_BYTES = 64 << 20;
 
   /**
    * How quickly rows come in, per second, when compactions begin to be behind; RocksDB lowers that
@@ -109,6 +105,14 @@ final class OpenDatabase implements AutoCloseable {
         opening.close();
       }
     }
+  }
+
+  /**
+   * As much as is merged into the base level at once. A larger level would be rewritten for little
+   * new data; a smaller one only passes each row on, and adds a level that reads must search.
+   */
+  static long baseLevelBytes(RocksDbSettings settings) {
+    return Math.max(MIN_BASE_LEVEL_BYTES, LOADED_FILES * settings.flushBytes());
   }
 
   RocksDB db() {
@@ -233,6 +237,8 @@ final class OpenDatabase implements AutoCloseable {
         .setWalRecoveryMode(settings.walRecovery())
         .setMaxOpenFiles(settings.maxOpenFiles())
         .setMaxBackgroundJobs(settings.backgroundJobs())
+        // The merge into the base level is one job, which all others would wait for.
+        .setMaxSubcompactions(settings.compactionThreads())
         .setBytesPerSync(BYTES_PER_SYNC)
         .setDelayedWriteRate(FIRST_DELAYED_RATE_BYTES)
         .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
@@ -264,7 +270,7 @@ final class OpenDatabase implements AutoCloseable {
         .setMaxWriteBufferNumber(settings.memtables())
         .setCompressionType(settings.compression())
         .setLevel0FileNumCompactionTrigger(LOADED_FILES)
-        .setMaxBytesForLevelBase(BASE_LEVEL_BYTES)
+        .setMaxBytesForLevelBase(baseLevelBytes(settings))
         .setLevelCompactionDynamicLevelBytes(true);
   }
 

@@ -68,6 +68,7 @@ final class RocksDbEngine implements StorageEngine {
   private final RocksDB db;
   private final Gate gate;
   private final RocksDbSpace space;
+  private final WrittenBytes written;
   private final ReadOptions anyTier;
   private final ReadOptions warmTier;
   private final WriteOptions buffered;
@@ -77,13 +78,17 @@ final class RocksDbEngine implements StorageEngine {
   private final WriteOptions unlogged;
   private final Set<RocksDbIterator> iterators = ConcurrentHashMap.newKeySet();
 
+  /** The outcome of the last {@link #getIfWarm}. Only a guess at the next, so threads may race. */
+  private boolean wasAbsent;
+
   RocksDbEngine(DataDirectory directory, OpenDatabase database, RocksDbSettings settings) {
     this.directory = directory;
     this.gate = new Gate(directory.path());
     this.database = database;
     this.settings = settings;
     this.db = database.db();
-    this.space = new RocksDbSpace(directory, database, gate);
+    this.space = new RocksDbSpace(directory, database, gate, settings);
+    this.written = new WrittenBytes(database);
     this.anyTier = database.keep(new ReadOptions());
     this.warmTier = database.keep(new ReadOptions()).setReadTier(ReadTier.BLOCK_CACHE_TIER);
     this.unlogged = database.keep(new WriteOptions()).setDisableWAL(true);
@@ -110,8 +115,9 @@ final class RocksDbEngine implements StorageEngine {
     gate.enter();
     try {
       // A get reports a cold row by an exception, which costs several times as much as the look-up.
+      // But only a get proves absence, and absent keys come in runs, as when new ones are loaded.
       Holder<byte[]> found = new Holder<>();
-      if (db.keyMayExist(handle(table), warmTier, key, found)) {
+      if (!wasAbsent && db.keyMayExist(handle(table), warmTier, key, found)) {
         byte[] value = found.getValue();
         if (value == null || value.length > 0) {
           return value == null ? COLD : value;
@@ -119,8 +125,11 @@ final class RocksDbEngine implements StorageEngine {
       }
       // keyMayExist hides errors as absence, and may give an empty value for one that it has not
       // read.
-      return db.get(handle(table), warmTier, key);
+      byte[] value = db.get(handle(table), warmTier, key);
+      wasAbsent = value == null;
+      return value;
     } catch (RocksDBException e) {
+      wasAbsent = false;
       if (isIncomplete(e)) {
         return COLD;
       }
@@ -137,10 +146,19 @@ final class RocksDbEngine implements StorageEngine {
 
   @Override
   public StorageIterator iterate(Table table, byte @Nullable [] from, byte @Nullable [] to) {
+    return walk(table, from, to, true);
+  }
+
+  @Override
+  public StorageIterator scan(Table table, byte @Nullable [] from, byte @Nullable [] to) {
+    return walk(table, from, to, false);
+  }
+
+  private StorageIterator walk(
+      Table table, byte @Nullable [] from, byte @Nullable [] to, boolean fillsCache) {
     gate.enter();
     try {
-      ColumnFamilyHandle handle = handle(table);
-      RocksDbIterator iterator = new RocksDbIterator(this, db, handle, from, to);
+      RocksDbIterator iterator = new RocksDbIterator(this, handle(table), from, to, fillsCache);
       iterators.add(iterator);
       return iterator;
     } finally {
@@ -230,6 +248,7 @@ final class RocksDbEngine implements StorageEngine {
         readAgain(file);
       }
       takeIn(handle, file);
+      written.onLoaded(writer.fileSize());
     } catch (RocksDBException e) {
       if (RocksDbSpace.isDiskFull(e)) {
         // The unfinished file would keep the disk full.
@@ -367,6 +386,7 @@ final class RocksDbEngine implements StorageEngine {
       gauges.put("live-data-size-bytes", database.sum("rocksdb.estimate-live-data-size"));
       gauges.put(
           "pending-compaction-bytes", database.sum("rocksdb.estimate-pending-compaction-bytes"));
+      written.addTo(gauges);
       return gauges;
     } catch (RocksDBException e) {
       throw gate.failedRead(e);

@@ -6,7 +6,6 @@ import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ReadOptions;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
@@ -28,13 +27,13 @@ final class RocksDbIterator implements StorageIterator {
   /** Takes the snapshot; the caller is inside the engine's gate. */
   RocksDbIterator(
       RocksDbEngine engine,
-      RocksDB db,
       ColumnFamilyHandle handle,
       byte @Nullable [] from,
-      byte @Nullable [] to) {
+      byte @Nullable [] to,
+      boolean fillsCache) {
     this.engine = engine;
     this.from = from;
-    this.options = new ReadOptions();
+    this.options = new ReadOptions().setFillCache(fillsCache);
     if (to == null) {
       upperBound = null;
     } else {
@@ -44,7 +43,7 @@ final class RocksDbIterator implements StorageIterator {
       upperBound = new Slice(empty ? from : to);
       options.setIterateUpperBound(upperBound);
     }
-    this.entries = db.newIterator(handle, options);
+    this.entries = engine.db().newIterator(handle, options);
   }
 
   @Override

@@ -22,7 +22,8 @@ import org.rocksdb.WALRecoveryMode;
  *     wait
  * @param compression {@code compression}, lz4: of {@code none snappy lz4 zstd}
  * @param maxOpenFiles {@code max-open-files}, 512: files kept open; more are reopened when needed
- * @param backgroundJobs {@code background-jobs}, 2: threads that flush and compact
+ * @param backgroundJobs {@code background-jobs}, half of the cores, from 2 to 16: threads that
+ *     flush and compact
  * @param readThreads {@code read-threads}, 64: so many short rows are read from the disk at once,
  *     by threads that come and go with the need
  * @param directReads {@code direct-reads}, no: whether table files are read past the system's
@@ -75,17 +76,28 @@ record RocksDbSettings(
     names.addAll(LogSettings.NAMES);
     EngineSettings settings = new EngineSettings(RocksDbEngine.NAME, given, names);
     long defaultCacheBytes = Math.max(64 * MIB, Runtime.getRuntime().maxMemory() / 8);
+    int defaultJobs = Math.max(2, Math.min(16, Runtime.getRuntime().availableProcessors() / 2));
     return new RocksDbSettings(
         settings.sizeBytes("block-cache-size", defaultCacheBytes, MIB, 1024 * GIB),
         settings.sizeBytes("memtable-size", 16 * MIB, 64 * KIB, 4 * GIB),
         settings.number("memtables", 3, 2, 64),
         settings.choice("compression", "lz4", COMPRESSIONS),
         settings.number("max-open-files", 512, 16, 1_000_000),
-        settings.number("background-jobs", 2, 1, 256),
+        settings.number("background-jobs", defaultJobs, 1, 256),
         settings.number("read-threads", 64, 0, 1_024),
         settings.choice("direct-reads", "no", YES_OR_NO),
         settings.choice("log", "yes", YES_OR_NO),
         LogSettings.of(settings));
+  }
+
+  /** RocksDB keeps a quarter of the jobs for flushes. */
+  int compactionThreads() {
+    return Math.max(1, backgroundJobs - Math.max(1, backgroundJobs / 4));
+  }
+
+  /** How many bytes of rows go into one file of the first level, under steady writes. */
+  long flushBytes() {
+    return hasLog ? Math.min(log.bufferSizeBytes(), log.logSizeBytes()) / 2 : memtableSizeBytes;
   }
 
   /** What RocksDB may forgive its own log. */

@@ -28,19 +28,30 @@ final class RocksDbSpace {
   /** One step compacts the key range of about this much of the last level. */
   private static final long STEP_BYTES = 128 << 20;
 
-  /** About the most that one compaction writes before it deletes its inputs. */
+  /**
+   * About the most that a compaction writes beside the base level, before it deletes its inputs.
+   */
   private static final long LARGEST_COMPACTION_BYTES = 2L << 30;
+
+  /** What each further compaction writes meanwhile: a file, and the ten that it overlaps. */
+  private static final long USUAL_COMPACTION_BYTES = 11 * (64L << 20);
 
   private final DataDirectory directory;
   private final OpenDatabase database;
   private final RocksDB db;
   private final Gate gate;
+  private final long maxRoomBytes;
 
-  RocksDbSpace(DataDirectory directory, OpenDatabase database, Gate gate) {
+  RocksDbSpace(
+      DataDirectory directory, OpenDatabase database, Gate gate, RocksDbSettings settings) {
     this.directory = directory;
     this.database = database;
     this.db = database.db();
     this.gate = gate;
+    this.maxRoomBytes =
+        LARGEST_COMPACTION_BYTES
+            + OpenDatabase.baseLevelBytes(settings)
+            + (settings.compactionThreads() - 1) * USUAL_COMPACTION_BYTES;
   }
 
   static boolean isDiskFull(RocksDBException e) {
@@ -65,7 +76,7 @@ final class RocksDbSpace {
           long tableBytes = database.sum("rocksdb.live-sst-files-size");
           boolean isCompacting = db.getLongProperty("rocksdb.num-running-compactions") > 0;
           long writtenBytes = isCompacting ? Math.max(0, tableFileBytes() - tableBytes) : 0;
-          return Math.max(0, Math.min(tableBytes, LARGEST_COMPACTION_BYTES) - writtenBytes);
+          return Math.max(0, Math.min(tableBytes, maxRoomBytes) - writtenBytes);
         });
   }
 

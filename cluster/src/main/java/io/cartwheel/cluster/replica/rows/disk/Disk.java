@@ -280,7 +280,12 @@ public final class Disk {
 
   /** The same without the elements of packed collections; from any thread. */
   public StorageIterator records(StorageKey from, StorageKey to) {
-    return new LimitedIterator(engine.iterate(NodeStore.ROWS, from.bytes(), to.bytes()), limiter);
+    // A collection is likely to be read again; a pass over many keys would only flush the cache.
+    StorageIterator stored =
+        from.position() == to.position()
+            ? engine.iterate(NodeStore.ROWS, from.bytes(), to.bytes())
+            : engine.scan(NodeStore.ROWS, from.bytes(), to.bytes());
+    return new LimitedIterator(stored, limiter);
   }
 
   /**

@@ -13,6 +13,7 @@ import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.metric.Metric;
 import io.cartwheel.storage.StorageEngine;
 import java.util.List;
+import java.util.Map;
 
 /** The metrics of a node's storage. Safe for use by all threads. */
 public final class StorageMetrics {
@@ -20,6 +21,10 @@ public final class StorageMetrics {
   public static final int READS_PER_SAMPLE = 64;
 
   private static final String UNREACHABLE = "storage.unreachable";
+  private static final String FLUSHED = "storage.flushed";
+  private static final String COMPACTED = "storage.compacted";
+  private static final String AMPLIFICATION = "storage.write.amplification.percent";
+  private static final String PENDING = "storage.compaction.pending";
 
   public static final List<Metric> ALL =
       List.of(
@@ -59,6 +64,13 @@ public final class StorageMetrics {
           gauge(Reclaimer.RECLAIMABLE, "about how much a compaction would free, at the last check")
               .in(BYTES),
           gauge(Reclaimer.COMPACTING, "1 while a compaction runs or has been asked for, else 0"),
+          gauge(PENDING, "about how much RocksDB must rewrite to catch up with the writes")
+              .in(BYTES),
+          counter(FLUSHED, "new rows that RocksDB has written to its files").in(BYTES),
+          counter(COMPACTED, "what RocksDB's compactions have written").in(BYTES),
+          gauge(
+              AMPLIFICATION,
+              "all that RocksDB has written to its files since the start, in percent of the new rows"),
           counter(Reclaimer.COMPACTIONS, "compactions completed, automatic or by RING COMPACT"),
           counter(
               "storage.disk.refused",
@@ -96,9 +108,13 @@ public final class StorageMetrics {
   public final Counter cutYoungEntries;
 
   public StorageMetrics(MetricRegistry registry, StorageEngine engine) {
-    unreachable =
-        registry.register(
-            UNREACHABLE, (Gauge<Long>) () -> engine.gauges().getOrDefault("unavailable", 0L));
+    unreachable = registry.register(UNREACHABLE, gaugeOf(engine, "unavailable"));
+    registry.register(PENDING, gaugeOf(engine, "pending-compaction-bytes"));
+    Gauge<Long> flushed = registry.register(FLUSHED, gaugeOf(engine, "flushed-bytes"));
+    Gauge<Long> compacted = registry.register(COMPACTED, gaugeOf(engine, "compacted-bytes"));
+    registry.register(
+        AMPLIFICATION,
+        (Gauge<Long>) () -> amplificationPercent(flushed.getValue(), compacted.getValue()));
     readMicros = registry.histogram("storage.read");
     coldReadMicros = registry.histogram("storage.read.cold");
     waiting = registry.counter("storage.waiting");
@@ -113,5 +129,17 @@ public final class StorageMetrics {
     oldMerges = registry.counter("storage.merges.old");
     cutEntries = registry.counter("storage.context.cut");
     cutYoungEntries = registry.counter("storage.context.cut.young");
+  }
+
+  /** Of several engines, all but the first put their names before those of their figures. */
+  private static Gauge<Long> gaugeOf(StorageEngine engine, String name) {
+    return () -> {
+      Map<String, Long> gauges = engine.gauges();
+      return gauges.getOrDefault(name, gauges.getOrDefault("rocksdb-" + name, 0L));
+    };
+  }
+
+  private static long amplificationPercent(long flushed, long compacted) {
+    return flushed == 0 ? 0 : 100 * (flushed + compacted) / flushed;
   }
 }
