@@ -18,21 +18,20 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("long")
 @Tag("storage")
 class CopySalvageTest {
   private static final Table ROWS = new Table("rows");
-  private static final Table NOTES = new Table("notes");
-  private static final List<Table> TABLES = List.of(ROWS, NOTES);
+  private static final List<Table> TABLES = List.of(ROWS);
 
   @ParameterizedTest
-  @ValueSource(strings = {"mvstore", "jdbc"})
-  void zeroedStretch_costsOnlyTheRowsNearIt(String engine, @TempDir Path directory)
+  @CsvSource({"mvstore, 400", "jdbc, 400"})
+  void zeroedStretch_costsOnlyTheRowsNearIt(String engine, int valueBytes, @TempDir Path directory)
       throws IOException {
     StorageEngineProvider provider = StorageEngines.provider(null, engine);
-    List<Operation> rows = rows();
+    List<Operation> rows = rows(valueBytes);
     try (BackingStore store = provider.openBehindLog(directory, TABLES, Map.of())) {
       store.load(ROWS, rows);
     }
@@ -52,14 +51,14 @@ class CopySalvageTest {
         lost += isLost ? 1 : 0;
       }
     }
-    assertTrue(lost > 0 && lost < rows.size() / 2, lost + " rows are lost");
+    assertTrue(lost > 0 && lost < 200, lost + " rows are lost");
   }
 
-  private static List<Operation> rows() {
+  private static List<Operation> rows(int valueBytes) {
     SplittableRandom random = new SplittableRandom(1);
     List<Operation> rows = new ArrayList<>();
     for (long i = 0; i < 5_000; i++) {
-      byte[] value = new byte[400];
+      byte[] value = new byte[valueBytes];
       random.nextBytes(value);
       rows.add(new Operation(ROWS, ByteBuffer.allocate(8).putLong(i << 50).array(), value));
     }

@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +19,10 @@ import org.jspecify.annotations.Nullable;
  * exponential search finds the nearest one at which a new iterator can begin.
  */
 public final class SkippingIterator implements StorageIterator {
+  /** The first key for which a condition holds, and the one before it. */
+  @SuppressWarnings("ArrayRecordComponent")
+  private record Boundary(byte[] before, byte[] first) {}
+
   private final Function<KeyRange, StorageIterator> open;
   private final byte[] end;
   private final int precisionBytes;
@@ -26,6 +31,9 @@ public final class SkippingIterator implements StorageIterator {
   /** All keys below this one have been returned, or lie in a gap. */
   private byte[] at;
 
+  /** Where the present iterator ends: before some damage, or else at the end. */
+  private byte[] limit;
+
   private @Nullable StorageIterator entries;
   private byte[] key = {};
   private byte[] value = {};
@@ -33,7 +41,7 @@ public final class SkippingIterator implements StorageIterator {
   /**
    * @param open makes an iterator, which throws {@link StorageException} at damage; any other
    *     exception ends the walk
-   * @param precisionBytes how many bytes of a key the search distinguishes; each costs up to 16
+   * @param precisionBytes how many bytes of a key the search distinguishes; each costs up to 48
    *     attempts per gap
    */
   public SkippingIterator(
@@ -41,6 +49,7 @@ public final class SkippingIterator implements StorageIterator {
     this.open = open;
     this.at = range.from();
     this.end = range.to();
+    this.limit = end;
     this.precisionBytes = precisionBytes;
   }
 
@@ -54,24 +63,27 @@ public final class SkippingIterator implements StorageIterator {
     while (Arrays.compareUnsigned(at, end) < 0) {
       boolean isFresh = entries == null;
       try {
-        return step();
+        if (step()) {
+          return true;
+        }
       } catch (StorageException damaged) {
         close();
         // An iterator that reads ahead may have failed beyond its next entry, so it is tried again.
         if (isFresh) {
-          byte[] resumed = nextReadable();
-          gaps.add(new KeyRange(at, resumed));
-          at = resumed;
+          skipDamage();
         }
       }
     }
     return false;
   }
 
+  /** Returns false at the {@link #limit}. */
   private boolean step() {
-    entries = entries != null ? entries : open.apply(new KeyRange(at, end));
+    entries = entries != null ? entries : open.apply(new KeyRange(at, limit));
     if (!Objects.requireNonNull(entries).next()) {
-      at = end;
+      close();
+      at = limit;
+      limit = end;
       return false;
     }
     key = entries.key();
@@ -80,24 +92,40 @@ public final class SkippingIterator implements StorageIterator {
     return true;
   }
 
-  private byte[] nextReadable() {
-    int width = Math.min(at.length + Long.BYTES, precisionBytes);
-    BigInteger start = new BigInteger(1, Arrays.copyOf(at, width));
-    BigInteger bad = start;
-    BigInteger good = start.add(BigInteger.ONE);
-    for (int bit = 1; !isReadableFrom(keyOf(good, width)); bit++) {
-      bad = good;
-      good = start.add(BigInteger.ONE.shiftLeft(bit));
+  /** Reading ahead also fails for the sound entries before the damage, so those are read first. */
+  private void skipDamage() {
+    byte[] soundEnd = search(to -> !isReadable(at, to)).before;
+    if (Arrays.compareUnsigned(at, soundEnd) < 0 && Arrays.compareUnsigned(soundEnd, limit) < 0) {
+      limit = soundEnd;
+    } else {
+      byte[] resumed = search(from -> isReadable(from, end)).first;
+      gaps.add(new KeyRange(at, resumed));
+      at = resumed;
+      limit = end;
     }
-    while (good.subtract(bad).bitLength() > 1) {
-      BigInteger middle = bad.add(good).shiftRight(1);
-      if (isReadableFrom(keyOf(middle, width))) {
-        good = middle;
+  }
+
+  /** Finds a nearby key above {@link #at} for which a condition holds, or else the end. */
+  private Boundary search(Predicate<byte[]> condition) {
+    int width = Math.min(at.length + Long.BYTES, precisionBytes);
+    Predicate<BigInteger> holds =
+        number -> Arrays.equals(keyOf(number, width), end) || condition.test(keyOf(number, width));
+    BigInteger start = new BigInteger(1, Arrays.copyOf(at, width));
+    BigInteger low = start;
+    BigInteger high = start.add(BigInteger.ONE);
+    for (int bit = 1; !holds.test(high); bit++) {
+      low = high;
+      high = start.add(BigInteger.ONE.shiftLeft(bit));
+    }
+    while (high.subtract(low).bitLength() > 1) {
+      BigInteger middle = low.add(high).shiftRight(1);
+      if (holds.test(middle)) {
+        high = middle;
       } else {
-        bad = middle;
+        low = middle;
       }
     }
-    return keyOf(good, width);
+    return new Boundary(low.equals(start) ? at : keyOf(low, width), keyOf(high, width));
   }
 
   /** The key of this many bytes that stands for a number; at most the end of the range. */
@@ -110,11 +138,9 @@ public final class SkippingIterator implements StorageIterator {
     return Arrays.compareUnsigned(bytes, end) < 0 ? bytes : end;
   }
 
-  private boolean isReadableFrom(byte[] from) {
-    if (Arrays.equals(from, end)) {
-      return true;
-    }
-    try (StorageIterator probe = open.apply(new KeyRange(from, end))) {
+  /** Whether an iterator over this range can begin. */
+  private boolean isReadable(byte[] from, byte[] to) {
+    try (StorageIterator probe = open.apply(new KeyRange(from, to))) {
       if (probe.next()) {
         probe.value();
       }
