@@ -4,6 +4,7 @@ import io.cartwheel.storage.KeyRange;
 import io.cartwheel.storage.Table;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
@@ -64,30 +65,45 @@ record TableFile(Path path, Table table, int family, int level, long sizeBytes, 
     if (!Files.exists(path) || path.toFile().length() != sizeBytes) {
       return Health.UNREADABLE;
     }
+    if (damageIn(path) == null) {
+      return Health.SOUND;
+    }
+    return read(path, lazyFormat(), false) == null ? Health.BAD_BLOCKS : Health.UNREADABLE;
+  }
+
+  /**
+   * Reads a whole file, past the database's cache.
+   *
+   * @return null if it is sound; otherwise an error for which {@link #isDamage} holds
+   * @throws RocksDBException if the reading fails for another reason
+   */
+  static @Nullable RocksDBException damageIn(Path file) throws RocksDBException {
     // Only an opening with a cache and a filter reads all partitions of the filter.
     try (Cache cache = new LRUCache(CHECK_CACHE_BYTES);
         Filter filter = new BloomFilter()) {
-      if (passes(new BlockBasedTableConfig().setBlockCache(cache).setFilterPolicy(filter), true)) {
-        return Health.SOUND;
-      }
+      return read(
+          file, new BlockBasedTableConfig().setBlockCache(cache).setFilterPolicy(filter), true);
     }
-    return passes(lazyFormat(), false) ? Health.BAD_BLOCKS : Health.UNREADABLE;
   }
 
-  private boolean passes(BlockBasedTableConfig format, boolean readsAll) throws RocksDBException {
+  private static @Nullable RocksDBException read(
+      Path file, BlockBasedTableConfig format, boolean readsAll) throws RocksDBException {
     try (Options options = new Options().setTableFormatConfig(format);
         SstFileReader reader = new SstFileReader(options)) {
-      reader.open(path.toString());
+      reader.open(file.toString());
       if (readsAll) {
         reader.verifyChecksum();
       }
-      return true;
+      return null;
     } catch (RocksDBException e) {
-      // Damage in a footer can also look like an unknown format.
-      if (isDamage(e) || e.getStatus() == null || e.getStatus().getCode() != Status.Code.IOError) {
-        return false;
+      if (isDamage(e)) {
+        return e;
+      } else if (e.getStatus() != null && e.getStatus().getCode() == Status.Code.IOError) {
+        throw e;
       }
-      throw e;
+      // Damage in a footer can also look like an unknown format.
+      String text = file + ": " + e.getMessage();
+      return new RocksDBException(text, new Status(Status.Code.Corruption, null, text));
     }
   }
 }

@@ -9,10 +9,8 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.LiveFileMetaData;
-import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.SstFileReader;
 
 /**
  * Verifies the checksums of table files. Each file gets a reader of its own, because the database
@@ -40,15 +38,14 @@ final class TableFileChecks {
 
   private static void verify(RocksDB db, Gate gate, Path file) {
     gate.enter();
-    try (Options options = new Options();
-        SstFileReader reader = new SstFileReader(options)) {
-      reader.open(file.toString());
-      reader.verifyChecksum();
-    } catch (RocksDBException e) {
+    try {
+      RocksDBException damage = TableFile.damageIn(file);
       // A compaction may have replaced the file meanwhile.
-      if (isLive(db, file)) {
-        throw gate.failedRead(e);
+      if (damage != null && isLive(db, file)) {
+        throw gate.failedRead(damage);
       }
+    } catch (RocksDBException e) {
+      throw gate.failedRead(e);
     } finally {
       gate.leave();
     }

@@ -1,11 +1,14 @@
 package io.cartwheel.storage.rocksdb;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.storage.BackingStore;
 import io.cartwheel.storage.Durability;
+import io.cartwheel.storage.KeyRange;
 import io.cartwheel.storage.StorageEngine;
 import io.cartwheel.storage.StorageEngines;
 import io.cartwheel.storage.StorageException;
@@ -14,8 +17,10 @@ import io.cartwheel.storage.WriteBatch;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,16 +47,47 @@ class FileChecksTest {
       checks.get(0).run();
       assertNotNull(engine.get(ROWS, key));
 
-      try (Stream<Path> files = Files.walk(directory)) {
-        for (Path file : files.filter(one -> one.toString().endsWith(".sst")).toList()) {
-          byte[] bytes = Files.readAllBytes(file);
-          bytes[4] ^= 1;
-          Files.write(file, bytes);
-        }
-      }
+      byte[] bytes = Files.readAllBytes(tableFile());
+      bytes[4] ^= 1;
+      Files.write(tableFile(), bytes);
 
       StorageException damage = assertThrows(StorageException.class, checks.get(0)::run);
       assertTrue(damage.getMessage().contains("checksum"), damage.getMessage());
+    }
+  }
+
+  /** The end of a file has its filter, its index, its properties and its footer. */
+  @Test
+  void checks_findAllThatASalvageWould_andLeadToOne() throws Exception {
+    RocksDbProvider provider = new RocksDbProvider();
+    try (BackingStore store = provider.openBehindLog(directory, List.of(ROWS), Map.of())) {
+      store.load(
+          ROWS,
+          IntStream.range(1_000, 2_000)
+              .mapToObj(i -> new WriteBatch.Operation(ROWS, ("" + i).getBytes(UTF_8), new byte[50]))
+              .toList());
+      Runnable check = store.fileChecks(ROWS, null, null).get(0);
+      Path path = tableFile();
+      byte[] sound = Files.readAllBytes(path);
+      TableFile file = new TableFile(path, ROWS, 1, 0, sound.length, KeyRange.ALL);
+
+      for (int back = 1; back < 3_000; back += back < 60 ? 1 : 37) {
+        byte[] bytes = sound.clone();
+        bytes[bytes.length - back] ^= 1;
+        Files.write(path, bytes, StandardOpenOption.WRITE);
+
+        if (file.check() != TableFile.Health.SOUND) {
+          String place = back + " bytes before the end";
+          StorageException found = assertThrows(StorageException.class, check::run, place);
+          assertTrue(provider.isDamage(found), place + ": " + found);
+        }
+      }
+    }
+  }
+
+  private Path tableFile() throws IOException {
+    try (Stream<Path> files = Files.walk(directory)) {
+      return files.filter(one -> one.toString().endsWith(".sst")).findAny().orElseThrow();
     }
   }
 }
