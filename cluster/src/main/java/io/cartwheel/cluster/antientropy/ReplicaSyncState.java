@@ -12,6 +12,7 @@ import io.cartwheel.cluster.shard.Shard;
 import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The freshness of all this node's replicas; each is asked about on its shard's loop, except where
@@ -23,6 +24,7 @@ public final class ReplicaSyncState implements InSyncState {
   private final List<ShardSyncState> shards;
   private final PassedOwners passed;
   private final boolean isEmptied;
+  private final @Nullable List<Integer> salvaged;
   private final AtomicInteger unfilled;
   private final Runnable onFilled;
 
@@ -39,6 +41,8 @@ public final class ReplicaSyncState implements InSyncState {
     this.shards = of.stream().map(shard -> new ShardSyncState(shard, reports, settings)).toList();
     this.passed = new PassedOwners(of);
     this.isEmptied = settings.isEmptied();
+    this.salvaged =
+        settings.salvaged() == null ? null : settings.salvaged().list(settings.partitions());
     this.unfilled = new AtomicInteger(of.size());
     this.onFilled = onFilled;
   }
@@ -51,6 +55,11 @@ public final class ReplicaSyncState implements InSyncState {
   /** Whether the data directory has ever held all that it should; from any thread. */
   public boolean isFilled() {
     return !isEmptied || unfilled.get() == 0;
+  }
+
+  /** The only partitions that lacked rows when this process started; null without a salvage. */
+  public @Nullable List<Integer> salvaged() {
+    return salvaged;
   }
 
   /** For use on that shard's loop. */

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.node;
 
+import io.cartwheel.cluster.antientropy.ReplicaSyncState;
 import io.cartwheel.cluster.coordinate.WriteHold;
 import io.cartwheel.cluster.coordinate.transaction.Transactions;
 import io.cartwheel.cluster.environment.EventLoop;
@@ -41,15 +42,12 @@ final class NodeSnapshots implements SnapshotAdmin {
   private static final String HOLD_ENDED = "the writes under way did not end within the pause";
   private static final Logger log = LoggerFactory.getLogger(NodeSnapshots.class);
 
-  /**
-   * @param isFilled as in {@link Status}
-   */
   record Parts(
       WriteHold writes,
       Transactions transactions,
       HandedOffRows handedOff,
       Disk disk,
-      BooleanSupplier isFilled) {}
+      ReplicaSyncState freshness) {}
 
   /** One attempt at a backup. */
   private static final class Session {
@@ -79,8 +77,10 @@ final class NodeSnapshots implements SnapshotAdmin {
 
   @Override
   public Status status() {
+    boolean isFilled = parts.freshness.isFilled();
     return new Status(
-        parts.isFilled.getAsBoolean(),
+        isFilled,
+        isFilled ? null : parts.freshness.salvaged(),
         List.copyOf(shard.ring().reachable()),
         parts.transactions.recoveredRecords());
   }

@@ -112,9 +112,7 @@ record ShardAssembly(
     HandedOffRows handedOff = new HandedOffRows(first.ring()::isForeign);
     shards.forEach(shard -> replica.rows(shard.index()).listen(handedOff));
     return new NodeSnapshots(
-        first,
-        io,
-        new NodeSnapshots.Parts(hold, transactions, handedOff, disk, freshness::isFilled));
+        first, io, new NodeSnapshots.Parts(hold, transactions, handedOff, disk, freshness));
   }
 
   private CoordinatorSettings coordination(NodeBudgets budgets) {

@@ -4,6 +4,7 @@ import io.cartwheel.cluster.ring.NodeName;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * This node's part in a backup. The backup calls {@link #hold}, {@link #settle}, {@link #take},
@@ -39,10 +40,15 @@ public interface SnapshotAdmin {
 
   /**
    * @param isFilled false while a new data directory still lacks rows that its peers have
+   * @param salvaged the only partitions in which it lacks them; null if it may lack any, or none
    * @param reachable the peers that this node can reach
    * @param recoveredRecords how many commit records it has delivered in place of their executors
    */
-  record Status(boolean isFilled, List<NodeName> reachable, long recoveredRecords) {}
+  record Status(
+      boolean isFilled,
+      @Nullable List<Integer> salvaged,
+      List<NodeName> reachable,
+      long recoveredRecords) {}
 
   Status status();
 

@@ -70,7 +70,10 @@ class SalvageTest {
     salvage(node, NodeStore.ROWS, rangeOf("key1"));
 
     assertTrue(node.node.ring().state().reason(Condition.SALVAGED).contains(Salvages.FILE));
+    SnapshotAdmin snapshots = node.node.ring().admin().snapshots();
+    assertEquals(List.of(cluster.owners("key1").partition()), snapshots.status().salvaged());
     awaitRefill(node);
+    assertNull(snapshots.status().salvaged());
     assertEquals(Set.of(cluster.owners("key1").partition()), refilled);
     assertEquals(KEYS, node.storedKeys().size());
   }

@@ -12,30 +12,50 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** A backup's connection to one node. A failure that may pass is a {@link RetryException}. */
 final class NodeLink implements Closeable {
   /** Longer than the longest hold. */
   private static final int REPLY_MILLIS = 15_000;
 
-  /** The answer to SNAPSHOT STATUS, and to each step. */
+  /**
+   * The answer to SNAPSHOT STATUS, and to each step.
+   *
+   * @param salvaged the only partitions that are not filled, if the node has named them
+   */
   record Status(
       String name,
       String clusterId,
       boolean isFilled,
+      @Nullable Set<Long> salvaged,
       List<String> reachable,
       String recoveredRecords,
       long nowMillis) {
     static Status of(Reply reply) throws IOException {
       Map<String, String> pairs = Replies.pairs(Replies.text(reply)).get(0);
       String reachable = pairs.getOrDefault("reachable", "");
+      String salvaged = pairs.get("salvaged");
       return new Status(
           pairs.getOrDefault("name", ""),
           pairs.getOrDefault("cluster-id", ""),
           "yes".equals(pairs.get("filled")),
+          salvaged == null
+              ? null
+              : Stream.of(salvaged.split(",", -1))
+                  .filter(number -> !number.isEmpty())
+                  .map(Long::valueOf)
+                  .collect(Collectors.toSet()),
           reachable.isEmpty() ? List.of() : List.of(reachable.split(",", -1)),
           pairs.getOrDefault("recovered-records", ""),
           Long.parseLong(pairs.getOrDefault("now-ms", "0")));
+    }
+
+    boolean isFilledIn(long partition) {
+      return isFilled || (salvaged != null && !salvaged.contains(partition));
     }
   }
 

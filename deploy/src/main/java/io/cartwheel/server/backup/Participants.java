@@ -11,10 +11,12 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Connections to all nodes that take part in a backup: those that can reach each other. */
@@ -22,6 +24,12 @@ final class Participants implements Closeable {
   private final Map<String, NodeLink> links = new LinkedHashMap<>();
   private final Map<String, Status> statuses = new LinkedHashMap<>();
   private final Map<String, ServerUrl> urls = new LinkedHashMap<>();
+
+  /** Answers as SNAPSHOT UNCOVERED does. */
+  @FunctionalInterface
+  interface Coverage {
+    List<Long> uncoveredBy(List<String> nodes) throws IOException;
+  }
 
   private Participants() {}
 
@@ -143,25 +151,50 @@ final class Participants implements Closeable {
 
   /** Fails unless these nodes have every acknowledged write between them. */
   void requireCoverage() throws IOException {
-    List<Object> command = new ArrayList<>(List.of("SNAPSHOT", "UNCOVERED"));
     List<String> reasons = new ArrayList<>();
     absent().forEach(name -> reasons.add(name + " is down"));
     for (Status node : statuses.values()) {
-      if (node.isFilled()) {
-        command.add(node.name());
-      } else {
+      if (!node.isFilled()) {
         reasons.add(node.name() + " is still fetching its data");
       }
     }
-    List<Long> partitions = new ArrayList<>();
-    for (Reply partition : Replies.items(first().call(command.toArray()))) {
-      partitions.add(Replies.number(partition));
-    }
+    List<Long> partitions = uncovered(statuses.values(), this::askUncovered);
     if (!partitions.isEmpty()) {
       throw new RetryException(
           "%s partitions cannot be covered, because %s: %s"
               .formatted(partitions.size(), String.join(" and ", reasons), ranges(partitions)));
     }
+  }
+
+  private List<Long> askUncovered(List<String> nodes) throws IOException {
+    List<Object> command = new ArrayList<>(List.of("SNAPSHOT", "UNCOVERED"));
+    command.addAll(nodes);
+    List<Long> partitions = new ArrayList<>();
+    for (Reply partition : Replies.items(first().call(command.toArray()))) {
+      partitions.add(Replies.number(partition));
+    }
+    return partitions;
+  }
+
+  /** The partitions that too few nodes have in full. A salvaged node counts for all it has kept. */
+  static List<Long> uncovered(Collection<Status> nodes, Coverage coverage) throws IOException {
+    List<String> filled = nodes.stream().filter(Status::isFilled).map(Status::name).toList();
+    List<Long> doubtful = coverage.uncoveredBy(filled);
+    Map<List<String>, Set<Long>> answers = new HashMap<>(Map.of(filled, Set.copyOf(doubtful)));
+    List<Long> uncovered = new ArrayList<>();
+    for (long partition : doubtful) {
+      List<String> counted =
+          nodes.stream().filter(node -> node.isFilledIn(partition)).map(Status::name).toList();
+      Set<Long> answer = answers.get(counted);
+      if (answer == null) {
+        answer = Set.copyOf(coverage.uncoveredBy(counted));
+        answers.put(counted, answer);
+      }
+      if (answer.contains(partition)) {
+        uncovered.add(partition);
+      }
+    }
+    return uncovered;
   }
 
   /** Ascending numbers as {@code 0-3,7}. */

@@ -159,15 +159,23 @@ public final class SnapshotCommand {
   }
 
   private static Reply describe(Services services, Status status) {
+    List<Integer> salvaged = status.salvaged();
+    String suffix =
+        salvaged == null
+            ? ""
+            : salvaged.stream()
+                .map(String::valueOf)
+                .collect(Collectors.joining(",", " salvaged=", ""));
     return Reply.bulk(
-        "name=%s cluster-id=%x filled=%s reachable=%s recovered-records=%s now-ms=%s"
+        "name=%s cluster-id=%x filled=%s reachable=%s recovered-records=%s now-ms=%s%s"
             .formatted(
                 services.ring().self(),
                 services.ring().clusterId(),
                 status.isFilled() ? "yes" : "no",
                 status.reachable().stream().map(NodeName::value).collect(Collectors.joining(",")),
                 status.recoveredRecords(),
-                services.coordinator().nowMillis()));
+                services.coordinator().nowMillis(),
+                suffix));
   }
 
   private static Plan uncovered(Call call) throws ReplyException {
