@@ -69,7 +69,10 @@ final class NodeSalvage {
   void mend(Throwable failure) {
     String found = String.valueOf(failure.getMessage());
     if (!DataDirectory.exists(data) || !isDamage(failure)) {
-      String steps = found.contains(" is damaged") ? ". " + SalvageCheck.STEPS : "";
+      String steps =
+          found.contains(" is damaged")
+              ? ". The node has discarded nothing. " + SalvageCheck.STEPS
+              : "";
       throw new UserError(UserError.OTHER, found + steps);
     }
     log.warn("checking all files in {}, because {}", data, found);
@@ -128,6 +131,8 @@ final class NodeSalvage {
       for (EngineChoice.Part engine : engines()) {
         found.add(salvage(engine, mode, (damage, ring) -> !isDryRun));
       }
+      // Fails at a damaged write log, which a dry run would not read otherwise.
+      loggedMeta();
       boolean hasAccepted = !isDryRun && recoverAndAccept();
       List<Path> kept = isDryRun ? List.of() : keepOldFiles();
       return new Salvager.Result(found, settings.number("cluster.partitions"), hasAccepted, kept);
@@ -224,13 +229,17 @@ final class NodeSalvage {
     return first.provider().openBehindLog(first.directory(), first.tables(), first.settings());
   }
 
+  private List<WriteBatch.Operation> loggedMeta() {
+    EngineChoice.Part first = engines().get(0);
+    return LoggedTables.writesTo(NodeStore.META, data, first.provider().name(), first.settings());
+  }
+
   /** The latest ring may be only in the write log, which is not replayed before the commit. */
   private @Nullable StoredRing storedRing(BackingStore store, Damage damage) {
     if (SalvageRecovery.losesIdentity(damage)) {
       return null;
     }
-    List<WriteBatch.Operation> logged =
-        LoggedTables.writesTo(NodeStore.META, data, engines().get(0).settings());
+    List<WriteBatch.Operation> logged = loggedMeta();
     Memory meta =
         new Memory() {
           @Override

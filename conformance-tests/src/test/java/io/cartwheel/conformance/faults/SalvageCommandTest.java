@@ -62,7 +62,7 @@ class SalvageCommandTest {
   }
 
   @Test
-  void damagedMetaOrManifest_stopsTheNode() throws Exception {
+  void damagedMetaOrManifest_stopsTheNode_untilAnOperatorSalvagesIt() throws Exception {
     try (TestCluster cluster = TestCluster.start(1)) {
       TestNode node = fillAndStop(cluster);
       Path meta = FileDamage.tableFilesWith("directory/", node.dataDirectory()).get(0);
@@ -77,7 +77,14 @@ class SalvageCommandTest {
       Path manifest = data.resolve(Files.readString(data.resolve("CURRENT")).strip());
       FileDamage.FLIPPED_BIT.inflictOn(manifest, random);
       assertStops(node, manifest.getFileName().toString());
-      assertEquals(1, salvage(node).exitCode());
+      assertFalse(salvage(node).ok().text().contains("lost"));
+      assertEquals(KEYS, keysAt(node.start().awaitServing()));
+
+      node.stop();
+      Files.move(node.dataDirectory().resolve("log"), cluster.directory().resolve("elsewhere"));
+      BackupTool dryRun = salvage(node, "--dry-run");
+      assertEquals(1, dryRun.exitCode());
+      assertTrue(dryRun.text().contains("storage.rocksdb.wal-recovery"), dryRun.text());
     }
   }
 

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * @param tables which the operations name by their place here
  */
 record LogMark(long segment, long sequence, List<Table> tables) {
+  /** Takes the mark's place while a log is removed, which tells that from a mark that is lost. */
+  static final String REMOVED = "cartwheel-log\nremoved\n";
+
   private static final String FORMAT =
       """
       cartwheel-log
@@ -31,7 +34,7 @@ record LogMark(long segment, long sequence, List<Table> tables) {
   /** The mark that was left, or null where there is no log. */
   static @Nullable LogMark read(LogFiles files, Path dataDirectory) throws IOException {
     String mark = files.mark();
-    if (mark == null) {
+    if (mark == null || mark.equals(REMOVED)) {
       return null;
     }
     Matcher text = TEXT.matcher(mark);

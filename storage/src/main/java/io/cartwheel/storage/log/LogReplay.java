@@ -65,7 +65,10 @@ final class LogReplay {
   long run() throws IOException {
     LogMark left = LogMark.read(files, dataDirectory);
     if (left == null) {
-      // Segments without it are of a log that was being removed: the engine has had it all.
+      if (files.mark() == null && hasRecords()) {
+        report("its write log has records, but the file LOG is missing");
+      }
+      // The segments are of a log that was being begun or removed: the engine has had it all.
       SegmentedLog.delete(files);
       // Nobody can guess it, and store a value that looks like a record.
       return new SplittableRandom().nextLong(1, FIRST_NUMBER_LIMIT);
@@ -84,6 +87,16 @@ final class LogReplay {
       }
     }
     return last + 1;
+  }
+
+  private boolean hasRecords() throws IOException {
+    for (long file : files.numbers()) {
+      ByteBuffer first = files.beginning(file, Segment.HEADER_BYTES + RecordFormat.HEADER_BYTES);
+      if (Header.at(first, Segment.HEADER_BYTES, Segment.numberIn(first)) != null) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private long findSegments() throws IOException {

@@ -39,9 +39,9 @@ public final class LoggedTables {
    * @throws StorageException if the log cannot be read, or is damaged
    */
   public static List<WriteBatch.Operation> writesTo(
-      Table table, Path directory, Map<String, String> ofEngine) {
+      Table table, Path directory, String engine, Map<String, String> ofEngine) {
     LogSettings settings =
-        LogSettings.of(new EngineSettings("log", ofEngine, List.copyOf(ofEngine.keySet())));
+        LogSettings.of(new EngineSettings(engine, ofEngine, List.copyOf(ofEngine.keySet())));
     List<WriteBatch.Operation> writes = new ArrayList<>();
     Consumer<WriteBatch> collect =
         batch ->

@@ -101,8 +101,12 @@ final class SegmentedLog implements AutoCloseable {
 
   /** Removes a log that the engine has all of. */
   static void delete(LogFiles files) throws IOException {
-    files.setMark(null);
+    if (!files.numbers().isEmpty()) {
+      files.setMark(LogMark.REMOVED);
+    }
     files.clear();
+    files.forceNames();
+    files.setMark(null);
   }
 
   /** Writes a batch; the end of the process does not lose it then. */

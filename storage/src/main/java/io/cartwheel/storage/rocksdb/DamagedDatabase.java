@@ -68,15 +68,15 @@ final class DamagedDatabase implements AutoCloseable {
     }
   }
 
-  /** The table files that the manifest lists. */
-  List<TableFile> files() {
-    return db.getLiveFilesMetaData().stream().map(this::describe).toList();
+  /** The table files that the manifest lists, as they should be in a directory. */
+  List<TableFile> filesIn(Path directory) {
+    return db.getLiveFilesMetaData().stream().map(file -> describe(file, directory)).toList();
   }
 
-  private TableFile describe(LiveFileMetaData file) {
+  private TableFile describe(LiveFileMetaData file, Path directory) {
     Table table = new Table(new String(file.columnFamilyName(), UTF_8));
     return new TableFile(
-        data.resolve(Path.of(file.fileName()).getFileName()),
+        directory.resolve(Path.of(file.fileName()).getFileName()),
         table,
         Objects.requireNonNull(handles.get(table)).getID(),
         file.level(),

@@ -2,6 +2,7 @@ package io.cartwheel.storage.rocksdb;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
@@ -38,10 +39,8 @@ final class Manifest {
   /** Only for a copy of the database: nothing brings the files back. */
   static void remove(Path data, List<TableFile> files) throws IOException {
     Path manifest = data.resolve(Files.readString(data.resolve("CURRENT")).strip());
-    try (FileChannel log =
-        FileChannel.open(manifest, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-      long end = endOfLastEdit(log);
-      log.truncate(end).position(end);
+    dropInvalidEnd(manifest);
+    try (FileChannel log = FileChannel.open(manifest, StandardOpenOption.APPEND)) {
       for (TableFile file : files) {
         append(log, deletionOf(file));
       }
@@ -49,18 +48,36 @@ final class Manifest {
     }
   }
 
-  /** A crash can have left an incomplete edit behind it. */
-  private static long endOfLastEdit(FileChannel log) throws IOException {
-    ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
-    long end = 0;
-    long at = 0;
-    while (log.read(header.clear(), at) == HEADER_BYTES) {
-      at += HEADER_BYTES + Short.toUnsignedInt(header.getShort(Integer.BYTES));
-      byte type = header.get(HEADER_BYTES - 1);
-      end = at <= log.size() && (type == FULL || type == LAST) ? at : end;
-      at += paddingAt(at);
+  /** Such as the incomplete edit that a crash can leave. */
+  static void dropInvalidEnd(Path manifest) throws IOException {
+    try (FileChannel log = FileChannel.open(manifest, StandardOpenOption.WRITE)) {
+      log.truncate(validBytes(manifest)).force(true);
     }
-    return end;
+  }
+
+  /** The length of the whole edits that precede the first bad record. */
+  static long validBytes(Path manifest) throws IOException {
+    long end = 0;
+    try (InputStream in = Files.newInputStream(manifest)) {
+      for (long start = 0; ; start += BLOCK_BYTES) {
+        byte[] block = in.readNBytes(BLOCK_BYTES);
+        ByteBuffer headers = ByteBuffer.wrap(block).order(ByteOrder.LITTLE_ENDIAN);
+        for (int at = 0; at + HEADER_BYTES <= BLOCK_BYTES; ) {
+          int body = at + HEADER_BYTES;
+          if (body > block.length) {
+            return end;
+          }
+          int length = Short.toUnsignedInt(headers.getShort(at + Integer.BYTES));
+          byte type = block[body - 1];
+          if (body + length > block.length
+              || headers.getInt(at) != checksum(type, block, body, length)) {
+            return end;
+          }
+          at = body + length;
+          end = type == FULL || type == LAST ? start + at : end;
+        }
+      }
+    }
   }
 
   /** A header never spans two blocks. */
@@ -93,13 +110,17 @@ final class Manifest {
     }
   }
 
-  private static ByteBuffer record(byte type, byte[] edit, int from, int length) {
+  private static int checksum(byte type, byte[] bytes, int from, int length) {
     CRC32C crc = new CRC32C();
     crc.update(type);
-    crc.update(edit, from, length);
+    crc.update(bytes, from, length);
+    return Integer.rotateRight((int) crc.getValue(), 15) + CRC_MASK;
+  }
+
+  private static ByteBuffer record(byte type, byte[] edit, int from, int length) {
     return ByteBuffer.allocate(HEADER_BYTES + length)
         .order(ByteOrder.LITTLE_ENDIAN)
-        .putInt(Integer.rotateRight((int) crc.getValue(), 15) + CRC_MASK)
+        .putInt(checksum(type, edit, from, length))
         .putShort((short) length)
         .put(type)
         .put(edit, from, length)

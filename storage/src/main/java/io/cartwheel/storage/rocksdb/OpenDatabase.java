@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.rocksdb.AbstractEventListener;
 import org.rocksdb.AbstractNativeReference;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -82,7 +83,11 @@ final class OpenDatabase implements AutoCloseable {
   @SuppressWarnings("NullAway.Init")
   private EnvOptions fileEnvironment;
 
-  private OpenDatabase() {}
+  private final ManifestMirror mirror;
+
+  private OpenDatabase(Path data) {
+    this.mirror = new ManifestMirror(data);
+  }
 
   /**
    * Opens or creates the database in {@code directory.data()}.
@@ -90,7 +95,7 @@ final class OpenDatabase implements AutoCloseable {
    * @throws StorageException naming the directory, when RocksDB finds it damaged
    */
   static OpenDatabase open(DataDirectory directory, List<Table> tables, RocksDbSettings settings) {
-    OpenDatabase opening = new OpenDatabase();
+    OpenDatabase opening = new OpenDatabase(directory.data());
     boolean opened = false;
     try {
       opening.openIn(directory, tables, settings);
@@ -117,6 +122,10 @@ final class OpenDatabase implements AutoCloseable {
 
   RocksDB db() {
     return db;
+  }
+
+  ManifestMirror mirror() {
+    return mirror;
   }
 
   /** The handle of a table, or null. */
@@ -169,6 +178,7 @@ final class OpenDatabase implements AutoCloseable {
       }
     }
     if (!create) {
+      refuseDamagedManifest(directory);
       refuseUnknownTables(directory, tables);
     }
     List<ColumnFamilyHandle> opened = new ArrayList<>();
@@ -177,6 +187,7 @@ final class OpenDatabase implements AutoCloseable {
     fileEnvironment = keep(new EnvOptions()).setBytesPerSync(BYTES_PER_SYNC);
     db = keep(RocksDB.open(options, data.toString(), families, opened));
     opened.forEach(this::keep);
+    mirror.update();
     for (ColumnFamilyHandle handle : opened) {
       String name = new String(handle.getName(), StandardCharsets.UTF_8);
       Table table = new Table(name);
@@ -209,6 +220,15 @@ final class OpenDatabase implements AutoCloseable {
     return true;
   }
 
+  private void refuseDamagedManifest(DataDirectory directory) throws IOException {
+    Path damaged = mirror.findDamage();
+    if (damaged != null) {
+      throw new StorageException(
+          "%s is damaged: %s is missing, incomplete or corrupt; a salvage restores it from its mirror"
+              .formatted(directory.path(), damaged));
+    }
+  }
+
   private void refuseUnknownTables(DataDirectory directory, List<Table> tables)
       throws RocksDBException {
     try (Options options = new Options()) {
@@ -229,7 +249,9 @@ final class OpenDatabase implements AutoCloseable {
     Properties verified = new Properties();
     // A log that was synced and then switched away from must be there, whole, at the next opening.
     verified.setProperty("track_and_verify_wals_in_manifest", "true");
+    List<AbstractEventListener> listeners = List.of(keep(mirror.newListener()));
     return keep(DBOptions.getDBOptionsFromProps(verified))
+        .setListeners(listeners)
         .setCreateIfMissing(create)
         .setCreateMissingColumnFamilies(true)
         .setParanoidChecks(true)

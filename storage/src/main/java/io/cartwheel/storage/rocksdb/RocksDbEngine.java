@@ -249,6 +249,7 @@ final class RocksDbEngine implements StorageEngine {
       }
       takeIn(handle, file);
       written.onLoaded(writer.fileSize());
+      database.mirror().update();
     } catch (RocksDBException e) {
       if (RocksDbSpace.isDiskFull(e)) {
         // The unfinished file would keep the disk full.
@@ -334,6 +335,7 @@ final class RocksDbEngine implements StorageEngine {
           data -> {
             try {
               checkpoint.createCheckpoint(data.toString());
+              new ManifestMirror(data).update();
             } catch (RocksDBException e) {
               throw new StorageException(
                   "checkpoint of " + directory.path() + " into " + target + ": " + e.getMessage(),

@@ -25,7 +25,7 @@ import org.rocksdb.RocksDBException;
  * Makes a sound database from one with damaged table files. It writes about as much as these hold.
  *
  * <ol>
- *   <li>Every table file is checked.
+ *   <li>Every table file is checked. A damaged manifest is mended from its {@link ManifestMirror}.
  *   <li>The copy gets hard links to the sound files, and a manifest without the others.
  *   <li>Within the key ranges of the damaged files, the copy is compared with what can still be
  *       read from the original, and gets the difference. That includes the damaged files' deletes,
@@ -44,6 +44,8 @@ final class RocksDbSalvage {
   private final List<TableFile> withBadBlocks = new ArrayList<>();
   private final List<TableFile> unreadable = new ArrayList<>();
   private final List<Damage.Loss> losses = new ArrayList<>();
+  private final ManifestMirror mirror;
+  private @Nullable Path damagedManifest;
   private @Nullable RocksDbEngine copy;
 
   /**
@@ -53,6 +55,7 @@ final class RocksDbSalvage {
     this.directory = directory;
     this.tables = tables;
     this.settings = settings;
+    this.mirror = new ManifestMirror(directory.data());
   }
 
   Salvage run(Salvage.Mode mode) {
@@ -60,7 +63,7 @@ final class RocksDbSalvage {
     try {
       NativeLibrary.load(directory.path());
       checkFiles();
-      Damage damage = damaged().isEmpty() ? Damage.NONE : makeCopy(mode);
+      Damage damage = damagedPaths().isEmpty() ? Damage.NONE : makeCopy(mode);
       salvage = new Salvage(directory.path(), damage, copy, directory::close);
       return salvage;
     } catch (IOException | RocksDBException | StorageException | IllegalStateException e) {
@@ -72,9 +75,15 @@ final class RocksDbSalvage {
     }
   }
 
-  private void checkFiles() throws RocksDBException {
-    try (DamagedDatabase database = new DamagedDatabase(directory.data(), settings)) {
-      for (TableFile file : database.files()) {
+  private void checkFiles() throws IOException, RocksDBException {
+    Path withManifest = directory.data();
+    damagedManifest = mirror.findDamage();
+    if (damagedManifest != null) {
+      withManifest = Files.createDirectory(SalvageFiles.stage(directory.path(), 0));
+      copyAllButTables(withManifest);
+    }
+    try (DamagedDatabase database = new DamagedDatabase(withManifest, settings)) {
+      for (TableFile file : database.filesIn(directory.data())) {
         switch (file.check()) {
           case SOUND -> sound.add(file);
           case BAD_BLOCKS -> withBadBlocks.add(file);
@@ -86,6 +95,13 @@ final class RocksDbSalvage {
 
   private List<TableFile> damaged() {
     return Stream.concat(withBadBlocks.stream(), unreadable.stream()).toList();
+  }
+
+  private List<String> damagedPaths() {
+    return Stream.concat(
+            Stream.ofNullable(damagedManifest), damaged().stream().map(TableFile::path))
+        .map(Path::toString)
+        .toList();
   }
 
   private Damage makeCopy(Salvage.Mode mode) throws IOException, RocksDBException {
@@ -111,10 +127,7 @@ final class RocksDbSalvage {
       losses.forEach(loss -> engine.deleteRange(loss.table(), loss.range()));
       engine.flush();
     }
-    return new Damage(
-        damaged().stream().map(file -> file.path().toString()).toList(),
-        losses,
-        isManifestSuspect());
+    return new Damage(damagedPaths(), losses, isManifestSuspect());
   }
 
   private RocksDbEngine openWithoutDamaged(DataDirectory stage) {
@@ -133,10 +146,15 @@ final class RocksDbSalvage {
         link(file.path(), target.resolve(file.path().getFileName()));
       }
     }
-    for (Path file : filesNamed("CURRENT|IDENTITY|MANIFEST-\\d+|\\d+\\.log")) {
+    copyAllButTables(target);
+    Manifest.remove(target, omitted);
+  }
+
+  private void copyAllButTables(Path target) throws IOException {
+    for (Path file : filesNamed("IDENTITY|\\d+\\.log")) {
       SalvageFiles.sync(Files.copy(file, target.resolve(file.getFileName())));
     }
-    Manifest.remove(target, omitted);
+    mirror.copyManifestTo(target);
   }
 
   private static void link(Path file, Path link) throws IOException {
@@ -192,7 +210,7 @@ final class RocksDbSalvage {
 
   /**
    * A manifest that has lost its end lists files that a compaction has deleted since, and does not
-   * list the newer files that have replaced them.
+   * list the newer files that have replaced them. A mirror that lags may only lack newer files.
    */
   private boolean isManifestSuspect() throws IOException {
     long newest =
@@ -200,7 +218,8 @@ final class RocksDbSalvage {
             .mapToLong(TableFile::number)
             .max()
             .orElse(0);
-    return unreadable.stream().anyMatch(file -> !Files.exists(file.path()))
+    return (damagedManifest != null
+            || unreadable.stream().anyMatch(file -> !Files.exists(file.path())))
         && filesNamed("\\d{1,18}\\.sst").stream().anyMatch(f -> TableFile.numberOf(f) > newest);
   }
 }

@@ -246,6 +246,32 @@ class LogReplayTest {
     assertThrows(StorageException.class, () -> replay(false));
   }
 
+  @Test
+  void aMissingMarkIsDamage_andCostsNoSegment() throws IOException {
+    append(0);
+    Files.move(directory.resolve("LOG"), directory.resolve("elsewhere"));
+
+    assertThrows(StorageException.class, () -> replay(false));
+
+    Files.move(directory.resolve("elsewhere"), directory.resolve("LOG"));
+    assertEquals(upTo(1), replay(false));
+  }
+
+  @Test
+  void aCrashBeforeTheFirstMark_orWhileTheLogIsRemoved_isNoDamage() throws IOException {
+    Files.delete(directory.resolve("LOG"));
+    assertEquals(List.of(), replay(false));
+
+    begin();
+    append(0);
+    // A directory that is not empty makes the removal fail before it reaches the segment.
+    Path obstacle = Files.createDirectories(directory.resolve("log/0/obstacle"));
+    assertThrows(IOException.class, () -> SegmentedLog.delete(new LogDirectory(directory)));
+    Files.delete(obstacle);
+    assertEquals(List.of(), replay(false));
+    assertEquals(List.of(), files());
+  }
+
   private void append(int number) throws IOException {
     WriteBatch batch = new WriteBatch(TABLES);
     batch.put(ROWS, bytes("key" + number), bytes("x".repeat(number % 7 * 9)));

@@ -203,7 +203,12 @@ class RocksDbSalvageTest {
   }
 
   @Test
-  void damagedManifest_isRefused_andNothingChanges() throws IOException {
+  void damagedManifestWithoutAMirror_isRefused_andNothingChanges() throws IOException {
+    for (Path file : filesIn(directory)) {
+      if (file.toString().endsWith(".mirror")) {
+        Files.delete(file);
+      }
+    }
     flipBit(manifest(), Files.size(manifest()) / 2);
     Map<Path, String> before = checksums();
 
