@@ -151,6 +151,30 @@ class ConnectionBatchTest {
   }
 
   @Test
+  void batchInDoubt_repeatsOverwrites_unlessThatCouldUndoALaterWrite() throws IOException {
+    server.faults.fail("n", new Failure.NoQuorum(1, 2, 1_000, true), 1);
+    String script = "EVAL return(redis.call('incr',KEYS[1])) 1 d";
+    send(chainAnd("SET a 1", "HSET b f 1", "SET c 1", "INCR c", "SET d 1", script, "SET a 2"));
+
+    List<String> replies = replies(15).subList(8, 15);
+
+    assertEquals(List.of("+OK", ":1"), replies.subList(0, 2));
+    replies.subList(2, 6).forEach(one -> assertTrue(one.endsWith("may still take effect"), one));
+    assertEquals("+OK", replies.get(6));
+    assertEquals("2", client.call("GET", "a").bulk());
+    assertEquals(":0", client.ask("EXISTS", "c", "d"));
+  }
+
+  @Test
+  void repeatedOverwriteThatFails_isStillInDoubt() throws IOException {
+    server.faults.fail("n", new Failure.NoQuorum(1, 2, 1_000, true), 1);
+    client.ask("SET", "text", "v");
+    send(chainAnd("HSET text f 1"));
+
+    assertTrue(replies(9).get(8).endsWith("may still take effect"));
+  }
+
+  @Test
   void monitor_showsEachCommandOnceAndInOrder_alsoIfTheBatchFails() throws IOException {
     try (RawClient monitor = server.client()) {
       monitor.send("MONITOR\r\n").expect("+OK\r\n");

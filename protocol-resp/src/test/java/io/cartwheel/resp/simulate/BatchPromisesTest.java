@@ -2,8 +2,10 @@ package io.cartwheel.resp.simulate;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Ownership;
@@ -92,6 +94,71 @@ class BatchPromisesTest {
     awaitAll(calls);
     calls.forEach(call -> assertTrue(call.isAcknowledged(), call::toString));
     assertEquals(List.of("6"), Call.last(calls).texts());
+  }
+
+  @Test
+  void overwrites_areRetried_whenNoWitnessConfirmsTheirBatch() {
+    loseStep("StoreRecord");
+
+    List<Call> calls =
+        send(0, 12, i -> i % 2 == 0 ? new Call("SADD", "s" + i, i) : new Call("DEL", "d" + i));
+
+    awaitAll(calls);
+    calls.forEach(call -> assertTrue(call.isAcknowledged(), call::toString));
+    assertEquals(List.of("10"), simulation.query("SMEMBERS", "s10").texts());
+  }
+
+  @Test
+  void overwrite_isNotRetried_ifALaterScriptInDoubtMayHaveChangedItsKey() {
+    loseStep("StoreRecord");
+    String script = "return redis.call('incr', 'undeclared')";
+
+    List<Call> calls =
+        send(
+            0,
+            12,
+            i ->
+                (i % 2 == 0 ? new Call("SET", "undeclared", i) : new Call("EVAL", script, 1, "k"))
+                    .orError("NOQUORUM"));
+
+    awaitAll(calls);
+    calls.forEach(call -> assertFalse(call.isAcknowledged(), call::toString));
+  }
+
+  @Test
+  void scriptThatCountsKeys_seesTheWritesBeforeIt() {
+    String script = "return redis.call('dbsize')";
+
+    List<Call> calls =
+        send(0, 12, i -> i % 2 == 0 ? new Call("INCR", i) : new Call("EVAL", script, 0));
+
+    awaitAll(calls);
+    assertEquals(List.of("6"), Call.last(calls).texts());
+  }
+
+  @Test
+  void withoutAQuorum_theFirstWriteFailsAsSoonAsItDoesAlone() {
+    simulation.nodes.get(1).kill();
+    simulation.nodes.get(2).kill();
+    simulation.time.advanceMillis(10_000);
+
+    List<Call> calls =
+        send(
+            0,
+            12,
+            i -> (i % 2 == 0 ? new Call("INCR", "n") : new Call("GET", "n")).orError("NOQUORUM"));
+
+    Call first = calls.get(0);
+    awaitAll(List.of(first));
+    assertTrue(first.texts().get(0).startsWith("-NOQUORUM"), first::toString);
+    assertTrue(first.endedNanos - first.beganNanos < 1_100_000_000, first::toString);
+  }
+
+  private void loseStep(String step) {
+    simulation.network.setWeather(
+        (from, to, message, drawnNanos) ->
+            new VirtualNetwork.Passage(
+                FaultInjector.isOfStep(message, step) ? List.of() : List.of(drawnNanos), false));
   }
 
   private List<Call> send(int node, int count, IntFunction<Call> command) {

@@ -312,5 +312,8 @@ public sealed interface Plan {
 
     /** After the result: the step whose script was killed or has run out of time; -1 if none. */
     int stoppedStep();
+
+    /** After the result: whether a script has used a key that it had not declared. */
+    boolean hasUsedUndeclaredKeys();
   }
 }

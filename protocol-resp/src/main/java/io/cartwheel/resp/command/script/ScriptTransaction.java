@@ -58,6 +58,7 @@ final class ScriptTransaction implements Plan.ScriptRun {
   // Written by the script thread before it ends its run, and read after the transaction's result.
   private List<Key> written = List.of();
   private int stoppedStep = -1;
+  private boolean hasUsedUndeclaredKeys;
 
   /** Of the scripts of the present run. */
   private long work;
@@ -115,6 +116,11 @@ final class ScriptTransaction implements Plan.ScriptRun {
     return stoppedStep;
   }
 
+  @Override
+  public boolean hasUsedUndeclaredKeys() {
+    return hasUsedUndeclaredKeys;
+  }
+
   private void onResult(Result<UpdateResult> result, Consumer<UpdateResult> done) {
     thread.release();
     call.ledger().note(written, result);
@@ -156,8 +162,11 @@ final class ScriptTransaction implements Plan.ScriptRun {
     ResultSizes sizes = new ResultSizes();
     work = 0;
     for (Plan.Write step : steps) {
-      if (work > MAX_BATCH_WORK && innerSteps != null && !innerSteps.get(results.size())) {
-        break;
+      if (innerSteps != null && !innerSteps.get(results.size())) {
+        if (work > MAX_BATCH_WORK) {
+          break;
+        }
+        keys.beginBatchedCommand();
       }
       UpdateResult result =
           step.update() instanceof ScriptUpdate script
@@ -208,6 +217,7 @@ final class ScriptTransaction implements Plan.ScriptRun {
       result = script.run(keys, meter);
     }
     work += meter.work();
+    hasUsedUndeclaredKeys |= keys.hasUsedUndeclared();
     if (result instanceof UpdateResult.Evaluated) {
       resources.onRun(
           script.call().source(), keys.hasUsedUndeclared() || meter.work() > ShortPath.MAX_WORK);

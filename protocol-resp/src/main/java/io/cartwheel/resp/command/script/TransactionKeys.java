@@ -26,6 +26,9 @@ import java.util.concurrent.atomic.AtomicReference;
  * suspends the thread until that has arrived. On that thread.
  */
 final class TransactionKeys implements ScriptKeys {
+  /** They ask the replicas, and cannot be told of uncommitted writes as a scan can. */
+  private static final Set<String> COUNTS_COMMITTED_KEYS = Set.of("dbsize", "randomkey", "info");
+
   private final TransactionRun<UpdateResult> run;
   private final ScriptThreads threads;
   private final Call call;
@@ -34,6 +37,9 @@ final class TransactionKeys implements ScriptKeys {
   private Runnable onCommand = () -> {};
   private Set<Key> declared = Set.of();
   private boolean hasUsedUndeclared;
+
+  /** Whether earlier commands of a pipeline have written in this run. */
+  private boolean followsWrites;
 
   /**
    * @param call the client's, which has started the transaction
@@ -56,6 +62,11 @@ final class TransactionKeys implements ScriptKeys {
     onCommand = listener;
     declared = new HashSet<>(script.keys());
     hasUsedUndeclared = false;
+  }
+
+  /** In a batch: the next command of the pipeline begins, and must see all earlier writes. */
+  void beginBatchedCommand() {
+    followsWrites = !uncommitted.isEmpty();
   }
 
   /** Whether the latest script has. */
@@ -116,6 +127,10 @@ final class TransactionKeys implements ScriptKeys {
 
   @Override
   public Reply runAtNode(CommandSpec spec, Call command) {
+    if (followsWrites && COUNTS_COMMITTED_KEYS.contains(spec.name())) {
+      // No client sees this error: the commands of a batch that fails run one by one.
+      throw new Halt("ERR '" + spec.name() + "' is not possible in a batch");
+    }
     uncommitted.refresh(this::read);
     Plan plan = spec.plan(new NodeCall(command, call, uncommitted));
     if (plan instanceof Plan.Local local) {

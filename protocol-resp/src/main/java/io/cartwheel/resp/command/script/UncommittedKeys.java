@@ -33,6 +33,10 @@ final class UncommittedKeys {
     stale.addAll(keys);
   }
 
+  boolean isEmpty() {
+    return written.isEmpty();
+  }
+
   List<Key> all() {
     return List.copyOf(written);
   }

@@ -158,6 +158,11 @@ public final class BatchBuilder extends TransactionBuilder {
         && results().get(results().size() - 1) instanceof UpdateResult.Unmet;
   }
 
+  /** After the result: whether its scripts have used keys that they had not declared. */
+  public boolean hasUsedUndeclaredKeys() {
+    return scriptRun != null && scriptRun.hasUsedUndeclaredKeys();
+  }
+
   @Override
   @Nullable List<AtomicStep> stepsForCoordinator() {
     // Only a transaction of its own can decline to wait for a blocked key.
@@ -243,6 +248,17 @@ public final class BatchBuilder extends TransactionBuilder {
 
     public boolean mayWrite() {
       return steps.stream().anyMatch(step -> !step.update().isQuery());
+    }
+
+    /** Whether it is no MULTI, and what it writes does not depend on what is there. */
+    public boolean onlyOverwrites() {
+      return !isTransaction
+          && steps.stream()
+              .map(step -> step.update().access())
+              .allMatch(
+                  access ->
+                      access == CommandUpdate.Access.OVERWRITE
+                          || access == CommandUpdate.Access.ELEMENT_OVERWRITE);
     }
 
     /** After the commit: whether all its steps have been executed. */

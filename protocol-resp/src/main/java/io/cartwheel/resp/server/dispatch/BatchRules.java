@@ -1,5 +1,6 @@
 package io.cartwheel.resp.server.dispatch;
 
+import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.request.SingleStep;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.CommandSpec.Order;
@@ -105,6 +106,27 @@ final class BatchRules {
       best = prefix.pays() ? size : best;
     }
     return best;
+  }
+
+  /**
+   * Whether too few nodes are reachable for a command that is no script. A batch would fail later
+   * than that command does alone, and then run it alone all the same.
+   */
+  static boolean lacksQuorum(List<PendingCall> calls) {
+    List<RingView.Peer> members = calls.get(0).services().ring().members();
+    int reachable = 0;
+    for (RingView.Peer member : members) {
+      reachable += member.reachable() ? 1 : 0;
+    }
+    for (int i = 0; i < calls.size() && reachable < members.size(); i++) {
+      PendingCall call = calls.get(i);
+      for (Key key : call.keys()) {
+        if (call.spec().order() != Order.SCRIPT && reachable < call.keyspaceOf(key).w()) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   /** What is known of the first candidates. */

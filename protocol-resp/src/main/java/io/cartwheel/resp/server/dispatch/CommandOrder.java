@@ -35,14 +35,17 @@ public final class CommandOrder {
   private @Nullable Ticket lastHandover;
   private boolean isAfterMessage;
 
-  /** The {@link Ticket#runName} of the latest command if that is a handover. */
+  /**
+   * The {@link Ticket#runName} of the latest command, if that is a handover and all writes before
+   * its run have ended when it begins.
+   */
   private @Nullable String run;
 
   /** Takes in the next command; {@link #poll} returns it when its time has come. */
   void arrive(Ticket ticket) {
     takePlace(ticket);
     isAfterMessage = ticket.order() == Order.MESSAGE;
-    run = ticket.precedence == Precedence.HANDOVER ? ticket.runName() : null;
+    run = ticket.precedence == Precedence.HANDOVER ? run : null;
     ticket.previous = newest;
     if (newest == null) {
       oldest = ticket;
@@ -106,9 +109,11 @@ public final class CommandOrder {
 
   private void arriveHandover(Ticket ticket) {
     if (run == null || !run.equals(ticket.runName())) {
+      run = ticket.runName();
       for (Ticket one = afterBarrier(newest); one != null; one = afterBarrier(one.previous)) {
         if (one.write) {
           ticket.follow(one);
+          run = ticket.sharesPipelineWith(one) ? null : run;
         }
         if (one.coversEarlierWrites) {
           break;

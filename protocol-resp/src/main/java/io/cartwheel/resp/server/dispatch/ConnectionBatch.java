@@ -75,7 +75,9 @@ final class ConnectionBatch {
   static @Nullable ConnectionBatch of(
       Host commands, SessionScheduler scheduler, List<PendingCall> candidates) {
     List<PendingCall> calls = candidates.subList(0, BatchRules.bestSize(candidates));
-    if (calls.size() == 1 && calls.get(0).spec().order() != Order.SCRIPT) {
+    if (calls.size() == 1
+        ? calls.get(0).spec().order() != Order.SCRIPT
+        : BatchRules.lacksQuorum(calls)) {
       return null;
     }
     List<BatchMember> members = plan(calls);
@@ -265,28 +267,48 @@ final class ConnectionBatch {
     return member.call().keys().stream().map(Key::slot).collect(Collectors.toSet());
   }
 
-  /** Writes must not run twice. A read is repeated unless it might see a write that came later. */
+  /**
+   * Repeats the commands that would be retried if they had been sent alone. An overwrite must not
+   * undo a later write that is not repeated, and a read must not see any later write.
+   */
   private void onInDoubt(Failure.NoQuorum none) {
     Failure ofRead =
         new Failure.NoQuorum(none.answered(), none.needed(), none.waitedMillis(), false);
-    Set<Key> writtenLater = new HashSet<>();
-    boolean anyWritesLater = false;
-    boolean scriptWritesLater = false;
+    WrittenKeys later = new WrittenKeys();
+    WrittenKeys laterInDoubt = new WrittenKeys();
     for (int i = members.size() - 1; i >= 0; i--) {
       PendingCall call = members.get(i).call();
-      boolean mayUseAnyKey = call.order() == Order.SCRIPT;
-      if (parts.get(i).mayWrite()) {
-        call.verdict = Failures.reply(none);
-        writtenLater.addAll(call.keys());
-        anyWritesLater = true;
-        scriptWritesLater |= mayUseAnyKey;
-      } else if (parts.get(i).hasSteps()
-          && anyWritesLater
-          && (mayUseAnyKey
-              || scriptWritesLater
-              || !Collections.disjoint(writtenLater, call.keys()))) {
+      BatchBuilder.Part part = parts.get(i);
+      boolean mayUseAnyKey = call.order() == Order.SCRIPT && builder.hasUsedUndeclaredKeys();
+      if (part.mayWrite()) {
+        // The higher levels execute even an overwrite at most once.
+        if (part.onlyOverwrites()
+            && !call.precedence.isOrdered()
+            && !laterInDoubt.mayInclude(call.keys(), false)) {
+          call.doubt = Failures.reply(none);
+        } else {
+          call.verdict = Failures.reply(none);
+          laterInDoubt.add(call.keys(), mayUseAnyKey);
+        }
+        later.add(call.keys(), mayUseAnyKey);
+      } else if (part.hasSteps() && later.mayInclude(call.keys(), mayUseAnyKey)) {
         call.verdict = Failures.reply(ofRead);
       }
+    }
+  }
+
+  /** The keys of some writes. Those of a script may be any. */
+  private static final class WrittenKeys {
+    private final Set<Key> known = new HashSet<>();
+    private boolean hasUnknown;
+
+    void add(List<Key> keys, boolean andUnknown) {
+      known.addAll(keys);
+      hasUnknown |= andUnknown;
+    }
+
+    boolean mayInclude(List<Key> keys, boolean orUnknown) {
+      return hasUnknown || (orUnknown ? !known.isEmpty() : !Collections.disjoint(known, keys));
     }
   }
 

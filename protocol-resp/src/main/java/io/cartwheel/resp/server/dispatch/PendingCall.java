@@ -105,6 +105,9 @@ public final class PendingCall extends Ticket
   /** The error that it got in a batch, and is answered with when its turn comes; else null. */
   @Nullable Reply verdict;
 
+  /** Replaces any error of a command that is repeated after its batch ended in doubt; else null. */
+  @Nullable Reply doubt;
+
   /** A plan that was made for a batch, and that {@link #plan} returns instead of a new one. */
   private @Nullable Plan prepared;
 

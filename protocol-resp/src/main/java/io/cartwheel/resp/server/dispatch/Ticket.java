@@ -87,11 +87,16 @@ class Ticket {
 
   /** Takes effect after an earlier write, and waits no longer than that needs. */
   final void follow(Ticket writer) {
-    if (write && isPipelined() && writer.isPipelined() && keys.equals(writer.keys)) {
+    if (sharesPipelineWith(writer)) {
       awaitBeginningOf(writer);
     } else {
       awaitEndOf(writer);
     }
+  }
+
+  /** Whether it may begin before this earlier write has ended, and still takes effect after it. */
+  final boolean sharesPipelineWith(Ticket writer) {
+    return write && isPipelined() && writer.isPipelined() && keys.equals(writer.keys);
   }
 
   private List<Ticket> withThis(List<Ticket> waiting) {

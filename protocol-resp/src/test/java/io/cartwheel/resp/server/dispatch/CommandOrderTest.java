@@ -24,11 +24,17 @@ class CommandOrderTest {
     boolean begun;
     boolean finished;
     String name = "";
+    boolean isPipelined;
 
     Command(Order order, boolean write, List<String> keys) {
       super(order, write, keys.stream().map(key -> new Key(key.getBytes(UTF_8))).toList());
       this.order = order;
       this.names = keys;
+    }
+
+    @Override
+    boolean isPipelined() {
+      return isPipelined;
     }
 
     @Override
@@ -103,6 +109,24 @@ class CommandOrderTest {
     assertSame(twice, order.poll());
     order.finish(twice);
     assertTrue(order.isEmpty());
+  }
+
+  @Test
+  void aRunOfHandovers_doesNotOvertakeTheWriteBeforeItsFirst() {
+    List<Command> commands = List.of(write("data"), write("data"), write("ready"));
+    for (Command push : commands.subList(1, 3)) {
+      push.precedence = Precedence.HANDOVER;
+      push.name = "sadd";
+    }
+    commands.forEach(command -> command.isPipelined = true);
+    commands.forEach(order::arrive);
+
+    assertSame(commands.get(0), order.poll());
+    assertSame(commands.get(1), order.poll());
+    assertNull(order.poll());
+    order.finish(commands.get(0));
+    order.finish(commands.get(1));
+    assertSame(commands.get(2), order.poll());
   }
 
   @Test
