@@ -177,6 +177,16 @@ final class BlockedClients implements BlockingQueues {
   }
 
   @Override
+  public void inTurn(Turn turn, Runnable begin) {
+    Entry entry = byPlace.get(turn.place());
+    if (entry == null || entry.queue.wave == null) {
+      begin.run();
+    } else {
+      entry.queue.wave.inTurn(turn, begin);
+    }
+  }
+
+  @Override
   public void onVisit(Visit visit, RequestId request) {
     visit.released().forEach(this::remove);
     for (Outcome outcome : visit.outcomes()) {
@@ -198,7 +208,7 @@ final class BlockedClients implements BlockingQueues {
     }
     Queue queue = entry.queue;
     if (outcome.finding() == Finding.PASSED && startsWave(queue, claim, outcome.supply())) {
-      startWave(queue, outcome.supply());
+      startWave(queue, outcome);
     }
     entry.sweeps = sweeps;
     entry.clients = claim.othersWaiting() + (waits ? 1 : 0);
@@ -215,7 +225,7 @@ final class BlockedClients implements BlockingQueues {
     setStirred(queue, outcome.finding() != Finding.EMPTY);
   }
 
-  private void startWave(Queue queue, long supply) {
+  private void startWave(Queue queue, Outcome outcome) {
     Wave.Listener line =
         new Wave.Listener() {
           @Override
@@ -238,7 +248,7 @@ final class BlockedClients implements BlockingQueues {
             setStirred(queue, queue.isStirred);
           }
         };
-    queue.wave = new Wave(loop, places, supply, patienceMillis, line);
+    queue.wave = new Wave(loop, places, outcome, patienceMillis, line);
     queue.wave.start(queue.entries.stream().map(entry -> entry.place).toList());
   }
 

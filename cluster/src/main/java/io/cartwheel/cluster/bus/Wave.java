@@ -1,6 +1,8 @@
 package io.cartwheel.cluster.bus;
 
+import io.cartwheel.cluster.collection.BlockingQueues.Outcome;
 import io.cartwheel.cluster.collection.BlockingQueues.Place;
+import io.cartwheel.cluster.collection.BlockingQueues.Turn;
 import io.cartwheel.cluster.environment.EventLoop;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -8,6 +10,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -17,12 +20,22 @@ import org.jspecify.annotations.Nullable;
  * The second admits the oldest of all those, as many as there are elements, and ends when they have
  * had their turn.
  *
+ * <p>Pops that are single writes are put in order here ({@link HeldPops}). Transactions run at
+ * their clients' nodes, so for those the second round goes from place to place, beginning with that
+ * of the oldest client.
+ *
  * <p>An admitted client takes its element with a request of its own, so a lost, doubled or late
  * message costs time and order, never an element. On the shard's loop only.
  */
 final class Wave {
   /** A larger wave could outlast its patience on transactional keys, and would gain little. */
   static final int MAX_CLIENTS = 256;
+
+  /**
+   * Writes are held for this part of the patience, a third of a replica timeout. Their senders must
+   * not take the coordinator for silent.
+   */
+  private static final int HOLDS_PER_PATIENCE = 12;
 
   /** The nodes that hold the places. */
   interface Places {
@@ -57,22 +70,31 @@ final class Wave {
   private final long patienceMillis;
   private final Listener listener;
   private final int size;
+  private final boolean goesByPlace;
+  private final HeldPops pops;
+
+  /** A client that takes several elements is listed once for each. */
   private final List<Waiter> waiters = new ArrayList<>();
+
+  /** By place, the arrivals of the clients that have yet to be admitted; the oldest come first. */
+  private final Map<Place, List<Long>> chosen = new LinkedHashMap<>();
 
   /** The places that this round awaits, each with what cancels that. */
   private final Map<Place, Runnable> awaited = new LinkedHashMap<>();
 
-  private Runnable afterRound = this::admitOldest;
+  private Runnable afterRound = this::chooseOldest;
   private EventLoop.@Nullable Timer patience;
 
   /**
-   * @param supply how many elements there are
+   * @param cause of the called client's request
    * @param patienceMillis for each round
    */
-  Wave(EventLoop loop, Places places, long supply, long patienceMillis, Listener listener) {
+  Wave(EventLoop loop, Places places, Outcome cause, long patienceMillis, Listener listener) {
     this.loop = loop;
     this.places = places;
-    this.size = (int) Math.min(supply, MAX_CLIENTS);
+    this.size = (int) Math.min(cause.supply(), MAX_CLIENTS);
+    this.goesByPlace = cause.needsTransaction();
+    this.pops = new HeldPops(loop, patienceMillis / HOLDS_PER_PATIENCE);
     this.patienceMillis = patienceMillis;
     this.listener = listener;
   }
@@ -87,24 +109,40 @@ final class Wave {
       ask(
           place,
           List.of(),
-          size,
+          size + 1,
           arrivals -> arrivals.forEach(micros -> waiters.add(new Waiter(place, micros))));
     }
     awaitRound();
   }
 
-  private void admitOldest() {
-    afterRound = listener::onEnded;
-    Map<Place, List<Long>> admitted = new LinkedHashMap<>();
+  /** As {@link io.cartwheel.cluster.collection.BlockingQueues#inTurn}. */
+  void inTurn(Turn turn, Runnable begin) {
+    pops.add(turn, begin);
+  }
+
+  private void chooseOldest() {
+    waiters.sort(Comparator.comparingLong(Waiter::arrivalMicros));
+    // A client that wants more than is left for it could take the elements of older ones.
+    Waiter cutOff = waiters.size() > size ? waiters.get(size) : null;
     waiters.stream()
-        .sorted(Comparator.comparingLong(Waiter::arrivalMicros))
         .limit(size)
+        .distinct()
+        .filter(one -> !one.equals(cutOff) || one.equals(waiters.get(0)))
         .forEach(
             one ->
-                admitted
+                chosen
                     .computeIfAbsent(one.place, place -> new ArrayList<>())
                     .add(one.arrivalMicros));
-    admitted.forEach((place, arrivals) -> ask(place, arrivals, 1, rest -> {}));
+    admitNext();
+  }
+
+  private void admitNext() {
+    List<Place> next = chosen.keySet().stream().limit(goesByPlace ? 1 : chosen.size()).toList();
+    pops.await(next);
+    for (Place place : next) {
+      ask(place, Objects.requireNonNull(chosen.remove(place)), 1, rest -> {});
+    }
+    afterRound = chosen.isEmpty() ? listener::onEnded : this::admitNext;
     awaitRound();
   }
 
@@ -115,6 +153,7 @@ final class Wave {
     Consumer<List<Long>> onReply =
         arrivals -> {
           awaited.remove(place);
+          pops.onFinished(place);
           onArrivals.accept(arrivals);
           if (arrivals.isEmpty()) {
             listener.onVacant(place);
@@ -147,6 +186,7 @@ final class Wave {
           listener.onVacant(silent);
         });
     awaited.clear();
+    pops.release();
     afterRound.run();
   }
 }

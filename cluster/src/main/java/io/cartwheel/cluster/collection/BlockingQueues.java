@@ -26,10 +26,7 @@ public interface BlockingQueues {
    */
   int PLENTY = 32;
 
-  /**
-   * With so many elements, the waiting clients are served together. With fewer they are served one
-   * by one, which also gives the oldest client the first element.
-   */
+  /** With so many elements, the waiting clients are served together; with fewer, one by one. */
   int WAVE_MINIMUM = 16;
 
   /**
@@ -38,6 +35,11 @@ public interface BlockingQueues {
    * @param supply how many elements there are
    */
   boolean isTurnOf(Claim claim, Line line, long supply);
+
+  /** Runs the beginning of an admitted client's write, after those of the older clients. */
+  default void inTurn(Turn turn, Runnable begin) {
+    begin.run();
+  }
 
   /** A request has run to its end; what it has changed is staged after this, in the same step. */
   default void onVisit(Visit visit, RequestId request) {}
@@ -74,6 +76,14 @@ public interface BlockingQueues {
     public static final long NOBODY = -1;
   }
 
+  /**
+   * Marks the write of a client that is served together with others.
+   *
+   * @param arrivalMicros as in its {@link Claim}
+   * @param isLast whether the writes of all other such clients at its place were sent before it
+   */
+  record Turn(Place place, long arrivalMicros, boolean isLast) {}
+
   /** What a request has found in a key. */
   enum Finding {
     /** Nothing is there, or nothing is left. */
@@ -88,8 +98,9 @@ public interface BlockingQueues {
    * A claim and what has come of it.
    *
    * @param supply how many elements are left
+   * @param needsTransaction whether the client would take its element in a transaction
    */
-  record Outcome(Claim claim, Line line, Finding finding, long supply) {}
+  record Outcome(Claim claim, Line line, Finding finding, long supply, boolean needsTransaction) {}
 
   /**
    * What has come of a request.

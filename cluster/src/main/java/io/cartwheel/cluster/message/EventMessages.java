@@ -30,7 +30,7 @@ public final class EventMessages {
       implements Request {}
 
   /**
-   * Lets the oldest blocked clients of one place take an element each, and asks who waits there
+   * Lets the oldest blocked clients of one place take their elements, and asks who waits there
    * after that.
    *
    * @param ticket as in {@link ClusterEvent.Called}
@@ -42,7 +42,10 @@ public final class EventMessages {
     public static final int SINCE = 3;
   }
 
-  /** The admitted clients have had their turn. Lists the arrivals of the oldest that still wait. */
+  /**
+   * The admitted clients have had their turn. Lists the arrivals of the oldest that still wait,
+   * once for each element that the client would take.
+   */
   public record Admitted(long id, List<Long> arrivalsMicros) implements Reply {}
 
   /** The sender will tell. */

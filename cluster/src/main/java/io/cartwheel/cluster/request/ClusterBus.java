@@ -93,10 +93,10 @@ public interface ClusterBus {
     default void onCalled(List<Long> tickets) {}
 
     /**
-     * The blocked clients of a place that have arrived by this time may each take an element.
+     * The blocked clients of a place that have arrived by this time may take their elements.
      *
-     * @param done told, once they have had their turn, when the oldest {@code count} clients that
-     *     still wait there have arrived; from any thread
+     * @param done told, once they have had their turn, up to {@code count} arrivals as in the reply
+     *     {@code Admitted}; from any thread
      */
     default void onAdmitted(
         long ticket, long admittedMicros, int count, Consumer<List<Long>> done) {

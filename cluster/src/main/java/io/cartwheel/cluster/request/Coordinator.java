@@ -136,9 +136,9 @@ public interface Coordinator {
   /**
    * @param keys without duplicates
    * @param update gets drafts of the keys; what it changes in them is dropped
-   * @param place where it may run: {@link #ANY_OWNER}, {@link #COORDINATOR}, or the index in the
-   *     preference list of the node that keeps the snapshots that it reads. No replica is asked
-   *     then
+   * @param place where it may run: {@link #ANY_OWNER}, {@link #COORDINATOR}, {@link #NEAREST_COPY},
+   *     or the index in the preference list of the node that keeps the snapshots that it reads. No
+   *     replica is asked then
    */
   record QueryRequest<R>(List<Key> keys, Update<R> update, int place) {
     public static final int ANY_OWNER = -1;
@@ -147,6 +147,12 @@ public interface Coordinator {
      * For a query that joins or leaves the line of blocked clients, which the coordinator keeps.
      */
     public static final int COORDINATOR = -2;
+
+    /**
+     * For a guess: it runs on this node's copy, or else on the coordinator's. It asks no other
+     * replica and ignores locks, so what it reads may be stale.
+     */
+    public static final int NEAREST_COPY = -3;
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.request;
 
+import io.cartwheel.cluster.collection.BlockingQueues;
 import io.cartwheel.cluster.version.RelativeExpiry;
 import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.cluster.version.Sibling;
@@ -87,6 +88,11 @@ public interface Update<R> {
    * Its request has got the id that its values will bear; at the node that the client speaks to.
    */
   default void onNamed(RequestId request) {}
+
+  /** Null unless it is the pop of a blocked client that is served together with others. */
+  default BlockingQueues.@Nullable Turn turn() {
+    return null;
+  }
 
   /** The update as bytes, for another node, where a {@link Decoder} reads them. */
   byte[] encode();

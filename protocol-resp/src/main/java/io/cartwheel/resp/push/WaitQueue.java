@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 
 /**
  * This node's clients in one line, and what the node knows of their place at the key's coordinator.
@@ -93,36 +92,5 @@ final class WaitQueue<M> {
     requests--;
     followers.forEach(Runnable::run);
     followers.clear();
-  }
-
-  /** Answers a wave once all the clients that it has admitted here have had their turn. */
-  final class Admission {
-    private final int count;
-    private final Consumer<List<Long>> done;
-
-    /** One more until all clients have been told. */
-    private int turns = 1;
-
-    /**
-     * @param done told the arrivals of the oldest {@code count} clients that are left
-     */
-    Admission(int count, Consumer<List<Long>> done) {
-      this.count = count;
-      this.done = done;
-    }
-
-    WaitQueue<M> queue() {
-      return WaitQueue.this;
-    }
-
-    void onAdmitted() {
-      turns++;
-    }
-
-    void onTurnEnded() {
-      if (--turns == 0) {
-        done.accept(clients.keySet().stream().limit(count).toList());
-      }
-    }
   }
 }

@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,10 +68,15 @@ public final class WaitQueues {
    * A command that may block has arrived.
    *
    * @param lines of its keys, each once, the preferred one first
+   * @param count how many elements it takes at most
    * @param wake gets the attempt for a call while the member is idle; must only hand it to a loop
    */
   public synchronized Member join(
-      NodeName self, List<BlockingQueues.Line> lines, Sharing sharing, Consumer<Attempt> wake) {
+      NodeName self,
+      List<BlockingQueues.Line> lines,
+      Sharing sharing,
+      long count,
+      Consumer<Attempt> wake) {
     boolean isShared = sharing != Sharing.NONE;
     List<WaitQueue<Member>> queues = new ArrayList<>(lines.size());
     for (BlockingQueues.Line line : lines) {
@@ -84,7 +90,7 @@ public final class WaitQueues {
       queues.add(queue);
     }
     lastArrivalMicros = Math.max(lastArrivalMicros + 1, nowMicros());
-    Member member = new Member(queues, sharing, lastArrivalMicros, wake);
+    Member member = new Member(queues, sharing, count, lastArrivalMicros, wake);
     queues.forEach(queue -> queue.clients.put(member.arrivalMicros, member));
     return member;
   }
@@ -102,10 +108,18 @@ public final class WaitQueues {
       return;
     }
     queue.awaitsWave = admittedMicros == 0;
-    WaitQueue<Member>.Admission admission = queue.new Admission(count, done);
+    Admission<Member> admission = new Admission<>(queue, () -> done.accept(arrivals(queue, count)));
     List.copyOf(queue.clients.headMap(admittedMicros, true).values())
         .forEach(member -> member.admit(admission));
-    admission.onTurnEnded();
+    admission.onAllTold();
+  }
+
+  /** Of the oldest clients, once for each element that they would take. */
+  private static List<Long> arrivals(WaitQueue<Member> queue, int count) {
+    return queue.clients.values().stream()
+        .flatMap(one -> Stream.generate(() -> one.arrivalMicros).limit(Math.min(one.count, count)))
+        .limit(count)
+        .toList();
   }
 
   /** Calls or places may have been lost. */
@@ -140,6 +154,7 @@ public final class WaitQueues {
    */
   public final class Member {
     private final List<WaitQueue<Member>> queues;
+    private final long count;
     private final long arrivalMicros;
     private final Consumer<Attempt> wake;
 
@@ -158,7 +173,7 @@ public final class WaitQueues {
     private final BitSet seenEmpty = new BitSet(0);
 
     /** Set from when a wave admits the client until it has had that turn. */
-    private WaitQueue<Member>.@Nullable Admission admission;
+    private @Nullable Admission<Member> admission;
 
     private boolean isAdmissionUsed;
     private boolean isIdle;
@@ -169,9 +184,11 @@ public final class WaitQueues {
     private Member(
         List<WaitQueue<Member>> queues,
         Sharing sharing,
+        long count,
         long arrivalMicros,
         Consumer<Attempt> wake) {
       this.queues = queues;
+      this.count = count;
       this.arrivalMicros = arrivalMicros;
       this.wake = wake;
       this.takesAnyKey = sharing == Sharing.ANY_KEY;
@@ -250,7 +267,7 @@ public final class WaitQueues {
         if (!isNeeded || queue.isCovered(nowMicros())) {
           return null;
         }
-        Member scout = new Member(List.of(queue), Sharing.IN_ORDER, arrivalMicros, never -> {});
+        Member scout = new Member(List.of(queue), Sharing.IN_ORDER, 0, arrivalMicros, never -> {});
         scout.isScout = true;
         queue.members++;
         queue.isScouted = true;
@@ -333,6 +350,13 @@ public final class WaitQueues {
       }
     }
 
+    /** An attempt ahead of the first pass, which still asks for this key if it finds nothing. */
+    public Attempt tryAhead(int key) {
+      synchronized (WaitQueues.this) {
+        return begin(List.of(key), false);
+      }
+    }
+
     /**
      * Replaces the attempt by one on a key that the client prefers. The keys of the old attempt
      * have elements, so they count as called.
@@ -361,7 +385,7 @@ public final class WaitQueues {
         if (isAdmissionUsed) {
           endAdmission();
         } else if (admission != null) {
-          wakeAdmitted(admission.queue());
+          wakeAdmitted(admission.queue);
         }
         queues.forEach(WaitQueues.this::dispatch);
       }
@@ -379,14 +403,25 @@ public final class WaitQueues {
     }
 
     /** A client that is busy has its turn when it parks; one wave at a time. */
-    private void admit(WaitQueue<Member>.Admission wave) {
+    private void admit(Admission<Member> wave) {
       if (admission == null) {
         admission = wave;
-        wave.onAdmitted();
+        wave.onAdmitted(arrivalMicros, isIdle || isAnsweringCallTo(wave.queue));
         if (isIdle) {
-          wakeAdmitted(wave.queue());
+          wakeAdmitted(wave.queue);
         }
       }
+    }
+
+    /**
+     * As the client does that has started a wave, until it learns that it has to step back. One in
+     * its first pass does not count: it may yet follow a pop that would be waiting for it.
+     */
+    private boolean isAnsweringCallTo(WaitQueue<Member> queue) {
+      return attempt != null
+          && cursor == queues.size()
+          && attempt.claims.stream()
+              .anyMatch(claim -> claim.isCalled() && claim.place().equals(queue.place));
     }
 
     private void wakeAdmitted(WaitQueue<Member> queue) {
@@ -395,9 +430,16 @@ public final class WaitQueues {
       wake.accept(begin(List.of(queues.indexOf(queue)), true));
     }
 
+    /** Has the request of an admitted attempt sent, after those of the node's older clients. */
+    public void sendInOrder(PreparedPop pop) {
+      synchronized (WaitQueues.this) {
+        Objects.requireNonNull(admission).onPrepared(arrivalMicros, pop);
+      }
+    }
+
     private void endAdmission() {
       if (admission != null) {
-        admission.onTurnEnded();
+        admission.onTurnEnded(arrivalMicros);
       }
       admission = null;
       isAdmissionUsed = false;

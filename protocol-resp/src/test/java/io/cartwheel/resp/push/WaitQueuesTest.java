@@ -45,9 +45,9 @@ class WaitQueuesTest {
   @Test
   void clientsThatArriveTogether_shareOneRequestForAKey() {
     WaitQueues.Member first =
-        queues.join(new NodeName("self"), LINES, Sharing.IN_ORDER, attempt -> {});
+        queues.join(new NodeName("self"), LINES, Sharing.IN_ORDER, 1, attempt -> {});
     WaitQueues.Member second =
-        queues.join(new NodeName("self"), LINES, Sharing.IN_ORDER, attempt -> {});
+        queues.join(new NodeName("self"), LINES, Sharing.IN_ORDER, 1, attempt -> {});
     first.nextOfFirstPass();
 
     assertTrue(second.follows(() -> attempts.add("resumed")));
@@ -73,7 +73,7 @@ class WaitQueuesTest {
   void clientOnThreeKeys_countsAsAThirdAtEach() {
     Stream.of("u", "v", "w", "x", "y", "z").forEach(this::block);
     WaitQueues.Member single =
-        queues.join(new NodeName("self"), LINES.subList(0, 1), Sharing.IN_ORDER, attempt -> {});
+        queues.join(new NodeName("self"), LINES.subList(0, 1), Sharing.IN_ORDER, 1, attempt -> {});
 
     assertEquals(2, single.nextOfFirstPass().claims().get(0).othersWaiting());
   }
@@ -85,13 +85,13 @@ class WaitQueuesTest {
             .map(key -> new BlockingQueues.Line(new Key(key.getBytes(UTF_8)), Sibling.STREAM, "g"))
             .toList();
     WaitQueues.Member alone =
-        queues.join(new NodeName("self"), streams, Sharing.ANY_KEY, attempt -> {});
+        queues.join(new NodeName("self"), streams, Sharing.ANY_KEY, 1, attempt -> {});
     assertEquals(List.of(0, 1), alone.nextOfFirstPass().keys());
     alone.onAnswered(true, BitSet.valueOf(new long[] {3}));
 
     for (int i = 0; i < 2; i++) {
       WaitQueues.Member next =
-          queues.join(new NodeName("self"), streams, Sharing.ANY_KEY, attempt -> {});
+          queues.join(new NodeName("self"), streams, Sharing.ANY_KEY, 1, attempt -> {});
       attempts.add(next.nextOfFirstPass().keys().toString());
     }
 
@@ -172,6 +172,7 @@ class WaitQueuesTest {
             new NodeName("self"),
             LINES,
             Sharing.IN_ORDER,
+            1,
             attempt -> attempts.add(name + attempt.keys()));
     for (var next = member.nextOfFirstPass(); next != null; next = member.nextOfFirstPass()) {
       attempts.add(name + next.keys());

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,6 +41,7 @@ class BlockingPopsTest {
   private final Consistency level;
   private Simulation simulation;
   private String lostStep = "";
+  private String deafNode = "";
 
   BlockingPopsTest(Consistency level) {
     this.level = level;
@@ -55,7 +57,7 @@ class BlockingPopsTest {
     simulation.network.setWeather(
         (from, to, message, drawnNanos) ->
             new VirtualNetwork.Passage(
-                FaultInjector.isOfStep(message, lostStep)
+                FaultInjector.isOfStep(message, lostStep) || to.equals(deafNode)
                     ? List.of()
                     : List.of(ROUND_TRIP_NANOS / 2),
                 false));
@@ -67,7 +69,11 @@ class BlockingPopsTest {
   }
 
   private Connection connect(int node) {
-    return new Connection(simulation, simulation.nodes.get(node), CLIENT_NANOS, node % 2);
+    return connect(node, node % 2);
+  }
+
+  private Connection connect(int node, int loop) {
+    return new Connection(simulation, simulation.nodes.get(node), CLIENT_NANOS, loop);
   }
 
   private Call begin(Connection connection, Object... words) {
@@ -99,7 +105,7 @@ class BlockingPopsTest {
   private List<Call> block(int count, IntUnaryOperator node, Object... words) {
     List<Call> workers = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      workers.add(begin(connect(node.applyAsInt(i)), words));
+      workers.add(begin(connect(node.applyAsInt(i), i / 3 % 2), words));
       simulation.time.advanceMillis(2);
     }
     simulation.time.advanceMillis(50);
@@ -134,8 +140,8 @@ class BlockingPopsTest {
             level == Consistency.LINEARIZABLE || roundTrips(pop) <= alone + 1, pop::toString);
       }
     }
-    // A linearizable pop also stores a lock on each earlier list, and its syncs take random times.
-    assertTrue(added <= 2L * simulation.nodes.size() * LISTS.size(), added + " round trips");
+    // The syncs of a linearizable pop take random times, so only its mean is bounded.
+    assertTrue(added <= (long) simulation.nodes.size() * LISTS.size(), added + " round trips");
   }
 
   @Test
@@ -162,6 +168,23 @@ class BlockingPopsTest {
 
     assertEquals(List.of("b", "high"), ask(worker, "BZPOPMIN", LISTS, 1).texts().subList(0, 2));
     assertTrue(ask(worker, "BZPOPMIN", LISTS, 1).texts().get(0).startsWith("-WRONGTYPE"));
+  }
+
+  @Test
+  void nodeThatHasMissedAWrite_doesNotPassOverThatKey() {
+    Assumptions.assumeTrue(level == Consistency.LINEARIZABLE);
+    ask(connect(0), "RPUSH", "d", "low");
+    deafNode = "n2";
+    ask(connect(0), "RPUSH", "a", "high");
+    ask(connect(0), "SET", "b", "text");
+    deafNode = "";
+
+    Call typed = begin(connect(2), "BRPOP", "b", "d", 1);
+    Call preferred = ask(connect(2), "BRPOP", "a", "d", 1);
+
+    simulation.await("the error", () -> typed.reply != null);
+    assertEquals(List.of("a", "high"), preferred.texts());
+    assertTrue(typed.texts().get(0).startsWith("-WRONGTYPE"), typed::toString);
   }
 
   @Test
@@ -194,6 +217,51 @@ class BlockingPopsTest {
     assertTrue(roundTrips <= WAVE_ROUND_TRIPS.get(level), roundTrips + " round trips");
     ask(connect(2), "RPUSH", "jobs", "next");
     assertOldestServed(workers, 61);
+  }
+
+  private static List<Integer> itemsOf(List<Call> workers) {
+    return workers.stream().map(one -> Integer.valueOf(one.texts().get(1))).toList();
+  }
+
+  @Test
+  void manyWorkersOfOneNode_getTheItemsInTheirOrder() {
+    List<Call> workers = block(24, i -> 1, "BLPOP", "jobs", 0);
+
+    ask(connect(0), "RPUSH", "jobs", items(24));
+
+    assertOldestServed(workers, 24);
+    assertEquals(items(24), itemsOf(workers));
+  }
+
+  @Test
+  void manyWorkersOfAllNodes_getTheItemsInTheirOrder_orNodeByNodeInTransactions() {
+    for (int first = 0; first < 3; first++) {
+      int shift = first;
+      List<Call> workers = block(24, i -> (i + shift) % 3, "BLPOP", "jobs", 0);
+
+      ask(connect(0), "RPUSH", "jobs", items(24));
+
+      assertOldestServed(workers, 24);
+      assertEquals(
+          items(24).stream().map(i -> level.isTransactional() ? i % 3 * 8 + i / 3 : i).toList(),
+          itemsOf(workers));
+    }
+  }
+
+  @Test
+  void manyWorkersThatTakeSeveralItems_leaveThemToTheOldest() {
+    for (int first = 0; first < 3; first++) {
+      int shift = first;
+      List<Call> workers =
+          block(18, i -> (i + shift) % 3, "BLMPOP", 0, 1, "jobs" + first, "LEFT", "COUNT", 10);
+
+      ask(connect(0), "RPUSH", "jobs" + first, items(35));
+
+      assertOldestServed(workers, 4);
+      assertEquals(
+          List.of(11, 11, 11, 6),
+          workers.stream().limit(4).map(one -> one.texts().size()).toList());
+    }
   }
 
   @Test

@@ -37,7 +37,7 @@ public final class Queries {
     LOCAL(Purpose.LOCAL_READ),
     /** This node is any owner of a linearizable key. */
     EXACT(Purpose.EXACT_READ),
-    /** It reads snapshots that this node keeps. */
+    /** It reads snapshots that this node keeps, or only guesses. */
     SNAPSHOT(null);
 
     private final @Nullable Purpose purpose;

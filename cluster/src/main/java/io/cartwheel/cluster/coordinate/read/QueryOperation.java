@@ -80,15 +80,24 @@ public final class QueryOperation<R> extends UpdateCall<R> {
   }
 
   private boolean isLinearizable() {
-    return !readsSnapshots() && queries.isLinearizable(request.keys(), update);
+    return !asksNoReplica() && queries.isLinearizable(request.keys(), update);
   }
 
   private boolean readsSnapshots() {
     return request.place() >= 0;
   }
 
+  private boolean asksNoReplica() {
+    return readsSnapshots() || request.place() == QueryRequest.NEAREST_COPY;
+  }
+
   @Override
   protected @Nullable NodeName coordinatorAfter(@Nullable NodeName last) {
+    if (request.place() == QueryRequest.NEAREST_COPY
+        && attempts.number() == 0
+        && route.owners().ownPlace() >= 0) {
+      return shard.self();
+    }
     if (!readsSnapshots()) {
       return super.coordinatorAfter(last);
     }
@@ -114,7 +123,7 @@ public final class QueryOperation<R> extends UpdateCall<R> {
           request.keys(),
           localRequester(),
           id,
-          readsSnapshots()
+          asksNoReplica()
               ? Route.SNAPSHOT
               : queries.routeOf(request.keys(), update, Route.COORDINATOR));
     } else {
@@ -130,7 +139,7 @@ public final class QueryOperation<R> extends UpdateCall<R> {
         request.keys(),
         update.encode(),
         id,
-        readsSnapshots());
+        asksNoReplica());
   }
 
   @Override

@@ -72,10 +72,11 @@ final class BlockedAttempt {
    * The action has run.
    *
    * @param isRefused whether it has ended in an error, which the next client must get, too
+   * @param needsTransaction as in {@link BlockingQueues.Outcome}
    * @return the keys that newcomers should ask for rather than just queue: those with plenty, and
    *     those that answer an error
    */
-  BitSet end(boolean isRefused) {
+  BitSet end(boolean isRefused, boolean needsTransaction) {
     List<BlockingQueues.Outcome> outcomes = new ArrayList<>(claims.size());
     BitSet open = new BitSet();
     for (int key = 0; key < claims.size(); key++) {
@@ -87,7 +88,8 @@ final class BlockedAttempt {
               claims.get(key),
               line(key),
               passed.get(key) ? BlockingQueues.Finding.PASSED : finding,
-              supply(key)));
+              supply(key),
+              needsTransaction));
       boolean hasOtherType = keys.get(key).type() != Draft.NONE && !hasWantedType(key);
       open.set(key, isRefused || hasOtherType || backlogged.get(key) || admitsNewcomers(key));
     }

@@ -79,7 +79,9 @@ record BlockedAttemptUpdate(
         && (isDryRun || (lacksDestination() && !isRefused))) {
       return new UpdateResult.Continued(new byte[0]);
     }
-    return new UpdateResult.WithKeys(result, turn.end(isRefused));
+    boolean lacksPreferredKey = command.invocation().places()[0] < 0;
+    return new UpdateResult.WithKeys(
+        result, turn.end(isRefused, isDryRun || lacksDestination() || lacksPreferredKey));
   }
 
   private boolean lacksDestination() {

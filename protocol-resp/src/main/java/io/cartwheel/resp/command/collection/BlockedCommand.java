@@ -2,6 +2,7 @@ package io.cartwheel.resp.command.collection;
 
 import io.cartwheel.cluster.collection.BlockingQueues;
 import io.cartwheel.cluster.collection.ElementKind;
+import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.SingleStep;
 import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.Key;
@@ -13,6 +14,8 @@ import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.command.update.NoLoopUpdate;
 import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.push.PreparedPop;
+import io.cartwheel.resp.push.Tracker;
 import io.cartwheel.resp.push.WaitQueues;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -105,6 +108,7 @@ final class BlockedCommand {
                 call.services().ring().self(),
                 (isMove() ? keys.subList(0, 1) : keys).stream().map(demand::line).toList(),
                 demand.sharing(),
+                demand.count(),
                 attempt -> blocking.execute(() -> onCalled(attempt)));
     this.survey =
         isAcrossSlots && demand.mode() == Demand.Mode.POP
@@ -137,7 +141,7 @@ final class BlockedCommand {
 
   private void start() {
     if (demand.kind() == ElementKind.ENTRY && (isAcrossSlots || needsTransaction())) {
-      send(keys, command, List.of(), this::onResult);
+      submit(request(keys, command, List.of()), this::onResult);
     } else {
       proceed();
     }
@@ -145,7 +149,8 @@ final class BlockedCommand {
 
   /** Begins or continues the first pass, and waits after it. */
   private void proceed() {
-    if (survey != null && survey.tryPeek(this::proceedUnlessOver)) {
+    if (survey != null
+        && (survey.tryGuess(this::onGuessed) || survey.tryPeek(this::proceedUnlessOver))) {
       return;
     }
     if (member.follows(() -> call.client().blocking().execute(this::proceedUnlessOver))) {
@@ -161,6 +166,14 @@ final class BlockedCommand {
         beginWait(demand.timeoutMillis());
       }
       member.park();
+    }
+  }
+
+  private void onGuessed(int key) {
+    if (key == KeySurvey.NO_KEY || call.client().blocking().isClosed()) {
+      proceedUnlessOver();
+    } else {
+      send(member.tryAhead(key));
     }
   }
 
@@ -194,52 +207,45 @@ final class BlockedCommand {
       return;
     }
     if (attempt.isAdmitted()) {
-      take(attempt);
+      takeInOrder(attempt);
     } else {
       send(attempt);
     }
   }
 
+  /** An update that has yet to be sent, and its keys. */
+  private record Request(List<Key> keys, CommandUpdate update) {}
+
   private void send(WaitQueues.Attempt attempt) {
-    send(
-        attempt,
-        isMove() && !isAcrossSlots,
-        attempt.claims(),
+    submit(
+        request(attempt, isMove() && !isAcrossSlots, attempt.claims()),
         result -> onAttempted(attempt, result));
   }
 
-  private void send(
-      WaitQueues.Attempt attempt,
-      boolean onAllKeys,
-      List<BlockingQueues.Claim> claims,
-      Consumer<UpdateResult> then) {
+  private Request request(
+      WaitQueues.Attempt attempt, boolean onAllKeys, List<BlockingQueues.Claim> claims) {
     List<Key> tried = onAllKeys ? keys : attempt.keys().stream().map(keys::get).toList();
-    send(
-        tried,
-        tried.size() == keys.size() ? command : command.onKeys(attempt.keys()),
-        claims,
-        then);
+    return request(
+        tried, tried.size() == keys.size() ? command : command.onKeys(attempt.keys()), claims);
   }
 
-  private void send(
-      List<Key> tried,
-      CollectionUpdate part,
-      List<BlockingQueues.Claim> claims,
-      Consumer<UpdateResult> then) {
+  private Request request(
+      List<Key> tried, CollectionUpdate part, List<BlockingQueues.Claim> claims) {
     BlockedAttemptUpdate attempt = new BlockedAttemptUpdate(part, claims, wait != null);
-    CommandUpdate update =
-        !claims.isEmpty() && needsTransaction()
-            ? new ProbeUpdate(attempt)
-            : NoLoopUpdate.of(attempt, call.client().tracker());
-    submit(tried, update, then);
+    return new Request(
+        tried, !claims.isEmpty() && needsTransaction() ? new ProbeUpdate(attempt) : attempt);
   }
 
-  private void submit(List<Key> tried, CommandUpdate update, Consumer<UpdateResult> then) {
+  private void submit(Request request, Consumer<UpdateResult> then) {
+    prepare(request.keys, then).accept(request.update);
+  }
+
+  /** Begins an attempt; returns what sends its update, from any thread. */
+  private Consumer<CommandUpdate> prepare(List<Key> tried, Consumer<UpdateResult> then) {
     isTrying = true;
-    update.send(
-        call.services().coordinator(),
-        tried,
-        0,
+    Tracker tracker = call.client().tracker();
+    boolean isNoLoop = tracker.isNoLoop();
+    Consumer<Result<UpdateResult>> done =
         result ->
             call.client()
                 .run(
@@ -247,7 +253,10 @@ final class BlockedCommand {
                       isTrying = false;
                       call.ledger().note(tried, result);
                       then.accept(Failures.orFailed(result));
-                    }));
+                    });
+    return update ->
+        (isNoLoop && !update.isProbe() ? new NoLoopUpdate(update, tracker) : update)
+            .send(call.services().coordinator(), tried, 0, done);
   }
 
   private void onAttempted(WaitQueues.Attempt attempt, UpdateResult result) {
@@ -263,21 +272,36 @@ final class BlockedCommand {
     }
   }
 
-  /** A probe or a wave has said that it is this client's turn. */
+  /** A probe has said that it is this client's turn. */
   private void take(WaitQueues.Attempt attempt) {
+    submit(taking(attempt), taken -> onTaken(attempt, taken));
+  }
+
+  /** A wave has said so, to this client and others. */
+  private void takeInOrder(WaitQueues.Attempt attempt) {
+    Request pop = taking(attempt);
+    boolean isSingleWrite =
+        !needsTransaction()
+            && !pop.update.usesUndeclaredKeys()
+            && SingleStep.shareCoordinator(pop.keys);
+    Consumer<CommandUpdate> send = prepare(pop.keys, taken -> onTaken(attempt, taken));
+    member.sendInOrder(
+        new PreparedPop(
+            isSingleWrite,
+            turn -> send.accept(isSingleWrite ? new AdmittedPop(pop.update, turn) : pop.update),
+            call.client().blocking()::execute));
+  }
+
+  private Request taking(WaitQueues.Attempt attempt) {
     List<Integer> probed = attempt.keys();
     int end = probed.get(probed.size() - 1) + 1;
     if (demand.mode() != Demand.Mode.POP || end == probed.size()) {
-      send(attempt, isMove(), List.of(), taken -> onTaken(attempt, taken));
-      return;
+      return request(attempt, isMove(), List.of());
     }
     BlockedAttemptUpdate pop =
         new BlockedAttemptUpdate(command.onKeys(probed), List.of(), wait != null);
-    submit(
-        keys.subList(0, end),
-        NoLoopUpdate.of(
-            new PriorityPopUpdate(pop, probed, demand.kind().type()), call.client().tracker()),
-        taken -> onTaken(attempt, taken));
+    return new Request(
+        keys.subList(0, end), new PriorityPopUpdate(pop, probed, demand.kind().type()));
   }
 
   /** An attempt that answers a call stays open, so that leaving passes the call on. */

@@ -48,6 +48,7 @@ public record CollectionCommand(Action.Parser parser, boolean isQuery) implement
         BlockedAttemptUpdate.opcode(parsers::get),
         ProbeUpdate.OPCODE,
         PeekUpdate.OPCODE,
+        AdmittedPop.OPCODE,
         SupplyQuery.OPCODE,
         LeaveUpdate.OPCODE);
   }

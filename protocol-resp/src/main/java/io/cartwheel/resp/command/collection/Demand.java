@@ -4,17 +4,20 @@ import io.cartwheel.cluster.collection.BlockingQueues;
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.resp.command.argument.Arguments;
+import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.push.WaitQueues;
 
 /**
  * What a blocking command waits for.
  *
  * @param group the consumer group; empty unless the mode is of a group
+ * @param count how many elements it takes at most from a list or a sorted set
  * @param timeoutMillis 0 for none
  * @param pollMillis how often to try again although no key has changed; 0 for never
  */
 public record Demand(
-    Mode mode, ElementKind kind, String group, long timeoutMillis, long pollMillis) {
+    Mode mode, ElementKind kind, String group, long count, long timeoutMillis, long pollMillis) {
   /** How the command uses its keys. */
   public enum Mode {
     /** It takes from the first key that has elements. */
@@ -34,7 +37,14 @@ public record Demand(
 
   /** For lists and sorted sets. */
   public Demand(Mode mode, ElementKind kind, long timeoutMillis) {
-    this(mode, kind, "", timeoutMillis, 0);
+    this(mode, kind, "", 1, timeoutMillis, 0);
+  }
+
+  /** For BLMPOP and BZMPOP, whose other words have been checked. */
+  public static Demand ofCountedKeys(ElementKind kind, byte[][] argv) throws ReplyException {
+    boolean hasCount = argv.length > 4 + Arguments.integer(argv[2]);
+    long count = hasCount ? Arguments.integer(argv[argv.length - 1]) : 1;
+    return new Demand(Mode.POP, kind, "", count, Timeouts.ofSeconds(argv[1]), 0);
   }
 
   boolean isOfGroup() {

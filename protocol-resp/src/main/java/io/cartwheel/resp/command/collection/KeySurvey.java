@@ -2,6 +2,8 @@ package io.cartwheel.resp.command.collection;
 
 import io.cartwheel.cluster.collection.BlockingQueues;
 import io.cartwheel.cluster.collection.ElementKind;
+import io.cartwheel.cluster.request.Coordinator.QueryRequest;
+import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.plan.Failures;
@@ -13,14 +15,23 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 
 /**
  * Spares a blocking pop on keys of several slots one attempt after the other at its empty keys. It
  * first <em>peeks</em> at all keys at once, with quorum reads, and the pop then skips those that
  * were empty. If the client has to wait, <em>scouts</em> take its places at those keys, also all at
- * once. Neither takes an element. On the connection's loop.
+ * once. Neither takes an element.
+ *
+ * <p>A linearizable pop pays a round trip to lock its empty keys, and checks them under those
+ * locks. So it first <em>guesses</em> from the nearest copies, and peeks only if that gets it
+ * nothing.
+ *
+ * <p>On the connection's loop.
  */
 final class KeySurvey {
+  static final int NO_KEY = -1;
+
   /** Bounds the requests that one command has under way; further keys are tried one by one. */
   private static final int MAX_KEYS = 64;
 
@@ -32,11 +43,7 @@ final class KeySurvey {
   /** Indexes into {@link #keys}; none until the peeks have begun. */
   private List<Integer> peeked = List.of();
 
-  /** The peeked keys that are not known to be empty, and those whose peeks are unanswered. */
-  private final BitSet candidates = new BitSet(0);
-
-  private final BitSet unanswered = new BitSet(0);
-  private boolean hasChosen;
+  private boolean hasGuessed;
   private boolean hasScouted;
   private int scouts;
 
@@ -48,40 +55,90 @@ final class KeySurvey {
   }
 
   /**
+   * Guesses the first key that is not empty, unless it has done so or that would not pay.
+   *
+   * @param then told that key's index, or {@link #NO_KEY}
+   */
+  boolean tryGuess(IntConsumer then) {
+    boolean mayGuess =
+        !hasGuessed
+            && peeked.isEmpty()
+            && call.services().coordinator().consistencyOf(keys) == Consistency.LINEARIZABLE;
+    List<Integer> wanted = mayGuess ? keysToPeek() : List.of();
+    if (wanted.isEmpty()) {
+      return false;
+    }
+    hasGuessed = true;
+    new Round(wanted, key -> {}, then).start(QueryRequest.NEAREST_COPY);
+    return true;
+  }
+
+  /**
    * Peeks, unless it has done so or that would not pay.
    *
    * @param then run as soon as the first key that is not empty is known, or that there is none
    */
   boolean tryPeek(Runnable then) {
-    List<Integer> wanted = peeked.isEmpty() ? member.keysToPeek() : List.of();
-    if (wanted.isEmpty()
-        || Objects.equals(keys.get(wanted.get(0)), call.client().blocking().backlog())
-        || call.clusterVersion() < PeekUpdate.SINCE) {
+    List<Integer> wanted = peeked.isEmpty() ? keysToPeek() : List.of();
+    if (wanted.isEmpty()) {
       return false;
     }
-    peeked = wanted.subList(0, Math.min(wanted.size(), MAX_KEYS));
-    peeked.forEach(candidates::set);
-    peeked.forEach(unanswered::set);
+    peeked = wanted;
     peeked.forEach(key -> scout(key, false, () -> {}));
-    Demand demand = Objects.requireNonNull(command.action().demand());
-    PeekUpdate peek = new PeekUpdate(demand.kind() == ElementKind.ITEM);
-    peeked.forEach(key -> send(peek, key, result -> onPeeked(key, result, then)));
+    new Round(peeked, member::onSeenEmpty, first -> then.run()).start(QueryRequest.ANY_OWNER);
     return true;
   }
 
-  /** A key whose peek has failed stays a candidate, so the attempt there reports any error. */
-  private void onPeeked(int key, UpdateResult result, Runnable then) {
-    long size = result.reply() instanceof Reply.Int count ? count.value() : 1;
-    unanswered.clear(key);
-    if (size == 0) {
-      candidates.clear(key);
-      member.onSeenEmpty(key);
-    } else if (size >= BlockingQueues.PLENTY && key == peeked.get(0)) {
-      call.client().blocking().setBacklog(keys.get(key));
+  private List<Integer> keysToPeek() {
+    List<Integer> wanted = member.keysToPeek();
+    return wanted.isEmpty()
+            || Objects.equals(keys.get(wanted.get(0)), call.client().blocking().backlog())
+            || call.clusterVersion() < PeekUpdate.SINCE
+        ? List.of()
+        : wanted.subList(0, Math.min(wanted.size(), MAX_KEYS));
+  }
+
+  /** Reads the sizes of some keys at once, to find the first that is not empty. */
+  private final class Round {
+    private final List<Integer> asked;
+    private final IntConsumer onEmpty;
+    private final IntConsumer onFound;
+
+    /** The keys that are not known to be empty, and those whose sizes are unknown. */
+    private final BitSet candidates = new BitSet();
+
+    private final BitSet unanswered = new BitSet();
+    private boolean hasFound;
+
+    Round(List<Integer> asked, IntConsumer onEmpty, IntConsumer onFound) {
+      this.asked = asked;
+      this.onEmpty = onEmpty;
+      this.onFound = onFound;
     }
-    if (!hasChosen && (candidates.isEmpty() || !unanswered.get(candidates.nextSetBit(0)))) {
-      hasChosen = true;
-      then.run();
+
+    void start(int place) {
+      asked.forEach(candidates::set);
+      asked.forEach(unanswered::set);
+      Demand demand = Objects.requireNonNull(command.action().demand());
+      PeekUpdate peek = new PeekUpdate(demand.kind() == ElementKind.ITEM, place);
+      asked.forEach(key -> send(peek, key, result -> onAnswered(key, result)));
+    }
+
+    /** A key whose read has failed stays a candidate, so the attempt there reports any error. */
+    private void onAnswered(int key, UpdateResult result) {
+      long size = result.reply() instanceof Reply.Int count ? count.value() : 1;
+      unanswered.clear(key);
+      if (size == 0) {
+        candidates.clear(key);
+        onEmpty.accept(key);
+      } else if (size >= BlockingQueues.PLENTY && key == asked.get(0)) {
+        call.client().blocking().setBacklog(keys.get(key));
+      }
+      int first = candidates.isEmpty() ? NO_KEY : candidates.nextSetBit(0);
+      if (!hasFound && (first == NO_KEY || !unanswered.get(first))) {
+        hasFound = true;
+        onFound.accept(first);
+      }
     }
   }
 

@@ -14,12 +14,14 @@ import io.cartwheel.resp.protocol.Reply;
  * place in the key's line. A key of another type counts as one, so that the pop reports it.
  *
  * @param isList whether the pop wants a list; else a sorted set
+ * @param place as for a query; of no use to the node that executes it
  */
-record PeekUpdate(boolean isList) implements CommandUpdate.OfElements {
+record PeekUpdate(boolean isList, int place) implements CommandUpdate.OfElements {
   /** The first cluster version that has it. */
   static final int SINCE = 3;
 
-  static final Opcode OPCODE = new Opcode(235, in -> new PeekUpdate(in.readBoolean()));
+  static final Opcode OPCODE =
+      new Opcode(235, in -> new PeekUpdate(in.readBoolean(), QueryRequest.ANY_OWNER));
 
   @Override
   public UpdateResult execute(WorkingSet keys) {
@@ -33,11 +35,6 @@ record PeekUpdate(boolean isList) implements CommandUpdate.OfElements {
   @Override
   public Access access() {
     return Access.QUERY;
-  }
-
-  @Override
-  public int place() {
-    return QueryRequest.ANY_OWNER;
   }
 
   @Override

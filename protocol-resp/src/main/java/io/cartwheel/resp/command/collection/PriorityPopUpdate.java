@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command.collection;
 
+import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
@@ -25,13 +26,18 @@ record PriorityPopUpdate(BlockedAttemptUpdate pop, List<Integer> probed, byte ty
   @Override
   public UpdateResult execute(WorkingSet keys) {
     int first = 0;
-    while (first < keys.size() && keys.drafts().get(first).type() != type) {
+    while (first < keys.size() && isPassedOver(keys.drafts().get(first).type())) {
       first++;
     }
     if (first < keys.size() && !probed.contains(first)) {
       return new UpdateResult.Continued(new ByteWriter(Integer.BYTES).writeInt(first).finish());
     }
     return keys.execute(pop, probed.stream().mapToInt(Integer::intValue).toArray());
+  }
+
+  /** A key of another type is an error, but only for a client that has not waited yet. */
+  private boolean isPassedOver(byte found) {
+    return pop.hasWaited() ? found != type : found == Draft.NONE;
   }
 
   /** Makes it a transaction whatever the level of its keys is. */

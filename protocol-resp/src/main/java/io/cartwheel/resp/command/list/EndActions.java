@@ -101,6 +101,12 @@ final class EndActions {
         new Demand(mode, ElementKind.ITEM, Timeouts.ofSeconds(argv[timeoutAt])), action, argv);
   }
 
+  /** BLMPOP. */
+  static Action popSeveralBlocking(byte[][] argv) throws ReplyException {
+    Action pop = popSeveral(argv, 2);
+    return Action.blocking(Demand.ofCountedKeys(ElementKind.ITEM, argv), pop, argv);
+  }
+
   /** The number of the first key that has any; else -1. */
   private static int firstWithItems(Step step) throws ReplyException {
     for (int key = 0; key < step.keyCount(); key++) {

@@ -131,7 +131,7 @@ public final class ListCommands {
                 .complexity("O(M log N) for M items")
                 .arguments("timeout numkeys key [key ...] <LEFT|RIGHT> [COUNT count]"),
             "As LMPOP, but waits for an item.",
-            argv -> EndActions.blocking(Demand.Mode.POP, EndActions.popSeveral(argv, 2), argv, 1)),
+            EndActions::popSeveralBlocking),
         CollectionCommand.of(
             command("blmove", 6, "list", "6.2.0")
                 .flags("write", "denyoom", "blocking")

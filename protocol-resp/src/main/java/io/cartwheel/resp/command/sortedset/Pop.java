@@ -74,7 +74,8 @@ enum Pop {
 
   /** BZMPOP. */
   static Action multipleBlocking(byte[][] argv) throws ReplyException {
-    return orWait(ofCountedKeys(argv, 2), argv, 1);
+    Action pop = ofCountedKeys(argv, 2);
+    return Action.blocking(Demand.ofCountedKeys(ElementKind.SCORE, argv), pop, argv);
   }
 
   private static Action ofCountedKeys(byte[][] argv, int keyCountAt) throws ReplyException {

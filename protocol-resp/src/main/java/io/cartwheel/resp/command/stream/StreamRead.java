@@ -140,6 +140,7 @@ final class StreamRead implements Action {
         wantsOnlyNew && !claims ? Demand.Mode.GROUP : Demand.Mode.GROUP_WITH_IDS,
         ElementKind.ENTRY,
         Args.text(argv[groupAt]),
+        1,
         timeoutMillis,
         claims ? Math.max(MIN_POLL_MILLIS, Math.min(MAX_POLL_MILLIS, minIdleMillis / 10)) : 0);
   }

@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command.update;
 
+import io.cartwheel.cluster.collection.BlockingQueues;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.resp.push.Tracker;
@@ -53,6 +54,11 @@ public record NoLoopUpdate(CommandUpdate update, Tracker writer) implements Comm
   @Override
   public Access access() {
     return update.access();
+  }
+
+  @Override
+  public BlockingQueues.@Nullable Turn turn() {
+    return update.turn();
   }
 
   @Override

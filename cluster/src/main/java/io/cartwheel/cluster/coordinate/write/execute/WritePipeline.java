@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.coordinate.write.execute;
 
+import io.cartwheel.cluster.collection.BlockingQueues;
 import io.cartwheel.cluster.coordinate.operation.AttemptResult;
 import io.cartwheel.cluster.coordinate.operation.KeyQueues;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
@@ -68,12 +69,21 @@ public final class WritePipeline {
     if (refusal != null) {
       write.refuse(shard, refusal);
     } else if (write.admit(shard)) {
-      if (arrived.isEmpty()) {
-        shard.loop().atTurnEnd(Phase.STAMP, this::beginArrived);
+      BlockingQueues.Turn turn = write.requester().update().turn();
+      if (turn == null) {
+        arrive(write);
+      } else {
+        shard.events().lines().inTurn(turn, () -> arrive(write));
       }
-      arrived.add(write);
-      arrivedKeys.add(write.entries().get(0));
     }
+  }
+
+  private void arrive(PendingWrite write) {
+    if (arrived.isEmpty()) {
+      shard.loop().atTurnEnd(Phase.STAMP, this::beginArrived);
+    }
+    arrived.add(write);
+    arrivedKeys.add(write.entries().get(0));
   }
 
   /** Coordinates a write that no client has asked for. It has one attempt. */
