@@ -20,6 +20,8 @@ public final class ForwardMessages {
    * @param update what is written, in the front end's encoding
    * @param relayed whether it was already passed on, by a node that found an earlier owner
    *     reachable; it is not passed on again
+   * @param digest of the key at the sender, an owner, as its answer to the read-check; or {@link
+   *     #NO_DIGEST}
    */
   public record Forward(
       long id,
@@ -28,8 +30,27 @@ public final class ForwardMessages {
       List<? extends EntryId> entries,
       byte[] update,
       Write write,
-      boolean relayed)
+      boolean relayed,
+      long digest)
       implements Request {
+    /** The first cluster version in which a digest travels along. */
+    public static final int DIGEST_SINCE = 3;
+
+    /** A key whose digest happens to be this merely gets the usual read-check. */
+    public static final long NO_DIGEST = 0;
+
+    /** Without a digest. */
+    public Forward(
+        long id,
+        int partition,
+        long epoch,
+        List<? extends EntryId> entries,
+        byte[] update,
+        Write write,
+        boolean relayed) {
+      this(id, partition, epoch, entries, update, write, relayed, NO_DIGEST);
+    }
+
     @Override
     public long batchedBytes() {
       return HEADER_BYTES

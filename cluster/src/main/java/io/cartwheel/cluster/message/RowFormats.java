@@ -39,6 +39,10 @@ final class RowFormats {
   private static final int VERSIONS_ONLY = 1;
   private static final int IGNORES_LOCKS = 2;
 
+  // The flags of a Forward.
+  private static final int RELAYED = 1;
+  private static final int HAS_DIGEST = 2;
+
   /** A constant is written as its place here, which never changes. */
   private static final List<Outcome> OUTCOMES =
       List.of(
@@ -156,22 +160,14 @@ final class RowFormats {
           new Format<>(
               5,
               Forward.class,
-              (out, m) -> {
-                request(out, m);
-                entries(out, m.entries());
-                out.writeBytes(m.update());
-                write(out, m.write());
-                out.writeBoolean(m.relayed());
-              },
-              in ->
-                  new Forward(
-                      in.readLong(),
-                      partition(in),
-                      in.readVarint(),
-                      entries(in),
-                      in.readBytes(),
-                      readWrite(in),
-                      in.readBoolean())),
+              (out, m) -> forward(out, m, Forward.NO_DIGEST),
+              in -> readForward(in, RELAYED)),
+          new Format<>(
+                  174,
+                  Forward.class,
+                  (out, m) -> forward(out, m, m.digest()),
+                  in -> readForward(in, RELAYED | HAS_DIGEST))
+              .since(Forward.DIGEST_SINCE),
           new Format<>(6, Forwarded.class, RowFormats::forwarded, RowFormats::readForwarded),
           new Format<>(7, Scan.class, RowFormats::scan, RowFormats::readScan),
           new Format<>(
@@ -260,6 +256,31 @@ final class RowFormats {
     boolean heldMore = in.readBoolean();
     return new Merged(
         id, current, owner, keptFor, heldMore, heldMore ? RowCodec.read(in) : Row.EMPTY);
+  }
+
+  private static void forward(ByteWriter out, Forward m, long digest) {
+    request(out, m);
+    entries(out, m.entries());
+    out.writeBytes(m.update());
+    write(out, m.write());
+    boolean hasDigest = digest != Forward.NO_DIGEST;
+    out.writeByte((m.relayed() ? RELAYED : 0) | (hasDigest ? HAS_DIGEST : 0));
+    if (hasDigest) {
+      out.writeLong(digest);
+    }
+  }
+
+  private static Forward readForward(ByteReader in, int allowedFlags) {
+    long id = in.readLong();
+    int partition = partition(in);
+    long epoch = in.readVarint();
+    List<? extends EntryId> entries = entries(in);
+    byte[] update = in.readBytes();
+    Write write = readWrite(in);
+    int flags = in.readVarint(allowedFlags);
+    long digest = (flags & HAS_DIGEST) != 0 ? in.readLong() : Forward.NO_DIGEST;
+    return new Forward(
+        id, partition, epoch, entries, update, write, (flags & RELAYED) != 0, digest);
   }
 
   private static void write(ByteWriter out, Write write) {

@@ -127,6 +127,11 @@ public final class ReplicaShard implements ShardService, LocalRows {
   }
 
   @Override
+  public boolean isCommitted(EntryId id) {
+    return rows.isCommitted(id);
+  }
+
+  @Override
   public void replace(EntryId id, StoredRow before, StoredRow after) {
     rows.stage(id, before, after);
   }

@@ -9,16 +9,22 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.storage.Durability;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
  * The collections of this shard on this node, as its coordinator uses them. On the shard's loop
  * only.
  */
-@FunctionalInterface
 public interface LocalElements {
   /** A key of whatever type; what is fetched of it stays at hand until it is released. */
   Held hold(Key key);
+
+  /**
+   * The {@link io.cartwheel.cluster.collection.KeyDigest} of a key and its elements as they are
+   * now; empty if that takes the disk.
+   */
+  OptionalLong digestIfResident(Key key);
 
   /** Notes what peers merge into a key, until it is closed. */
   interface ArrivalWatch {

@@ -53,6 +53,9 @@ public interface LocalRows {
    */
   @Nullable StoredRow latestVersions(EntryId id);
 
+  /** Whether the row as it is now is committed, and on the disk if it has to be. */
+  boolean isCommitted(EntryId id);
+
   /**
    * Stages a row for this turn's commit.
    *

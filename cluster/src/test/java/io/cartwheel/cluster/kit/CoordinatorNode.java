@@ -13,11 +13,13 @@ import io.cartwheel.cluster.message.ScanMessages;
 import io.cartwheel.cluster.request.RequestEvents;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.KeyCount;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.Share;
+import io.cartwheel.cluster.shard.LocalElements;
 import io.cartwheel.cluster.shard.MergeAcks;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.version.DotAllocator;
@@ -25,6 +27,7 @@ import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -84,15 +87,7 @@ public final class CoordinatorNode extends FakeRing {
         new CoordinatorShard(
             process,
             new CoordinatorPorts(
-                floor,
-                rows,
-                key -> {
-                  throw new AssertionError("there are only strings here");
-                },
-                freshness,
-                dots,
-                random.split(),
-                new NoEvents()),
+                floor, rows, new NoElements(), freshness, dots, random.split(), new NoEvents()),
             cluster.settings,
             new TestUpdates(),
             metrics);
@@ -214,6 +209,18 @@ public final class CoordinatorNode extends FakeRing {
     @Override
     public Runnable onStamped(List<? extends EntryId> entries, List<Update.Event> events) {
       throw new AssertionError("nobody wants " + events);
+    }
+  }
+
+  private static final class NoElements implements LocalElements {
+    @Override
+    public Held hold(Key key) {
+      throw new AssertionError("there are only strings here");
+    }
+
+    @Override
+    public OptionalLong digestIfResident(Key key) {
+      return OptionalLong.empty();
     }
   }
 }

@@ -95,6 +95,11 @@ public final class FakeRows implements LocalRows {
   }
 
   @Override
+  public boolean isCommitted(EntryId key) {
+    return !staged.containsKey(key);
+  }
+
+  @Override
   public void replace(EntryId key, StoredRow before, StoredRow after) {
     stage(key, after);
   }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.kit.TestUpdates;
+import io.cartwheel.cluster.message.ForwardMessages.Forward;
 import io.cartwheel.cluster.message.ForwardMessages.Write.Kind;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.ReadMessages;
@@ -45,7 +46,12 @@ class CachedReadCheckTest extends OneCollection {
     writeAll(update);
 
     assertEquals(before, engineReads());
-    assertTrue(sent.stream().filter(answer::isInstance).count() >= KEYS, "each was checked");
+    long answers = sent.stream().filter(one -> answer.isInstance(one) || hasDigest(one)).count();
+    assertTrue(answers >= KEYS, "each was checked");
+  }
+
+  private static boolean hasDigest(Message message) {
+    return message instanceof Forward forward && forward.digest() != Forward.NO_DIGEST;
   }
 
   private void writeAll(TestUpdate update) {

@@ -45,6 +45,7 @@ class CrashScanTest extends ClusterWithRows {
   @Test
   void oneScan_servesTheCacheToo() {
     startInSync();
+    cluster.await(() -> !first.row("expiring" + (EACH - 1)).isEmpty(), "the last write");
     long[] rows = {0};
     try (StorageIterator all = first.disk.iterate(NodeStore.ROWS, null, null)) {
       while (all.next()) {

@@ -1,6 +1,7 @@
 package io.cartwheel.resp.simulate;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.ring.Consistency;
 import java.nio.file.Path;
@@ -12,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** How many round trips between nodes a client waits for a {@link ChainedPipeline}, at worst. */
+/** How many round trips between nodes a client waits for a write or a {@link ChainedPipeline}. */
 class RoundTripTest {
   @TempDir Path directory;
 
@@ -36,6 +37,38 @@ class RoundTripTest {
   })
   void otherClusters_takeAtMostTwiceAsMany(int nodes, int loops, Consistency level, int factor) {
     check(nodes, loops, level, factor);
+  }
+
+  /**
+   * Each node is the first owner of a third of the keys, and needs two round trips for those. It
+   * forwards the others with its digest, and needs one.
+   */
+  @ParameterizedTest
+  @CsvSource({"INCR", "HSET"})
+  void loneWrites_takeOneRoundTrip_unlessTheirNodeCoordinates(String command) {
+    Simulation simulation = Simulation.startSteady(3, 1, Consistency.EVENTUAL, directory);
+    try {
+      List<Connection> clients =
+          simulation.nodes.stream()
+              .map(node -> new Connection(simulation, node, 1_000, 0))
+              .toList();
+      int writes = 30 * clients.size();
+      long waitedNanos = 0;
+      for (int i = 0; i < writes; i++) {
+        String key = "key:" + i / clients.size();
+        Call call = command.equals("INCR") ? new Call(command, key) : new Call(command, key, i, i);
+        clients.get(i % clients.size()).send(List.of(call), () -> {});
+        simulation.await("reply", () -> call.reply != null);
+        int expected = command.equals("INCR") ? 1 + i % clients.size() : 1;
+        assertEquals(List.of(Integer.toString(expected)), call.texts());
+        waitedNanos += call.endedNanos - call.beganNanos;
+      }
+      double mean = waitedNanos / (2.0 * CostMeter.DELAY_NANOS) / writes;
+      System.out.printf(Locale.ROOT, "lone %s: %.2f%n", command, mean);
+      assertTrue(mean < 1.6, mean + " round trips");
+    } finally {
+      simulation.nodes.forEach(SimulatedNode::close);
+    }
   }
 
   private void check(int nodes, int loops, Consistency level, int factor) {

@@ -20,7 +20,9 @@ public abstract class ReadCheck {
     BLIND_WRITE,
     /** Their results depend on what is stored. */
     READ,
-    /** The same, at an owner that has just returned and must hear from its stand-in. */
+    /** The same, if a read quorum has just been found to hold what this node does. */
+    CONFIRMED_READ,
+    /** As {@link #READ}, at an owner that has just returned and must hear from its stand-in. */
     READ_ALL_OWNERS,
     /** A query at an owner other than the first, which gives up if any replica differs. */
     LOCAL_READ,
@@ -73,8 +75,19 @@ public abstract class ReadCheck {
     return hasMissedNothing && quorum.isOne() ? null : quorum;
   }
 
-  /** Asks all keys' replicas, for the first time or once more. */
+  /** Begins. A confirmed read asks nobody, unless its key changes before the requests have run. */
   public final void start() {
+    if (purpose == Purpose.CONFIRMED_READ) {
+      onRound();
+      onConfirmed();
+      conclude();
+    } else {
+      askAll();
+    }
+  }
+
+  /** Asks all keys' replicas, for the first time or once more. */
+  private void askAll() {
     round++;
     hasHeardAllOwners = true;
     onRound();
@@ -104,7 +117,7 @@ public abstract class ReadCheck {
     return hasAsked;
   }
 
-  /** From 1. */
+  /** From 1; 0 while nobody has had to be asked for a confirmed read. */
   final int round() {
     return round;
   }
@@ -131,6 +144,9 @@ public abstract class ReadCheck {
   /** Nobody is asked about the key at this index in this round. */
   void onSkipped(int key) {}
 
+  /** A read quorum holds what this node does, without having been asked. */
+  void onConfirmed() {}
+
   /** Asks about the key at this index, and calls {@link #onAnswered} once. */
   abstract void ask(int key, Quorum quorum);
 
@@ -147,7 +163,7 @@ public abstract class ReadCheck {
     if (refusal == null && !isStable()) {
       refusal = retryRefusal();
       if (refusal == null) {
-        start();
+        askAll();
         return;
       }
     }

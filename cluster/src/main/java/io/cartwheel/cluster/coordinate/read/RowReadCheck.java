@@ -7,6 +7,7 @@ import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.ring.Quorum;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -77,6 +78,11 @@ public final class RowReadCheck extends ReadCheck {
   @Override
   void onSkipped(int key) {
     learned[key] = Learned.alone(keys.get(key));
+  }
+
+  @Override
+  void onConfirmed() {
+    Arrays.setAll(learned, k -> new Learned(Row.EMPTY, keys.get(k).policy().read().size(), true));
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.cartwheel.cluster.coordinate.operation.AttemptResult;
 import io.cartwheel.cluster.coordinate.operation.PendingRequest;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.operation.Requester;
+import io.cartwheel.cluster.message.ForwardMessages.Forward;
 import io.cartwheel.cluster.message.ForwardMessages.Write;
 import io.cartwheel.cluster.request.RequestEvents;
 import io.cartwheel.cluster.request.Update;
@@ -21,6 +22,7 @@ public final class PendingWrite extends PendingRequest {
   /** Whether it turned out to change nothing after too few replicas had been asked. */
   private boolean onlyReads;
 
+  private long forwardedDigest = Forward.NO_DIGEST;
   private boolean removesElements;
   private boolean isExecuted;
   private boolean hasRows;
@@ -72,6 +74,15 @@ public final class PendingWrite extends PendingRequest {
 
   public boolean isFirstInReach() {
     return isFirstInReach;
+  }
+
+  /** See {@link ForwardedDigest}. */
+  long forwardedDigest() {
+    return forwardedDigest;
+  }
+
+  public void setForwardedDigest(long digest) {
+    forwardedDigest = digest;
   }
 
   public boolean usesElements() {

@@ -27,6 +27,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -69,6 +70,7 @@ public final class ElementShard implements LocalElements, RowStore.ElementIndexe
   private final ArrayDeque<PinnedKey> young = new ArrayDeque<>();
 
   private final ClosedKeys closed;
+  private final KeyStates states;
 
   /** The stored roots of some indexes. An open key is many objects, and here it is none. */
   private final RecordCache roots;
@@ -94,21 +96,21 @@ public final class ElementShard implements LocalElements, RowStore.ElementIndexe
     this.size = new IndexCacheSize(cacheBytes, roots, caches);
     this.journals = new PageJournal.Budget(cacheBytes / 2);
     this.closed = new ClosedKeys(ports, cacheBytes / 8, size::add);
+    this.states = new KeyStates(ports, this::open, this::closedOrOpen);
     this.departureTimes = new long[partitions];
     this.lastName = ports.shard().incarnation() >>> 1;
   }
 
   /** The part that answers peers. */
   public ShardService answers(InSyncState inSync) {
-    return new ElementAnswers(
-        ports, inSync, this::open, new KeyStates(ports, this::open, this::closedOrOpen));
+    return new ElementAnswers(ports, inSync, this::open, states);
   }
 
   /** The part that serves optimistic transactions. */
   public OptimisticReads optimisticReads() {
     return new CachedKeys(
         ports,
-        new KeyStates(ports, this::open, this::closedOrOpen),
+        states,
         key -> isOpen(key) || closed.findChanged(key) != null,
         common::departureTime);
   }
@@ -182,6 +184,11 @@ public final class ElementShard implements LocalElements, RowStore.ElementIndexe
       held.peers.lookForSpent(held.open.index());
     }
     return held;
+  }
+
+  @Override
+  public OptionalLong digestIfResident(Key key) {
+    return states.digestIfResident(key);
   }
 
   boolean isOpen(Key key) {

@@ -1,8 +1,10 @@
 package io.cartwheel.cluster.replica.elements;
 
+import io.cartwheel.cluster.collection.KeyDigest;
 import io.cartwheel.cluster.message.ElementState;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.StoredRow;
+import java.util.OptionalLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -41,6 +43,24 @@ final class KeyStates {
       }
     }
     readOpen(key, reader, onOverloaded);
+  }
+
+  /** Both as one {@link KeyDigest}; empty if the key is not in memory. */
+  OptionalLong digestIfResident(Key key) {
+    ClosedKey closed = closedKeys.apply(key);
+    if (closed != null) {
+      ElementState state = closed.state();
+      return state == null ? OptionalLong.empty() : digestOf(closed.layout, state.digest());
+    }
+    OpenKey open = keys.apply(key).open;
+    return open.catchUp() ? digestOf(open.layout, open.index().digest()) : OptionalLong.empty();
+  }
+
+  private OptionalLong digestOf(KeyLayout layout, long elements) {
+    StoredRow head = headOf(layout);
+    return head == null
+        ? OptionalLong.empty()
+        : OptionalLong.of(KeyDigest.of(head.row(), elements));
   }
 
   /** Null if the head is not in memory, or if earlier merges are queued for it. */

@@ -273,6 +273,11 @@ public final class RowStore {
     return commit.putOff(task);
   }
 
+  /** Whether {@link #whenCommitted} would run its task at once. */
+  public boolean isCommitted(EntryId id) {
+    return commit.isShown(id);
+  }
+
   /** Whether something queues for the row; nothing else may change it then. */
   public boolean isAwaited(EntryId id) {
     return cold.isAwaited(id);

@@ -5,6 +5,7 @@ import io.cartwheel.cluster.coordinate.operation.KeyQueues;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.read.ReadCheck;
+import io.cartwheel.cluster.coordinate.write.ForwardedDigest;
 import io.cartwheel.cluster.coordinate.write.PendingWrite;
 import io.cartwheel.cluster.coordinate.write.replicate.Mutation;
 import io.cartwheel.cluster.coordinate.write.replicate.ReplicatedWrites;
@@ -46,6 +47,15 @@ final class WriteOperation {
       }
     }
     return ReadCheck.Purpose.BLIND_WRITE;
+  }
+
+  /** The same when the writes begin: their forwarders may have answered the read-check. */
+  ReadCheck.Purpose firstPurpose() {
+    ReadCheck.Purpose purpose = purpose();
+    return purpose == ReadCheck.Purpose.READ
+            && ForwardedDigest.confirms(shard, keys, group.requests())
+        ? ReadCheck.Purpose.CONFIRMED_READ
+        : purpose;
   }
 
   WriteVersioner.Ports versionerPorts() {

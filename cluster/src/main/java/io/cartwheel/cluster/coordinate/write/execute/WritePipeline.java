@@ -8,6 +8,7 @@ import io.cartwheel.cluster.coordinate.operation.Requester;
 import io.cartwheel.cluster.coordinate.write.PendingWrite;
 import io.cartwheel.cluster.coordinate.write.RemoteRows;
 import io.cartwheel.cluster.environment.EventLoop.Phase;
+import io.cartwheel.cluster.message.ForwardMessages.Forward;
 import io.cartwheel.cluster.message.ForwardMessages.Write;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Keyspace;
@@ -108,6 +109,10 @@ public final class WritePipeline {
       }
       queues.beginReady();
     }
+    for (int i = 0; i < arrived.size(); i++) {
+      // A write that has to wait, for a lock or for its turn, asks the replicas afresh.
+      arrived.get(i).setForwardedDigest(Forward.NO_DIGEST);
+    }
     arrived.clear();
     arrivedKeys.clear();
   }
@@ -161,9 +166,9 @@ public final class WritePipeline {
       new MergeExecutor(shard, operation, remote).start();
     } else if (group.requests().get(0).usesElements()
         || (group.keys().size() > 1 && group.requests().size() > 1)) {
-      new CollectionExecutor(shard, operation, this::submitOwn).start(operation.purpose());
+      new CollectionExecutor(shard, operation, this::submitOwn).start(operation.firstPurpose());
     } else {
-      new RowExecutor(shard, operation).start(operation.purpose());
+      new RowExecutor(shard, operation).start(operation.firstPurpose());
     }
   }
 

@@ -6,6 +6,7 @@ import io.cartwheel.cluster.coordinate.operation.CoordinatorSettings;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.operation.UpdateCall;
+import io.cartwheel.cluster.coordinate.write.ForwardedDigest;
 import io.cartwheel.cluster.coordinate.write.PendingWrite;
 import io.cartwheel.cluster.coordinate.write.execute.WritePipeline;
 import io.cartwheel.cluster.message.ForwardMessages;
@@ -100,10 +101,21 @@ public final class ForwardOperation<R> extends UpdateCall<R> {
     }
     // Not kept for the next attempt: no budget counts this copy.
     byte[] bytes = update.encode();
+    long digest =
+        attempts.number() == 0
+            ? ForwardedDigest.toSend(shard, request, route, target)
+            : ForwardMessages.Forward.NO_DIGEST;
     forward(
         call ->
             new ForwardMessages.Forward(
-                call, owners.partition(), owners.epoch(), request.entries(), bytes, write, false),
+                call,
+                owners.partition(),
+                owners.epoch(),
+                request.entries(),
+                bytes,
+                write,
+                false,
+                digest),
         millis * NANOS_PER_MILLI);
   }
 

@@ -147,6 +147,7 @@ public final class ForwardedWrites {
             forward.entries(),
             from,
             arrival(forward, isForFirst && earlier == null));
+    write.setForwardedDigest(forward.digest());
     if (!owners.prefer(shard.self())) {
       write.end(AttemptResult.NOT_SERVING);
     } else if (earlier == null && shard.leavesWritesToOthers(owners)) {
