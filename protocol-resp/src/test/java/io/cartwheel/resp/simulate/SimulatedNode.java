@@ -102,6 +102,8 @@ final class SimulatedNode {
 
   SimulatedNode(
       int index, Setup setup, SimulatedTime time, VirtualNetwork network, Path directory) {
+    // The clients of all workloads, about a hundred, can meet at the last node that is up.
+    config.maxClients = 150;
     this.name = "n" + index;
     this.address = address(index);
     this.setup = setup;
