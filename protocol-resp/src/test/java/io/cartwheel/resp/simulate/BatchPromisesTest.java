@@ -53,6 +53,18 @@ class BatchPromisesTest {
   }
 
   @Test
+  void scriptsOfOneBatch_getDifferentTimes() {
+    String limiter =
+        "local t = redis.call('TIME') redis.call('ZADD', KEYS[1], t[1], t[1] .. ':' .. t[2])"
+            + " return redis.call('ZCARD', KEYS[1])";
+
+    List<Call> calls = send(0, 32, i -> new Call("EVAL", limiter, 1, "window"));
+
+    awaitAll(calls);
+    assertEquals(List.of("32"), Call.last(calls).texts());
+  }
+
+  @Test
   void popThatFindsNothing_endsItsBatch_andWaits() {
     simulation.query("RPUSH", "jobs", IntStream.range(0, 12).boxed().toList());
     // The plain pop takes an item that was counted for the others.

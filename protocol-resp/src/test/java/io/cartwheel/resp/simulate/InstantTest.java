@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class InstantTest {
   private static final String NOW =
-      "local function now() local t = redis.call('TIME') return t[1] * 1000 + t[2] / 1000 end ";
+      "local function now() local t = redis.call('TIME') return t[1] * 1000 + math.floor(t[2] / 1000) end ";
 
   /** Shorter than any timeout, so that nothing runs again just because it has waited. */
   private static final int DELAY_MILLIS = 60;

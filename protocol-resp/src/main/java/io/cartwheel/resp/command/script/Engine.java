@@ -15,14 +15,19 @@ import org.jspecify.annotations.Nullable;
  * The compiled scripts and libraries of a node, each by the SHA-1 of its source, and the commands
  * that they may call. Making one loads no class of the interpreter. Safe for use by all threads.
  */
-record Engine(CommandTable commands, RecentlyUsed<Chunk> scripts, RecentlyUsed<Chunk> libraries) {
+record Engine(
+    CommandTable commands,
+    RecentlyUsed<Chunk> scripts,
+    RecentlyUsed<Chunk> libraries,
+    DistinctMicros micros) {
   private static final long COMPILED_BYTES = 8 << 20;
 
   Engine(CommandTable commands) {
     this(
         commands,
         new RecentlyUsed<>(COMPILED_BYTES, Chunk::sizeBytes),
-        new RecentlyUsed<>(COMPILED_BYTES, Chunk::sizeBytes));
+        new RecentlyUsed<>(COMPILED_BYTES, Chunk::sizeBytes),
+        new DistinctMicros());
   }
 
   /** Null unless it has been compiled lately. */

@@ -21,7 +21,7 @@ final class InnerCommands {
       Reply.err("This Redis command is not allowed from script");
   private static final Reply READ_ONLY =
       Reply.err("Write commands are not allowed from read-only scripts.");
-  private static final long THOUSAND = 1_000;
+  private static final long MICROS_PER_SECOND = 1_000_000;
 
   /** Commands without keys that change nothing and do not use the connection. */
   private static final Set<String> AT_NODE =
@@ -40,6 +40,7 @@ final class InnerCommands {
           "pubsub|shardnumsub");
 
   private final CommandTable table;
+  private final DistinctMicros micros;
   private final ScriptCall script;
   private final ScriptKeys keys;
   private final Effects effects;
@@ -48,10 +49,11 @@ final class InnerCommands {
   private int database;
 
   /** The reply of TIME; 0 until it is called. */
-  private long toldMillis;
+  private long toldMicros;
 
-  InnerCommands(CommandTable table, ScriptCall script, ScriptKeys keys, Effects effects) {
-    this.table = table;
+  InnerCommands(Engine engine, ScriptCall script, ScriptKeys keys, Effects effects) {
+    this.table = engine.commands();
+    this.micros = engine.micros();
     this.script = script;
     this.keys = keys;
     this.effects = effects;
@@ -137,11 +139,11 @@ final class InnerCommands {
 
   /** The instant can move on in a script that was late too often; what it was told stays. */
   private Reply time() {
-    toldMillis = toldMillis == 0 ? keys.nowMillis() : toldMillis;
+    toldMicros = toldMicros == 0 ? micros.within(keys.nowMillis()) : toldMicros;
     return new Reply.Array(
         List.of(
-            Reply.bulk(Args.of(toldMillis / THOUSAND)),
-            Reply.bulk(Args.of(toldMillis % THOUSAND * THOUSAND))));
+            Reply.bulk(Args.of(toldMicros / MICROS_PER_SECOND)),
+            Reply.bulk(Args.of(toldMicros % MICROS_PER_SECOND))));
   }
 
   private Reply select(Call call) {

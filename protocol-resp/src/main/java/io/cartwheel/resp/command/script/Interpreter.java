@@ -53,8 +53,7 @@ final class Interpreter {
 
   private UpdateResult evaluate(Chunk chunk) {
     Effects effects = new Effects();
-    RedisLibrary redis =
-        new RedisLibrary(new InnerCommands(engine.commands(), call, keys, effects), effects);
+    RedisLibrary redis = new RedisLibrary(new InnerCommands(engine, call, keys, effects), effects);
     Sandbox sandbox = new Sandbox(meter, call.caller().seed(), Libraries.STRING_METATABLE);
     ReadOnlyTable globals = Libraries.globals().with("redis", redis.table());
     meter.onSlowCall();
