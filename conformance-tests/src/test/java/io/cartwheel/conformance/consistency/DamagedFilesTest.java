@@ -110,8 +110,8 @@ class DamagedFilesTest {
     for (int attempt = 0; salvagesOf(victim) == before; attempt++) {
       assertTrue(attempt < 5, "no salvage after " + kind + "\n" + victim.log());
       rewriteBallast(cluster.node(random.nextInt(cluster.size())));
-      awaitSlowly("a file of rows", () -> !filesOfRows(victim).isEmpty());
-      List<Path> files = filesOfRows(victim);
+      List<Path> files = new ArrayList<>();
+      awaitSlowly("a file of rows", () -> files.addAll(filesOfRows(victim)));
       Path file = files.get(random.nextInt(files.size()));
       try {
         kind.inflictOn(file, random);
@@ -155,8 +155,8 @@ class DamagedFilesTest {
         });
   }
 
-  private static List<Path> filesOfRows(TestNode node) throws IOException {
-    return FileDamage.tableFilesWith(PREFIX, node.dataDirectory()).stream()
+  private static List<Path> filesOfRows(TestNode node) {
+    return FileDamage.filesOfRows(node.dataDirectory()).stream()
         .filter(file -> file.toFile().length() > 50_000)
         .toList();
   }

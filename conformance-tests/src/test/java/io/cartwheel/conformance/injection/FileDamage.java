@@ -11,6 +11,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
+import org.rocksdb.ColumnFamilyDescriptor;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.DBOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
 
 /** What a failing disk, or a careless operator, does to a table file. */
 public enum FileDamage {
@@ -47,6 +53,34 @@ public enum FileDamage {
       }
     }
     return found;
+  }
+
+  /**
+   * The files of the table {@code rows}, whose keys also occur in commit records. None if a running
+   * node replaces a file meanwhile.
+   */
+  public static List<Path> filesOfRows(Path dataDirectory) {
+    RocksDB.loadLibrary();
+    Path data = dataDirectory.resolve("data");
+    List<ColumnFamilyHandle> handles = new ArrayList<>();
+    try (DBOptions options = new DBOptions();
+        ColumnFamilyOptions family = new ColumnFamilyOptions();
+        RocksDB db =
+            RocksDB.openReadOnly(
+                options,
+                data.toString(),
+                List.of(
+                    new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, family),
+                    new ColumnFamilyDescriptor("rows".getBytes(ISO_8859_1), family)),
+                handles)) {
+      handles.forEach(ColumnFamilyHandle::close);
+      return db.getLiveFilesMetaData().stream()
+          .map(file -> data.resolve(Path.of(file.fileName()).getFileName()))
+          .sorted()
+          .toList();
+    } catch (RocksDBException replaced) {
+      return List.of();
+    }
   }
 
   public void inflictOn(Path path, SplittableRandom random) throws IOException {
