@@ -68,6 +68,7 @@ public sealed interface Message
           ForwardMessages.Query,
           ScanMessages.Scan,
           ScanMessages.ScanIfLive,
+          ScanMessages.ScanLive,
           ExchangeMessages.CompareChildren,
           ExchangeMessages.CompareRows,
           ExchangeMessages.ConfirmDead,

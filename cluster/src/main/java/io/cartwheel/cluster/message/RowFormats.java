@@ -23,6 +23,7 @@ import io.cartwheel.cluster.message.ReadMessages.RowRead;
 import io.cartwheel.cluster.message.ScanMessages.NoLiveKeys;
 import io.cartwheel.cluster.message.ScanMessages.Scan;
 import io.cartwheel.cluster.message.ScanMessages.ScanIfLive;
+import io.cartwheel.cluster.message.ScanMessages.ScanLive;
 import io.cartwheel.cluster.message.ScanMessages.Scanned;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
@@ -185,6 +186,15 @@ final class RowFormats {
                   (out, m) -> out.writeLong(m.id()).writeBoolean(m.current()),
                   in -> new NoLiveKeys(in.readLong(), in.readBoolean()))
               .since(ScanIfLive.SINCE),
+          new Format<>(
+                  167,
+                  ScanLive.class,
+                  (out, m) -> {
+                    scan(out, m.scan());
+                    out.writeLong(m.nowMillis());
+                  },
+                  in -> new ScanLive(readScan(in), in.readLong()))
+              .since(ScanLive.SINCE),
           new Format<>(
               8,
               Scanned.class,

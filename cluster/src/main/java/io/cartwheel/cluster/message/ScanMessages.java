@@ -55,6 +55,31 @@ public final class ScanMessages {
     }
   }
 
+  /**
+   * A {@link Scan} whose page may leave out the keys that are dead at the receiver.
+   *
+   * @param nowMillis the sender's time, by which expiry is judged
+   */
+  public record ScanLive(Scan scan, long nowMillis) implements Request {
+    /** The first cluster version with this request. */
+    public static final int SINCE = 3;
+
+    @Override
+    public long id() {
+      return scan.id();
+    }
+
+    @Override
+    public int partition() {
+      return scan.partition();
+    }
+
+    @Override
+    public long epoch() {
+      return scan.epoch();
+    }
+  }
+
   /** The sender's replica of the partition has no live key of the database. */
   public record NoLiveKeys(long id, boolean current) implements Reply {}
 

@@ -175,12 +175,14 @@ public final class ReplicaService {
       ExpiryIndex expiries = new ExpiryIndex(shard, settings.partitions(), disk, rows, survey);
       ShardSummaries derived = new ShardSummaries(shard, rows, survey);
       List.of(counts, ids, shortRows, trees, expiries, conflicts, indexes).forEach(derived::add);
+      ReplicaScans scans =
+          new ReplicaScans(shard, disk, rows, new ReplicaScans.Known(counts, trees, inSync));
       shards.add(
           new ShardRows(
               loop,
               rows,
               new ReplicaShard(
-                  shard, disk, rows, hints, counts, inSync, settings.oldestMergeMillis()),
+                  shard, disk, rows, hints, scans, inSync, settings.oldestMergeMillis()),
               survey,
               derived,
               ids,

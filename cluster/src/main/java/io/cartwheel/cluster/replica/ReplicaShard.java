@@ -11,18 +11,14 @@ import io.cartwheel.cluster.message.ReadMessages.CheckRow;
 import io.cartwheel.cluster.message.ReadMessages.ReadRow;
 import io.cartwheel.cluster.message.ReadMessages.RowChecked;
 import io.cartwheel.cluster.message.ReadMessages.RowRead;
-import io.cartwheel.cluster.message.ScanMessages.NoLiveKeys;
 import io.cartwheel.cluster.message.ScanMessages.Scan;
 import io.cartwheel.cluster.message.ScanMessages.ScanIfLive;
-import io.cartwheel.cluster.message.ScanMessages.Scanned;
-import io.cartwheel.cluster.replica.count.LiveCounts;
+import io.cartwheel.cluster.message.ScanMessages.ScanLive;
 import io.cartwheel.cluster.replica.hints.Hints;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
-import io.cartwheel.cluster.replica.rows.disk.KeyIterator;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
-import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.shard.InSyncState;
 import io.cartwheel.cluster.shard.LocalRows;
 import io.cartwheel.cluster.shard.MergeAcks;
@@ -35,6 +31,7 @@ import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.Durability;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -51,9 +48,6 @@ import org.slf4j.LoggerFactory;
  * handed on yet.
  */
 public final class ReplicaShard implements ShardService, LocalRows {
-  /** The most pages at once; more would only wait for each other on the I/O threads. */
-  static final int MAX_SCANS = 64;
-
   /** The most answers that wait for the disk; they would pile up while it hangs. */
   private static final int MAX_SYNCS = 16_384;
 
@@ -61,14 +55,12 @@ public final class ReplicaShard implements ShardService, LocalRows {
 
   private final Shard shard;
   private final Ring ring;
-  private final Disk disk;
   private final RowStore rows;
   private final Hints hints;
-  private final LiveCounts counts;
+  private final ReplicaScans scans;
   private final InSyncState inSync;
 
   private final PeerMerges merges;
-  private int scans;
   private int syncs;
 
   /**
@@ -79,15 +71,14 @@ public final class ReplicaShard implements ShardService, LocalRows {
       Disk disk,
       RowStore rows,
       Hints hints,
-      LiveCounts counts,
+      ReplicaScans scans,
       InSyncState inSync,
       long oldestMergeMillis) {
     this.shard = shard;
     this.ring = shard.ring();
-    this.disk = disk;
     this.rows = rows;
     this.hints = hints;
-    this.counts = counts;
+    this.scans = scans;
     this.inSync = inSync;
 
     this.merges = new PeerMerges(shard, disk, rows, hints, inSync, oldestMergeMillis);
@@ -215,13 +206,22 @@ public final class ReplicaShard implements ShardService, LocalRows {
     } else if (message instanceof PassedOver told) {
       onPassedOver(from, told);
     } else if (message instanceof Scan asked) {
-      onScan(from, asked);
+      serve(from, asked, scans::onScan);
     } else if (message instanceof ScanIfLive asked) {
-      onScanIfLive(from, asked);
+      serve(from, asked, scans::onScanIfLive);
+    } else if (message instanceof ScanLive asked) {
+      serve(from, asked, scans::onScanLive);
     } else {
       return false;
     }
     return true;
+  }
+
+  private <R extends Message.Request> void serve(
+      NodeName from, R asked, BiConsumer<NodeName, R> service) {
+    if (!refuses(from, asked)) {
+      service.accept(from, asked);
+    }
   }
 
   /** A coordinator asks for a row. */
@@ -315,62 +315,6 @@ public final class ReplicaShard implements ShardService, LocalRows {
     if (ring.refusal(from, told) == null) {
       inSync.onMissed(told.partition());
     }
-  }
-
-  /** Answers from the counts if the partition has only dead rows, so that none is read. */
-  private void onScanIfLive(NodeName from, ScanIfLive asked) {
-    int partition = asked.partition();
-    // Nodes activate a version moments apart, so the reply may not be allowed here yet.
-    if (ring.clusterVersion() < ScanIfLive.SINCE
-        || !counts.hasNoLiveKeys(asked.scan().database(), partition, asked.nowMillis())) {
-      onScan(from, asked.scan());
-    } else if (!refuses(from, asked)) {
-      NoLiveKeys reply = new NoLiveKeys(asked.id(), inSync.isCurrent(partition));
-      // The counts include staged deletions, which a crash could still undo.
-      rows.atBoundary(() -> rows.whenAllCommitted(() -> shard.send(from, reply)));
-    }
-  }
-
-  /** A coordinator asks for a page of versions. */
-  private void onScan(NodeName from, Scan asked) {
-    if (refuses(from, asked)) {
-      return;
-    }
-    if (scans >= MAX_SCANS) {
-      disk.metrics().overloads.inc();
-      shard.send(from, new Overloaded(asked.id()));
-      return;
-    }
-    int partitions = ring.requireTable().partitions();
-    StorageKey first = StorageKey.startOf(asked.partition(), partitions);
-    StorageKey begin = asked.from().compareTo(first) > 0 ? asked.from() : first;
-    StorageKey end =
-        StorageKey.earlier(asked.to(), StorageKey.endOf(asked.partition(), partitions));
-    if (begin.compareTo(end) >= 0 || counts.lacks(asked.database(), asked.partition())) {
-      shard.send(from, scanned(asked, new RowPage(List.of(), asked.to())));
-      return;
-    }
-    scans++;
-    Disk.DiskWork<RowPage> work =
-        () -> {
-          try (KeyIterator keys = new KeyIterator(disk, begin, end)) {
-            return RowPage.read(keys, asked.database(), asked.to(), asked.limit());
-          }
-        };
-    Consumer<RowPage> onPage =
-        page -> {
-          rows.whenAllCommitted(
-              () -> {
-                scans--;
-                shard.send(from, scanned(asked, page));
-              });
-        };
-    // The walk must see what this turn has staged, so it begins after the commit.
-    rows.atBoundary(() -> disk.onIo(work, shard.loop(), onPage));
-  }
-
-  private Scanned scanned(Scan asked, RowPage page) {
-    return new Scanned(asked.id(), inSync.isCurrent(asked.partition()), page.rows(), page.until());
   }
 
   /**

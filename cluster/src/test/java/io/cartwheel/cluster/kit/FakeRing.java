@@ -33,6 +33,8 @@ public class FakeRing implements Ring {
   /** That of this node; all others are members. */
   public MemberState.Status ownStatus = MemberState.Status.MEMBER;
 
+  public int clusterVersion = DataFormat.SUPPORTED.newest();
+
   /** Whom it has asked for a later table. */
   public final List<NodeName> asked = new ArrayList<>();
 
@@ -63,7 +65,7 @@ public class FakeRing implements Ring {
 
   @Override
   public int clusterVersion() {
-    return DataFormat.SUPPORTED.newest();
+    return clusterVersion;
   }
 
   @Override

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
@@ -233,8 +234,11 @@ public final class FakeRows implements LocalRows {
       } else {
         onRequest(asked.scan(), reply);
       }
+    } else if (request instanceof ScanMessages.ScanLive asked) {
+      Scanned page = page(asked.scan(), row -> row.liveCount(asked.nowMillis()) > 0);
+      reply.accept(new Scanned(asked.id(), current, page.rows(), page.until()));
     } else if (request instanceof ScanMessages.Scan scan) {
-      Scanned page = page(scan.partition(), scan.from(), scan.to(), scan.limit());
+      Scanned page = page(scan, row -> true);
       reply.accept(new Scanned(scan.id(), current, page.rows(), page.until()));
     }
   }
@@ -275,21 +279,22 @@ public final class FakeRows implements LocalRows {
                     && entry.getValue().row().liveCount(nowMillis) > 0);
   }
 
-  private Scanned page(int partition, StorageKey from, StorageKey to, int limit) {
+  private Scanned page(ScanMessages.Scan scan, Predicate<Row> shown) {
     List<KeyedRow> rows = new ArrayList<>();
     for (Map.Entry<EntryId, StoredRow> entry : disk.entrySet()) {
       EntryId key = entry.getKey();
-      if (key.partition(node.table.partitions()) != partition
-          || from.isAfter(key)
-          || !to.isAfter(key)) {
+      if (key.partition(node.table.partitions()) != scan.partition()
+          || scan.from().isAfter(key)
+          || !scan.to().isAfter(key)
+          || !shown.test(entry.getValue().row())) {
         continue;
       }
-      if (rows.size() >= Math.min(limit, rowsPerPage)) {
+      if (rows.size() >= Math.min(scan.limit(), rowsPerPage)) {
         return new Scanned(0, node.freshness.current, rows, StorageKey.of(key));
       }
       rows.add(new KeyedRow(key, entry.getValue().row().versionsOnly()));
     }
-    return new Scanned(0, node.freshness.current, rows, to);
+    return new Scanned(0, node.freshness.current, rows, scan.to());
   }
 
   void count(List<Integer> partitions, LongConsumer done) {

@@ -26,6 +26,9 @@ final class StallingEngine implements StorageEngine {
   /** How many walks have begun. */
   final AtomicInteger walks = new AtomicInteger();
 
+  /** How many steps the walks over rows have made. */
+  final AtomicInteger rowSteps = new AtomicInteger();
+
   /** Whether walks over rows find the engine unreachable. */
   volatile boolean refusesWalks;
 
@@ -75,6 +78,7 @@ final class StallingEngine implements StorageEngine {
         if (refusesWalks && table.equals(NodeStore.ROWS)) {
           throw new UnavailableException("the test holds the walk up", null);
         }
+        rowSteps.addAndGet(table.equals(NodeStore.ROWS) ? 1 : 0);
         return entries.next();
       }
 

@@ -2,6 +2,8 @@ package io.cartwheel.cluster.replica;
 
 import io.cartwheel.cluster.kit.OneShard;
 import io.cartwheel.cluster.replica.count.LiveCounts;
+import io.cartwheel.cluster.replica.hashtree.HashRoots;
+import io.cartwheel.cluster.replica.hashtree.HashTrees;
 import io.cartwheel.cluster.replica.hints.HintBudget;
 import io.cartwheel.cluster.replica.hints.Hints;
 import io.cartwheel.cluster.shard.InSyncState;
@@ -30,14 +32,19 @@ public final class ReplicaPieces {
   public static ReplicaShard replica(
       OneShard on, Shard shard, InSyncState inSync, long oldestMergeMillis) {
     Hints hints = hints(on, shard, new HintBudget(1 << 20, on.time, on.metrics));
+    int partitions = shard.ring().table().partitions();
     LiveCounts unsurveyed =
         new LiveCounts(
             shard.share(),
-            shard.ring().table().partitions(),
+            partitions,
             on.loop,
             shard.ring().keyspaces(),
             () -> 0);
-    return new ReplicaShard(shard, on.disk, on.rows, hints, unsurveyed, inSync, oldestMergeMillis);
+    HashTrees unbuilt =
+        new HashTrees(shard, partitions, new HashRoots(partitions), on.survey(partitions));
+    ReplicaScans scans =
+        new ReplicaScans(shard, on.disk, on.rows, new ReplicaScans.Known(unsurveyed, unbuilt, inSync));
+    return new ReplicaShard(shard, on.disk, on.rows, hints, scans, inSync, oldestMergeMillis);
   }
 
   /** The shard's rows, by ranges of the ring. */

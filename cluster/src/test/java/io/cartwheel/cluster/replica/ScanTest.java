@@ -178,15 +178,15 @@ class ScanTest {
   void scans_pastTheBoundAreRefused() {
     shard.loop.execute(
         () -> {
-          for (int i = 0; i <= ReplicaShard.MAX_SCANS; i++) {
+          for (int i = 0; i <= ReplicaScans.MAX_SCANS; i++) {
             ask(new Scan(i, 0, 1, 0, START, StorageKey.END, 10));
           }
         });
     shard.time.settle();
-    assertEquals(List.of(new Overloaded(ReplicaShard.MAX_SCANS)), replies);
+    assertEquals(List.of(new Overloaded(ReplicaScans.MAX_SCANS)), replies);
 
     shard.time.advanceMillis(10);
-    assertEquals(ReplicaShard.MAX_SCANS + 1, replies.size());
+    assertEquals(ReplicaScans.MAX_SCANS + 1, replies.size());
     assertEquals(0, shard.engine.openIterators);
     assertEquals(StorageKey.END, scan(0, START, StorageKey.END, 10).until(), "there is room again");
   }

@@ -6,20 +6,23 @@ import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.ScanMessages;
 import io.cartwheel.cluster.message.ScanMessages.NoLiveKeys;
 import io.cartwheel.cluster.message.ScanMessages.ScanIfLive;
+import io.cartwheel.cluster.message.ScanMessages.ScanLive;
 import io.cartwheel.cluster.message.ScanMessages.Scanned;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.StorageKey;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Asks R owners of one partition for a page of the same range.
  *
- * <p>An owner without live keys only says so, which makes a partition of tombstones as cheap as an
- * empty one. If another owner sends rows, the first is asked again for its page, because its
- * tombstones may supersede those rows.
+ * <p>If dead rows are wanted, an owner without live keys only says so, which makes a partition of
+ * tombstones as cheap as an empty one. If another owner sends rows, the first is asked again for
+ * its page, because its tombstones may supersede those rows.
  */
 final class PartitionScan extends QuorumRead {
   /** A node that serves too many scans at once is done with some of them after this long. */
@@ -28,8 +31,9 @@ final class PartitionScan extends QuorumRead {
   /**
    * @param to exclusive; within the partition
    * @param limit how many keys to ask for
+   * @param omitsDead whether the owners may leave dead rows out of their pages
    */
-  record Range(int database, StorageKey from, StorageKey to, int limit) {}
+  record Range(int database, StorageKey from, StorageKey to, int limit, boolean omitsDead) {}
 
   private final Range range;
 
@@ -64,11 +68,12 @@ final class PartitionScan extends QuorumRead {
     return end == End.ENOUGH;
   }
 
-  List<Scanned> pages() {
-    List<Scanned> answered = new ArrayList<>();
-    for (Scanned page : pages) {
-      if (page != null) {
-        answered.add(page);
+  /** By owner. */
+  Map<NodeName, Scanned> pages() {
+    Map<NodeName, Scanned> answered = new LinkedHashMap<>();
+    for (int i = 0; i < pages.length; i++) {
+      if (pages[i] != null) {
+        answered.put(tracker.candidates().get(i), pages[i]);
       }
     }
     return answered;
@@ -89,9 +94,13 @@ final class PartitionScan extends QuorumRead {
             range.from,
             range.to,
             range.limit);
+    long nowMillis = shard.hybrid().expiry().nowMillis();
+    if (range.omitsDead) {
+      return new ScanLive(scan, nowMillis);
+    }
     return needsTombstones || shard.ring().clusterVersion() < ScanIfLive.SINCE
         ? scan
-        : new ScanIfLive(scan, shard.hybrid().expiry().nowMillis());
+        : new ScanIfLive(scan, nowMillis);
   }
 
   private void onAnswer(NodeName from, boolean isCurrent) {

@@ -2,6 +2,7 @@ package io.cartwheel.cluster.coordinate.walk;
 
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.read.QuorumRead;
+import io.cartwheel.cluster.message.ScanMessages.ScanLive;
 import io.cartwheel.cluster.request.Coordinator.ScanPage;
 import io.cartwheel.cluster.request.Coordinator.ScanRequest;
 import io.cartwheel.cluster.request.Failure;
@@ -27,6 +28,9 @@ import java.util.function.Consumer;
  * that it passes over, dead or alive, and the cost of one page is bounded. What a partition has
  * answered is kept until those before it are covered.
  *
+ * <p>From cluster version 3 on, the owners leave dead rows out. Only where they disagree on whether
+ * a key lives are they asked for a page with their tombstones.
+ *
  * <p>It asks so many owners that every keyspace has enough of its own among them, even one that
  * keeps fewer copies.
  */
@@ -39,6 +43,9 @@ public final class ScanOperation {
 
   /** A page passes over at most about this many rows, plus what it first asked for. */
   static final int MAX_PASSED_ROWS = 8192;
+
+  /** A page ends once its keys have so many bytes. */
+  static final int MAX_KEY_BYTES = 1 << 20;
 
   /** The most rows asked for at once, from all partitions together. */
   private static final int MAX_ROWS_AT_ONCE = 4096;
@@ -72,7 +79,11 @@ public final class ScanOperation {
   private int rowLimit;
   private int crossed;
   private long passedRows;
+  private long keyBytes;
   private int awaited;
+
+  /** How many keys from {@link #at} on only some owners have reported as live. */
+  private int disputed;
 
   public ScanOperation(RequestShard shard, ScanRequest request, Consumer<Result<ScanPage>> done) {
     this.shard = shard;
@@ -113,8 +124,7 @@ public final class ScanOperation {
       } else {
         int partition = Position.partition(from.position(), partitions);
         StorageKey end = StorageKey.earlier(StorageKey.endOf(partition, partitions), to);
-        begun.add(
-            scanOf(partition, new PartitionScan.Range(request.database(), from, end, rowLimit)));
+        begun.add(scanOf(partition, rangeOf(from, end)));
         window.add(begun.get(begun.size() - 1));
       }
       from = after(window.getLast().range().to());
@@ -124,6 +134,14 @@ public final class ScanOperation {
     }
     awaited = begun.size(); // At least one: what is kept begins after a partition not yet covered.
     begun.forEach(PartitionScan::step);
+  }
+
+  private PartitionScan.Range rangeOf(StorageKey from, StorageKey end) {
+    int disputedHere = from.equals(at) ? disputed : 0;
+    boolean omitsDead = disputedHere == 0 && shard.ring().clusterVersion() >= ScanLive.SINCE;
+    // A single dispute is usually a write in flight; several mean that an owner is behind.
+    int rows = disputedHere == 1 ? SPARE_ROWS : rowLimit;
+    return new PartitionScan.Range(request.database(), from, end, rows, omitsDead);
   }
 
   /** Where to go on after a range that ends here. */
@@ -183,17 +201,19 @@ public final class ScanOperation {
   /** Takes a partition's keys; returns whether its whole range has been covered. */
   private boolean take(PartitionScan scan) {
     PartitionScan.Range range = scan.range();
-    ScanMerge.Page page =
-        ScanMerge.merge(
-            scan.pages(),
-            range.to(),
+    ScanMerge.Rules rules =
+        new ScanMerge.Rules(
             key -> shard.ring().keyspaces().of(key).conflicts() == Keyspace.Conflicts.NEWEST,
             key ->
                 key.exists()
                     ? request.types().test(key.live().get(0).type()) && request.filter().test(key)
                     : request.includesHidden(),
-            shard.hybrid().expiry().nowMillis());
+            (owner, key) -> range.omitsDead() && shard.ring().ownersOf(key).isKeeper(owner));
+    ScanMerge.Page page =
+        ScanMerge.merge(scan.pages(), range.to(), rules, shard.hybrid().expiry().nowMillis());
+    disputed = page.disputed();
     passedRows += page.rows();
+    page.live().forEach(key -> keyBytes += key.bytes().length);
     keys.addAll(page.live());
     boolean whole = page.until().equals(range.to());
     at = whole ? after(range.to()) : page.until();
@@ -209,6 +229,7 @@ public final class ScanOperation {
     boolean longEnough =
         crossed >= MAX_PARTITIONS
             || passedRows >= MAX_PASSED_ROWS
+            || keyBytes >= MAX_KEY_BYTES
             || shard.time().nanos() - begunNanos >= shard.settings().requestTimeoutNanos() / 2;
     if (atEnd || inWholeRuns() >= limit || (longEnough && runOf(at.position()) != begin)) {
       finish();

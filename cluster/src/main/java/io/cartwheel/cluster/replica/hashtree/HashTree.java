@@ -50,11 +50,25 @@ public final class HashTree {
     long hash = mix(idHash);
     for (int i = 0; i < row.count(); i++) {
       Sibling sibling = row.sibling(i);
-      isIn |= sibling.form() == Sibling.Form.VALUE || sibling.form() == Sibling.Form.OMITTED;
+      isIn |= holdsValue(sibling);
       hash = mix(hash ^ sibling.actor());
       hash = mix(hash + sibling.counter());
     }
     return isIn ? hash : 0;
+  }
+
+  /** Whether a row is in its tree. */
+  public static boolean includes(Row row) {
+    for (int i = 0; i < row.count(); i++) {
+      if (holdsValue(row.sibling(i))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean holdsValue(Sibling sibling) {
+    return sibling.form() == Sibling.Form.VALUE || sibling.form() == Sibling.Form.OMITTED;
   }
 
   /**

@@ -11,6 +11,7 @@ import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -101,6 +102,22 @@ public final class HashTrees implements RowStore.Listener, Summarizer {
   public long[] leaves(int partition, int leastCopies) {
     PartitionTrees ofPartition = trees[share.placeOf(partition)];
     return ofPartition == null ? new long[HashTree.LEAVES] : ofPartition.leaves(leastCopies);
+  }
+
+  /** Where a partition holds values now; anywhere, while its trees are not ready. */
+  public OccupiedLeaves occupiedLeaves(int partition) {
+    BitSet occupied = new BitSet(HashTree.LEAVES);
+    if (knows(partition)) {
+      long[] leaves = leaves(partition, 0);
+      for (int leaf = 0; leaf < leaves.length; leaf++) {
+        if (leaves[leaf] != 0) {
+          occupied.set(leaf);
+        }
+      }
+    } else {
+      occupied.set(0, HashTree.LEAVES);
+    }
+    return new OccupiedLeaves(partition, partitions, occupied);
   }
 
   /** Other keyspaces are in effect. */

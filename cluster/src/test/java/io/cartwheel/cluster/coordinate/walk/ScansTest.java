@@ -36,6 +36,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ScansTest {
   private static final int CURSOR_BITS = 53;
@@ -55,6 +57,10 @@ class ScansTest {
     PartitionTable table = new PartitionTable(entries);
     cluster.nodes.values().forEach(node -> node.table = table);
     return cluster;
+  }
+
+  private static void setVersion(CoordinatorCluster of, int version) {
+    of.nodes.values().forEach(node -> node.clusterVersion = version);
   }
 
   private Set<String> fill(int keys) {
@@ -139,8 +145,10 @@ class ScansTest {
     return seen;
   }
 
-  @Test
-  void walk_leavesOutWhatIsDeletedAnywhere() {
+  @ParameterizedTest(name = "cluster version {0}")
+  @ValueSource(ints = {2, 3})
+  void walk_leavesOutWhatIsDeletedAnywhere(int version) {
+    setVersion(cluster, version);
     Set<String> all = fill(60);
     cluster.kill(2, 0);
     cluster.settle();
@@ -153,8 +161,10 @@ class ScansTest {
     assertEquals(all, walk(10));
   }
 
-  @Test
-  void walk_asksReplicasWithoutLiveKeysForTombstones_ifAStaleOneHasKeys() {
+  @ParameterizedTest(name = "cluster version {0}")
+  @ValueSource(ints = {2, 3})
+  void walk_asksReplicasWithoutLiveKeysForTombstones_ifAStaleOneHasKeys(int version) {
+    setVersion(cluster, version);
     Set<String> all = fill(40);
     cluster.kill(2, 0);
     cluster.settle();
@@ -165,6 +175,54 @@ class ScansTest {
       cluster.extraMillis = message -> late.isInstance(message) ? 5 : 0;
       assertEquals(Set.of(), walk(10));
     }
+  }
+
+  @Test
+  void walk_findsKeysThatAReplicaHasMissed_amongThoseWhoseDeletionItHasMissed() {
+    Set<String> all = fill(200);
+    cluster.kill(2, 0);
+    cluster.settle();
+    for (int i = 0; i < 200; i += 5) {
+      cluster.awaitReply(cluster.write(1, "key" + i, Kind.PLAIN, "DEL"));
+      all.remove("key" + i);
+      cluster.awaitReply(cluster.set(1, "new" + i, "v"));
+      all.add("new" + i);
+    }
+    cluster.restart(2);
+    cluster.settle();
+    for (int limit : new int[] {1, 10, 1_000}) {
+      assertEquals(all, walk(limit), "limit " + limit);
+    }
+  }
+
+  @Test
+  void keysOfFewerCopies_causeNoSecondRequest() {
+    Keyspace narrow =
+        new Keyspace("q:", 1, 1, 1, Keyspace.Conflicts.SIBLINGS, 0, Keyspace.Fsync.EVERYSEC);
+    CoordinatorCluster mixed =
+        new CoordinatorCluster(
+            1, 4, CoordinatorSettings.DEFAULTS, CoordinatorCluster.keyspace(3, 2, 2), narrow);
+    List<NodeName> owners = mixed.names.subList(1, 4);
+    mixed.nodes.values().forEach(node -> node.table = FakeRing.table(1, owners));
+    mixed.awaitReply(mixed.set(1, "q:k", "v"));
+
+    assertEquals(1, page(mixed, true).value().keys().size());
+
+    assertEquals(0, mixed.sentCount(s -> s.is(Scan.class) || s.is(ScanMessages.ScanIfLive.class)));
+  }
+
+  @Test
+  void page_ofLongKeys_endsByItsBytes() {
+    String padding = "x".repeat(ScanOperation.MAX_KEY_BYTES / 8);
+    for (int i = 0; i < 64; i++) {
+      cluster.awaitReply(cluster.set(1, i + padding, "v"));
+    }
+    cluster.nodes.values().forEach(node -> node.rows.rowsPerPage = 1);
+
+    int keys = page(1, 0, 1_000).value().keys().size();
+
+    assertTrue(keys >= 7 && keys < 32, keys + " keys");
+    assertEquals(64, walk(1_000).size());
   }
 
   /** This many rows whose keys are deleted, at each of the partition's owners. */
@@ -185,7 +243,8 @@ class ScansTest {
   }
 
   @Test
-  void walkOverDeadRows_costsInProportionToThem() {
+  void walkOverDeadRows_atVersion2_costsInProportionToThem() {
+    setVersion(cluster, 2);
     cluster.makeCurrent();
     Set<String> all = fill(30);
     plantDeadRows(cluster, 6_000);
@@ -201,8 +260,9 @@ class ScansTest {
   }
 
   @Test
-  void page_passesOverABoundedNumberOfDeadRows() {
+  void page_atVersion2_passesOverABoundedNumberOfDeadRows() {
     CoordinatorCluster one = cluster(1);
+    setVersion(one, 2);
     plantDeadRows(one, 2 * ScanOperation.MAX_PASSED_ROWS);
     // Replicas that are still counting cannot tell that all their rows are dead.
     one.nodes.values().forEach(node -> node.rows.hasCounted = false);
@@ -228,7 +288,7 @@ class ScansTest {
     page(1, 0, 10);
     cluster.sent.clear();
     page(1, 0, 10);
-    long scans = cluster.sentCount(s -> s.is(Scan.class) || s.is(ScanMessages.ScanIfLive.class));
+    long scans = cluster.sentCount(s -> s.is(ScanMessages.ScanLive.class));
     assertTrue(scans >= 16 && scans <= 32, scans + " scans");
   }
 

@@ -53,6 +53,17 @@ public final class KeyIterator implements AutoCloseable {
     return false;
   }
 
+  /**
+   * Goes on at a place before the end of the range, if that is after the current key. {@link #next}
+   * must follow.
+   */
+  public void skipTo(StorageKey place) {
+    if (place.isAfter(key) && place.compareTo(to) < 0) {
+      range.close();
+      range = disk.records(place, to);
+    }
+  }
+
   public Key key() {
     return key;
   }
