@@ -34,16 +34,12 @@ public final class ReplicaPieces {
     Hints hints = hints(on, shard, new HintBudget(1 << 20, on.time, on.metrics));
     int partitions = shard.ring().table().partitions();
     LiveCounts unsurveyed =
-        new LiveCounts(
-            shard.share(),
-            partitions,
-            on.loop,
-            shard.ring().keyspaces(),
-            () -> 0);
+        new LiveCounts(shard.share(), partitions, on.loop, shard.ring().keyspaces(), () -> 0);
     HashTrees unbuilt =
         new HashTrees(shard, partitions, new HashRoots(partitions), on.survey(partitions));
     ReplicaScans scans =
-        new ReplicaScans(shard, on.disk, on.rows, new ReplicaScans.Known(unsurveyed, unbuilt, inSync));
+        new ReplicaScans(
+            shard, on.disk, on.rows, new ReplicaScans.Known(unsurveyed, unbuilt, inSync));
     return new ReplicaShard(shard, on.disk, on.rows, hints, scans, inSync, oldestMergeMillis);
   }
 

@@ -111,8 +111,9 @@ public interface Call {
   }
 
   /**
-   * The command has begun, and goes on as a transaction on a script thread, which may take seconds.
-   * It no longer counts against its loop's concurrency limit. On the connection's loop.
+   * The command has begun, and goes on as a transaction on a script thread or as a flush, which may
+   * take long. It no longer counts against its loop's concurrency limit. On the connection's loop.
+   * It does nothing for a command within EXEC, because only the EXEC counts.
    */
   default void detach() {}
 

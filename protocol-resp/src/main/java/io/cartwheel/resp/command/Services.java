@@ -7,6 +7,7 @@ import io.cartwheel.cluster.request.SystemDatabase;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.resp.acl.AccessControl;
+import io.cartwheel.resp.command.flush.Flushes;
 import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.session.Client;
@@ -64,6 +65,9 @@ public interface Services {
 
   /** The libraries whose functions FCALL finds. */
   FunctionStore functions();
+
+  /** The FLUSHALL and FLUSHDB commands that run at this node. */
+  Flushes flushes();
 
   /** What the nodes themselves share. */
   SystemDatabase system();

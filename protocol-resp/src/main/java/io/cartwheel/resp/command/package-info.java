@@ -7,8 +7,8 @@
  * what reads arguments, carries out plans and walks the ring, and never each other; only bitmaps
  * and HyperLogLogs are kept in strings.
  *
- * <p>May import {@code command.plan}, {@code metrics}, {@code protocol}, and the cluster's {@code
- * request}, {@code node} and {@code ring}. Start with {@link
+ * <p>May import {@code command.flush}, {@code command.plan}, {@code metrics}, {@code protocol}, and
+ * the cluster's {@code request}, {@code node} and {@code ring}. Start with {@link
  * io.cartwheel.resp.command.CommandSpec}.
  */
 package io.cartwheel.resp.command;

@@ -3,6 +3,7 @@ package io.cartwheel.resp.metrics;
 import static io.cartwheel.cluster.metric.Metric.Unit.BYTES;
 import static io.cartwheel.cluster.metric.Metric.Unit.MICROSECONDS;
 import static io.cartwheel.cluster.metric.Metric.counter;
+import static io.cartwheel.cluster.metric.Metric.gauge;
 import static io.cartwheel.cluster.metric.Metric.histogram;
 
 import com.codahale.metrics.Counter;
@@ -37,6 +38,9 @@ public final class FrontMetrics {
           counter("connections.closed-output", "connections closed because clients did not read"),
           counter("connections.closed-query", "connections closed because clients sent too much"),
           counter("connections.evicted", "connections closed because memory was short"),
+          gauge("flush.running", "FLUSHALL and FLUSHDB commands that run at this node"),
+          gauge("flush.partitions-left", "partitions that this node's flushes have yet to finish"),
+          counter("flush.keys", "keys that this node's flushes have deleted"),
           counter("keyspace.hits", "keys that were read and had a value"),
           counter("keyspace.misses", "keys that were read and had none"),
           counter("network.input-bytes", "what clients have sent").in(BYTES),
@@ -55,6 +59,9 @@ public final class FrontMetrics {
   public final Counter connectionsClosedOutput;
   public final Counter connectionsClosedQuery;
   public final Counter connectionsEvicted;
+  public final Counter flushes;
+  public final Counter flushPartitionsLeft;
+  public final Counter flushedKeys;
   public final Counter keyspaceHits;
   public final Counter keyspaceMisses;
   public final Counter inputBytes;
@@ -82,6 +89,9 @@ public final class FrontMetrics {
     connectionsClosedOutput = registry.counter("connections.closed-output");
     connectionsClosedQuery = registry.counter("connections.closed-query");
     connectionsEvicted = registry.counter("connections.evicted");
+    flushes = registry.counter("flush.running");
+    flushPartitionsLeft = registry.counter("flush.partitions-left");
+    flushedKeys = registry.counter("flush.keys");
     keyspaceHits = registry.counter("keyspace.hits");
     keyspaceMisses = registry.counter("keyspace.misses");
     inputBytes = registry.counter("network.input-bytes");
@@ -205,6 +215,7 @@ public final class FrontMetrics {
             connectionsClosedOutput,
             connectionsClosedQuery,
             connectionsEvicted,
+            flushedKeys,
             keyspaceHits,
             keyspaceMisses,
             inputBytes,

@@ -12,6 +12,7 @@ import io.cartwheel.resp.command.ServerConfig;
 import io.cartwheel.resp.command.ServerFacts;
 import io.cartwheel.resp.command.ServerMode;
 import io.cartwheel.resp.command.Services;
+import io.cartwheel.resp.command.flush.Flushes;
 import io.cartwheel.resp.metrics.FrontMetrics;
 import io.cartwheel.resp.push.MessageBudget;
 import io.cartwheel.resp.push.PushRouter;
@@ -76,6 +77,7 @@ public final class FrontEnd {
             registry::client,
             new MessageBudget(budget));
     ScriptCache scripts = ScriptCache.of(backend.system(), backend.clock());
+    FrontMetrics metrics = new FrontMetrics(backend.metrics());
 
     this.services =
         new NodeServices(
@@ -85,7 +87,7 @@ public final class FrontEnd {
             registry,
             backend.config(),
             backend.metrics(),
-            new FrontMetrics(backend.metrics()),
+            metrics,
             commands,
             backend.facts(),
             backend.process(),
@@ -95,6 +97,7 @@ public final class FrontEnd {
             router,
             scripts,
             new FunctionStore(backend.system()),
+            new Flushes(backend.coordinator(), loops.get(0), clock, metrics),
             accessControl(backend, commands),
             false);
     for (ChannelLoop loop : loops) {

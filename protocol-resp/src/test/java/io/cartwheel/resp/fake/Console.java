@@ -3,6 +3,7 @@ package io.cartwheel.resp.fake;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.codahale.metrics.MetricRegistry;
+import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.request.Coordinator;
@@ -27,6 +28,7 @@ import io.cartwheel.resp.command.ServerFacts;
 import io.cartwheel.resp.command.ServerMode;
 import io.cartwheel.resp.command.Services;
 import io.cartwheel.resp.command.catalogue.Commands;
+import io.cartwheel.resp.command.flush.Flushes;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.PlanExecutor;
 import io.cartwheel.resp.command.plan.Recipient;
@@ -140,6 +142,9 @@ public final class Console implements Services {
     while (call.reply == null) {
       if (System.nanoTime() > deadline) {
         throw new AssertionError("no reply to " + spec.name());
+      }
+      if (flushes != null) {
+        flushTime.advanceMillis(1_000);
       }
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
     }
@@ -285,6 +290,17 @@ public final class Console implements Services {
   @Override
   public FunctionStore functions() {
     return functions;
+  }
+
+  private final SimulatedTime flushTime = new SimulatedTime(1);
+  private Flushes flushes;
+
+  @Override
+  public Flushes flushes() {
+    if (flushes == null) {
+      flushes = new Flushes(faults, flushTime.newLoop(), flushTime, frontMetrics);
+    }
+    return flushes;
   }
 
   @Override

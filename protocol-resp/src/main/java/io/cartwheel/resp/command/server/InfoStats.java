@@ -56,6 +56,9 @@ final class InfoStats {
     fields.put("expired_stale_perc", "0.00");
     fields.put("evicted_keys", node.counter(EvictionMetrics.EVICTED).getCount());
     fields.put("evicted_clients", metrics.connectionsEvicted.getCount());
+    fields.put("flushes_in_progress", metrics.flushes.getCount());
+    fields.put("flush_partitions_left", metrics.flushPartitionsLeft.getCount());
+    fields.put("flushed_keys", metrics.flushedKeys.getCount());
     fields.put("keyspace_hits", metrics.keyspaceHits.getCount());
     fields.put("keyspace_misses", metrics.keyspaceMisses.getCount());
     fields.put("total_error_replies", Statistics.errorReplies(metrics));

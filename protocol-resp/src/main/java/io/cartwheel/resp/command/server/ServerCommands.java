@@ -14,10 +14,10 @@ import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.CommandSpec.Order;
 import io.cartwheel.resp.command.Handler;
 import io.cartwheel.resp.command.argument.Arguments;
+import io.cartwheel.resp.command.flush.Flushes;
 import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
-import io.cartwheel.resp.command.walk.Flush;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.List;
@@ -112,12 +112,17 @@ public final class ServerCommands {
     if (!valid) {
       throw new ReplyException(Arguments.SYNTAX_ERROR);
     }
-    Coordinator coordinator = call.services().coordinator();
     int partitions = call.services().ownership().partitions();
     PartitionSet scope = call.services().scope();
     SiteAdmin sites = call.services().ring().admin().sites();
     ReadOnlyKeys readOnly = sites == null ? ReadOnlyKeys.NONE : sites.readOnlyKeys();
     return new Plan.Task(
-        done -> Flush.run(coordinator, call.ledger(), database, partitions, scope, readOnly, done));
+        done -> {
+          call.detach();
+          call.services()
+              .flushes()
+              .start(
+                  new Flushes.Request(database, partitions, scope, readOnly, call.ledger()), done);
+        });
   }
 }

@@ -104,6 +104,7 @@ final class Execution {
   }
 
   private void flush() {
+    exec.detach();
     Replies.gather(
         List.of(add(remaining.remove(), begin())),
         flushed -> onReplies(flushed, () -> runUntilFlush(begin())));

@@ -101,7 +101,7 @@ public final class KeyspaceScan {
   }
 
   /** Whether the walk to {@code to} ends with the page that gave {@code next}. */
-  static boolean isLast(long next, long to) {
+  public static boolean isLast(long next, long to) {
     return next == 0 || (to != 0 && Long.compareUnsigned(next, to) >= 0);
   }
 }

@@ -16,6 +16,7 @@ import io.cartwheel.resp.command.ServerConfig;
 import io.cartwheel.resp.command.ServerFacts;
 import io.cartwheel.resp.command.ServerMode;
 import io.cartwheel.resp.command.Services;
+import io.cartwheel.resp.command.flush.Flushes;
 import io.cartwheel.resp.metrics.FrontMetrics;
 import io.cartwheel.resp.push.PushRouter;
 
@@ -43,6 +44,7 @@ public record NodeServices(
     PushRouter switchboard,
     ScriptCache scripts,
     FunctionStore functions,
+    Flushes flushes,
     AccessControl acl,
     boolean clusterFace)
     implements Services {
@@ -81,6 +83,7 @@ public record NodeServices(
         switchboard,
         scripts,
         functions,
+        flushes,
         acl,
         isClusterPort);
   }

@@ -353,6 +353,9 @@ public final class SessionCommands implements ConnectionBatch.Host {
 
   /** As {@link Call#detach}. */
   void onDetached(PendingCall call) {
+    if (call.state != PendingCall.State.BEGUN) {
+      return;
+    }
     if (call.travels()) {
       end(call, scheduler.time.nanos());
     }
@@ -529,6 +532,8 @@ public final class SessionCommands implements ConnectionBatch.Host {
         && first.state == PendingCall.State.BEGUN
         && scheduler.time.nanos() - first.begunNanos > slowMillis * NANOS_PER_MILLI
         && !first.mayBlock()
+        // A flush logs its own progress.
+        && !(first.isDetached && first.order() == Order.ALL)
         && !first.slowReported) {
       first.slowReported = true;
       LOG.error(

@@ -1,6 +1,7 @@
-package io.cartwheel.resp.command.walk;
+package io.cartwheel.resp.command.flush;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.resp.fake.Console;
@@ -66,6 +67,16 @@ class FlushTest {
         "-NOQUORUM 16 of 16 partitions are left to flush; repeat the command when more nodes are"
             + " reachable\r\n",
         console.line("FLUSHALL"));
+  }
+
+  @Test
+  void flush_countsItsKeys_andLeavesNothingInProgress() {
+    fill();
+    console.line("FLUSHALL");
+    String info = console.line("INFO stats");
+    assertTrue(
+        info.contains("flushes_in_progress:0\r\nflush_partitions_left:0\r\nflushed_keys:1000\r\n"),
+        info);
   }
 
   @Test

@@ -1,0 +1,83 @@
+package io.cartwheel.resp.command.flush;
+
+import io.cartwheel.resp.protocol.Reply;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+
+/**
+ * The flushes that make the same {@link Pass}. The walk of a partition serves all of them that
+ * arrived before it began. So a client that times out and repeats its command does not double the
+ * work: only the partitions that had already begun are walked again. The oldest flush chooses the
+ * next partition, so newer ones cannot starve it.
+ */
+final class FlushGroup {
+  private final FlushPorts ports;
+  private final Pass pass;
+  private final Runnable onEmpty;
+  private final FlushProgress progress;
+  private final PageSize pageSize = new PageSize();
+
+  /** The oldest first. */
+  private final List<Flush> flushes = new ArrayList<>();
+
+  private final BitSet underWay = new BitSet();
+
+  FlushGroup(FlushPorts ports, Pass pass, Runnable onEmpty) {
+    this.ports = ports;
+    this.pass = pass;
+    this.onEmpty = onEmpty;
+    this.progress = new FlushProgress(ports, pass.name());
+  }
+
+  void add(Flush flush) {
+    if (flushes.isEmpty()) {
+      progress.start();
+    }
+    flushes.add(flush);
+    advance();
+  }
+
+  private void advance() {
+    List<Flush> over = flushes.stream().filter(Flush::isOver).toList();
+    flushes.removeIf(Flush::isOver);
+    flushes.forEach(this::beginPartitionsOf);
+    BitSet left = (BitSet) underWay.clone();
+    flushes.forEach(flush -> flush.addUnbegunTo(left));
+    progress.setPartitionsLeft(left.cardinality());
+    if (!over.isEmpty()) {
+      Reply last = over.get(over.size() - 1).reply();
+      progress.onEnded(last instanceof Reply.Error error ? error.text() : null);
+    }
+    if (flushes.isEmpty()) {
+      progress.close();
+      onEmpty.run();
+    }
+    over.forEach(Flush::answer);
+  }
+
+  private void beginPartitionsOf(Flush flush) {
+    while (underWay.cardinality() < PageQueue.AT_ONCE) {
+      int partition = flush.nextBesides(underWay);
+      if (partition < 0) {
+        return;
+      }
+      begin(partition);
+    }
+  }
+
+  private void begin(int partition) {
+    List<Flush> served = flushes.stream().filter(flush -> flush.needs(partition)).toList();
+    served.forEach(flush -> flush.onBegun(partition));
+    underWay.set(partition);
+    new PartitionFlush(ports, pass, pageSize, progress, served.stream().map(Flush::ledger).toList())
+        .start(
+            partition,
+            outcome -> {
+              underWay.clear(partition);
+              progress.onPartitionEnded();
+              served.forEach(flush -> flush.onEnded(outcome));
+              advance();
+            });
+  }
+}

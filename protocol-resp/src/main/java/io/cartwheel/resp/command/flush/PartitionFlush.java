@@ -1,0 +1,198 @@
+package io.cartwheel.resp.command.flush;
+
+import io.cartwheel.cluster.request.Coordinator.ScanPage;
+import io.cartwheel.cluster.request.Coordinator.ScanRequest;
+import io.cartwheel.cluster.request.Coordinator.WriteRequest;
+import io.cartwheel.cluster.request.Failure;
+import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.PartitionSet;
+import io.cartwheel.cluster.ring.Position;
+import io.cartwheel.resp.command.plan.Fanout;
+import io.cartwheel.resp.command.plan.WriteLedger;
+import io.cartwheel.resp.command.update.DeleteUpdate;
+import io.cartwheel.resp.command.walk.KeyspaceScan;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Deletes the keys of one partition, page by page. A page is read from enough owners to see every
+ * acknowledged write. Its deletions are ordinary writes, so they obey the level, home and locks of
+ * each key. They all begin in one turn and have one coordinator, so they share messages and
+ * commits. Each request has the usual timeout; all of them together take as long as they take.
+ */
+final class PartitionFlush {
+  /** A busy node is asked again so often without progress; other failures have taken their time. */
+  private static final int BUSY_RETRIES = 100;
+
+  private static final long BUSY_DELAY_MILLIS = 20;
+
+  /**
+   * @param refusal why a key may not be deleted at this site
+   */
+  record Outcome(boolean isComplete, @Nullable String refusal) {
+    static final Outcome COMPLETE = new Outcome(true, null);
+    static final Outcome FAILED = new Outcome(false, null);
+  }
+
+  private final FlushPorts ports;
+  private final Pass pass;
+  private final PageSize pageSize;
+  private final FlushProgress progress;
+  private final List<WriteLedger> ledgers;
+  private Consumer<Outcome> done = outcome -> {};
+
+  /** Where the page begins that is read next. */
+  private long from;
+
+  /** 0, the end of the ring, for the last partition. */
+  private long to;
+
+  private long pageBegunNanos;
+  private int retries;
+
+  /**
+   * @param ledgers of the connections for which it deletes
+   */
+  PartitionFlush(
+      FlushPorts ports,
+      Pass pass,
+      PageSize pageSize,
+      FlushProgress progress,
+      List<WriteLedger> ledgers) {
+    this.ports = ports;
+    this.pass = pass;
+    this.pageSize = pageSize;
+    this.progress = progress;
+    this.ledgers = ledgers;
+  }
+
+  /**
+   * @param then called in a later task
+   */
+  void start(int partition, Consumer<Outcome> then) {
+    done = then;
+    from = Position.firstOf(partition, pass.ringPartitions());
+    to = Position.firstOf(partition + 1, pass.ringPartitions());
+    ports.pages().acquire(this::read);
+  }
+
+  private void read() {
+    pageBegunNanos = ports.clock().monotonicNanos();
+    ScanRequest request =
+        new ScanRequest(
+            pass.database(),
+            from,
+            to,
+            pageSize.keys(),
+            KeyspaceScan.CURSOR_BITS,
+            false,
+            PartitionSet.ALL);
+    ports
+        .coordinator()
+        .scan(request.withHidden(), page -> ports.loop().execute(() -> onRead(page)));
+  }
+
+  private void onRead(Result<ScanPage> result) {
+    if (result.failure() instanceof Failure.Busy) {
+      retry(this::read);
+    } else if (result.failure() != null) {
+      end(Outcome.FAILED);
+    } else if (pass.deletes()) {
+      delete(result.value(), result.value().keys());
+    } else {
+      check(result.value());
+    }
+  }
+
+  private void check(ScanPage page) {
+    for (Key key : page.keys()) {
+      String reason = pass.sought().refusalOf(key.database(), key.key());
+      if (reason != null) {
+        end(new Outcome(false, "nothing was deleted, because " + reason));
+        return;
+      }
+    }
+    onPageDone(page);
+  }
+
+  /**
+   * @param keys those of the page that are left
+   */
+  private void delete(ScanPage page, List<Key> keys) {
+    Result<?>[] results = new Result<?>[keys.size()];
+    Fanout.run(
+        keys.size(),
+        PageSize.MAX_KEYS,
+        (index, end) ->
+            ports
+                .coordinator()
+                .write(
+                    WriteRequest.plain(List.of(keys.get(index)), DeleteUpdate.ALL, 0),
+                    result -> {
+                      results[index] = result;
+                      end.run();
+                    }),
+        () -> ports.loop().execute(() -> onDeleted(page, keys, results)));
+  }
+
+  private void onDeleted(ScanPage page, List<Key> keys, Result<?>[] results) {
+    List<Key> busy = new ArrayList<>();
+    Outcome failed = null;
+    int deleted = 0;
+    for (int i = 0; i < results.length; i++) {
+      Failure failure = results[i].failure();
+      if (failure == null) {
+        note(keys.get(i), results[i]);
+        deleted += results[i].owners() == Result.NOT_WRITTEN ? 0 : 1;
+        retries = 0;
+      } else if (failure instanceof Failure.Busy) {
+        busy.add(keys.get(i));
+      } else if (failure instanceof Failure.ReadOnly refused) {
+        failed = new Outcome(false, "the flush has stopped midway: " + refused.reason());
+      } else if (failed == null) {
+        failed = Outcome.FAILED;
+      }
+    }
+    progress.onDeleted(deleted);
+    if (failed != null) {
+      end(failed);
+    } else if (!busy.isEmpty()) {
+      retry(() -> delete(page, busy));
+    } else {
+      onPageDone(page);
+    }
+  }
+
+  private void note(Key key, Result<?> result) {
+    List<Key> keys = List.of(key);
+    ledgers.forEach(ledger -> ledger.note(keys, result));
+  }
+
+  private void retry(Runnable step) {
+    if (++retries > BUSY_RETRIES) {
+      end(Outcome.FAILED);
+    } else {
+      ports.loop().schedule(BUSY_DELAY_MILLIS, step);
+    }
+  }
+
+  private void onPageDone(ScanPage page) {
+    pageSize.onPage(page.keys().size(), ports.clock().monotonicNanos() - pageBegunNanos);
+    if (KeyspaceScan.isLast(page.next(), to)) {
+      end(Outcome.COMPLETE);
+      return;
+    }
+    from = page.next();
+    retries = 0;
+    ports.pages().release();
+    ports.pages().acquire(this::read);
+  }
+
+  private void end(Outcome outcome) {
+    ports.pages().release();
+    done.accept(outcome);
+  }
+}
