@@ -26,8 +26,9 @@ class CopySalvageTest {
   private static final Table ROWS = new Table("rows");
   private static final List<Table> TABLES = List.of(ROWS);
 
+  /** Berkeley DB opens only if its last file is sound, so it gets rows for two files. */
   @ParameterizedTest
-  @CsvSource({"mvstore, 400", "jdbc, 400"})
+  @CsvSource({"mvstore, 400", "jdbc, 400", "bdb, 14000"})
   void zeroedStretch_costsOnlyTheRowsNearIt(String engine, int valueBytes, @TempDir Path directory)
       throws IOException {
     StorageEngineProvider provider = StorageEngines.provider(null, engine);

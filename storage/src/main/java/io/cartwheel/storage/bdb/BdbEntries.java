@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the entries of a database, without locks. */
 final class BdbEntries {
+  private static final byte[] NO_VALUE = {};
+
   private BdbEntries() {}
 
   /** What is there now, perhaps not committed yet; null for nothing. */
@@ -28,19 +30,21 @@ final class BdbEntries {
    *
    * @param from the least key
    * @param to a key beyond the last; null for none
+   * @param withValues if not, they are empty, and only the inner nodes of the tree are read
    */
   static NavigableMap<byte[], byte[]> read(
-      Database database, byte[] from, byte @Nullable [] to, long maxBytes) {
+      Database database, byte[] from, byte @Nullable [] to, long maxBytes, boolean withValues) {
     NavigableMap<byte[], byte[]> entries = new TreeMap<>(Arrays::compareUnsigned);
     DatabaseEntry key = new DatabaseEntry(from);
     DatabaseEntry value = new DatabaseEntry();
+    value.setPartial(0, 0, !withValues);
     long bytes = 0;
     try (Cursor cursor = database.openCursor(null, null)) {
       OperationStatus status = cursor.getSearchKeyRange(key, value, LockMode.READ_UNCOMMITTED);
       while (status == OperationStatus.SUCCESS
           && bytes < maxBytes
           && (to == null || Arrays.compareUnsigned(key.getData(), to) < 0)) {
-        entries.put(key.getData(), value.getData());
+        entries.put(key.getData(), withValues ? value.getData() : NO_VALUE);
         bytes += key.getSize() + value.getSize();
         status = cursor.getNext(key, value, LockMode.READ_UNCOMMITTED);
       }

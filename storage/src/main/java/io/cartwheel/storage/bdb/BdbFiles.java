@@ -58,11 +58,13 @@ final class BdbFiles implements RowFiles {
   private final Environment environment;
   private final Map<Table, Database> databases = new LinkedHashMap<>();
   private final Database seals;
+  private final boolean walksValues;
   private final BdbSpace space;
   private final Set<BdbIterator> iterators = ConcurrentHashMap.newKeySet();
   private long temporaries;
 
-  private BdbFiles(Path data, Environment environment, List<Table> tables) {
+  private BdbFiles(Path data, Environment environment, List<Table> tables, boolean walksValues) {
+    this.walksValues = walksValues;
     this.data = data;
     this.environment = environment;
     this.space = new BdbSpace(data, environment);
@@ -78,9 +80,11 @@ final class BdbFiles implements RowFiles {
    * Opens or creates the files in {@code data}.
    *
    * @param directory for messages
+   * @param isSalvaged whether iterators give only keys, and no thread of its own meets the damage
    * @throws StorageException where they are damaged, or hold another table
    */
-  static BdbFiles open(Path directory, Path data, List<Table> tables, BdbSettings settings) {
+  static BdbFiles open(
+      Path directory, Path data, List<Table> tables, BdbSettings settings, boolean isSalvaged) {
     EnvironmentConfig config = new EnvironmentConfig().setAllowCreate(true).setTransactional(true);
     config.setDurability(Durability.COMMIT_NO_SYNC);
     config.setConfigParam(EnvironmentConfig.MAX_MEMORY, "" + settings.cacheSizeBytes());
@@ -90,12 +94,17 @@ final class BdbFiles implements RowFiles {
     config.setConfigParam(EnvironmentConfig.FILE_LOGGING_LEVEL, "OFF");
     // By default it refuses to write where less than 5 GB of the disk are free.
     config.setConfigParam(EnvironmentConfig.FREE_DISK, "0");
+    if (isSalvaged) {
+      config.setConfigParam(EnvironmentConfig.ENV_RUN_CLEANER, "false");
+      config.setConfigParam(EnvironmentConfig.ENV_RUN_VERIFIER, "false");
+      config.setConfigParam(EnvironmentConfig.ENV_RUN_IN_COMPRESSOR, "false");
+    }
     Environment environment = null;
     boolean opened = false;
     try {
       environment = new Environment(data.toFile(), config);
       refuseUnknownTables(directory, environment, tables);
-      BdbFiles files = new BdbFiles(data, environment, tables);
+      BdbFiles files = new BdbFiles(data, environment, tables, !isSalvaged);
       files.refuseLostSeals();
       opened = true;
       return files;
@@ -157,7 +166,8 @@ final class BdbFiles implements RowFiles {
   @Override
   public StorageIterator iterate(Table table, byte @Nullable [] from, byte @Nullable [] to) {
     BdbIterator iterator =
-        new BdbIterator(database(table), this::newTemporary, from, to, iterators::remove);
+        new BdbIterator(
+            database(table), this::newTemporary, from, to, walksValues, iterators::remove);
     iterators.add(iterator);
     return iterator;
   }
@@ -206,7 +216,7 @@ final class BdbFiles implements RowFiles {
     byte[] first = from == null ? new byte[0] : from;
     long rows =
         BdbEntries.count(database, first) - (to == null ? 0 : BdbEntries.count(database, to));
-    NavigableMap<byte[], byte[]> sample = BdbEntries.read(database, first, to, SAMPLE_BYTES);
+    NavigableMap<byte[], byte[]> sample = BdbEntries.read(database, first, to, SAMPLE_BYTES, true);
     long bytes = 0;
     for (Map.Entry<byte[], byte[]> row : sample.entrySet()) {
       bytes += row.getKey().length + row.getValue().length;
@@ -254,9 +264,12 @@ final class BdbFiles implements RowFiles {
 
   @Override
   public void close() {
-    iterators.forEach(BdbIterator::close);
-    databases.values().forEach(Database::close);
-    seals.close();
+    // After a failure only the environment can be closed; until then, the files cannot be reopened.
+    if (environment.isValid()) {
+      iterators.forEach(BdbIterator::close);
+      databases.values().forEach(Database::close);
+      seals.close();
+    }
     environment.close();
   }
 }

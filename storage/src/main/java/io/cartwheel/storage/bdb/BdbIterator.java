@@ -24,6 +24,7 @@ final class BdbIterator extends PagedWalk {
   private final Database database;
   private final Supplier<Database> notes;
   private final byte @Nullable [] to;
+  private final boolean withValues;
   private final Consumer<BdbIterator> onClosed;
 
   /** What was there before changes; null while there was none. */
@@ -39,7 +40,9 @@ final class BdbIterator extends PagedWalk {
       Supplier<Database> notes,
       byte @Nullable [] from,
       byte @Nullable [] to,
+      boolean withValues,
       Consumer<BdbIterator> onClosed) {
+    this.withValues = withValues;
     this.database = database;
     this.notes = notes;
     this.unread = from == null ? new byte[0] : from;
@@ -77,7 +80,7 @@ final class BdbIterator extends PagedWalk {
   @Override
   protected NavigableMap<byte[], byte[]> readPage() {
     byte[] from = unread == null ? new byte[0] : unread;
-    NavigableMap<byte[], byte[]> page = BdbEntries.read(database, from, to, PAGE_BYTES);
+    NavigableMap<byte[], byte[]> page = BdbEntries.read(database, from, to, PAGE_BYTES, withValues);
     long bytes = 0;
     for (Map.Entry<byte[], byte[]> row : page.entrySet()) {
       bytes += row.getKey().length + row.getValue().length;
@@ -86,7 +89,7 @@ final class BdbIterator extends PagedWalk {
     byte[] next =
         bytes < PAGE_BYTES ? null : Arrays.copyOf(page.lastKey(), page.lastKey().length + 1);
     if (before != null) {
-      BdbEntries.read(before, from, next == null ? to : next, Long.MAX_VALUE)
+      BdbEntries.read(before, from, next == null ? to : next, Long.MAX_VALUE, true)
           .forEach(
               (key, noted) -> {
                 if (noted[0] == 0) {

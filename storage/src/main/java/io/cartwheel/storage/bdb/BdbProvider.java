@@ -8,6 +8,8 @@ import io.cartwheel.storage.Table;
 import io.cartwheel.storage.log.LogSettings;
 import io.cartwheel.storage.log.LoggedProvider;
 import io.cartwheel.storage.salvage.CopySalvage;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -39,8 +41,14 @@ public final class BdbProvider extends LoggedProvider {
   @Override
   public BackingStore openBehindLog(
       Path directory, List<Table> tables, Map<String, String> settings) {
+    return open(directory, tables, settings, false);
+  }
+
+  private static BackingStore open(
+      Path directory, List<Table> tables, Map<String, String> settings, boolean isSalvaged) {
     BdbSettings checked = BdbSettings.of(settings);
-    GuardedStore.Opener opener = (path, data, all) -> BdbFiles.open(path, data, all, checked);
+    GuardedStore.Opener opener =
+        (path, data, all) -> BdbFiles.open(path, data, all, checked, isSalvaged);
     return GuardedStore.open(
         new GuardedStore.Kind(NAME, FORMAT_VERSION, DatabaseException.class, opener),
         directory,
@@ -50,6 +58,22 @@ public final class BdbProvider extends LoggedProvider {
   @Override
   public Salvage salvage(
       Path directory, List<Table> tables, Map<String, String> settings, Salvage.Mode mode) {
-    return CopySalvage.of(directory, tables, path -> openBehindLog(path, tables, settings));
+    return CopySalvage.byKeys(
+        directory,
+        tables,
+        path -> openBehindLog(path, tables, settings),
+        path -> {
+          deleteDamageMarker(path);
+          return open(path, tables, settings, true);
+        });
+  }
+
+  /** Berkeley DB writes this file when it meets damage, and does not open while it exists. */
+  private static void deleteDamageMarker(Path directory) {
+    try {
+      Files.deleteIfExists(directory.resolve("data").resolve("7fffffff.jdb"));
+    } catch (IOException e) {
+      throw Salvage.failed(directory, e);
+    }
   }
 }

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Salvages an engine that has one version of each key, by copying all readable rows into a new one.
@@ -26,10 +27,12 @@ public final class CopySalvage {
 
   private final Path directory;
   private final Function<Path, BackingStore> open;
+  private final boolean walksOnlyKeys;
   private final List<Damage.Loss> losses = new ArrayList<>();
   private BackingStore source;
 
-  private CopySalvage(Path directory, Function<Path, BackingStore> open) {
+  private CopySalvage(Path directory, Function<Path, BackingStore> open, boolean walksOnlyKeys) {
+    this.walksOnlyKeys = walksOnlyKeys;
     this.directory = directory;
     this.open = open;
     this.source = open.apply(directory);
@@ -41,14 +44,28 @@ public final class CopySalvage {
    * @param open opens or creates the engine in a data directory, without its log
    */
   public static Salvage of(Path directory, List<Table> tables, Function<Path, BackingStore> open) {
-    return new CopySalvage(directory, open).run(tables);
+    return new CopySalvage(directory, open, false).run(tables, open);
   }
 
-  private Salvage run(List<Table> tables) {
+  /**
+   * The same for an engine that keeps its keys apart from the values. A damaged value then costs
+   * one attempt, where the search for its end would take hundreds.
+   *
+   * @param openKeys opens the damaged engine so that its iterators read no values
+   */
+  public static Salvage byKeys(
+      Path directory,
+      List<Table> tables,
+      Function<Path, BackingStore> open,
+      Function<Path, BackingStore> openKeys) {
+    return new CopySalvage(directory, openKeys, true).run(tables, open);
+  }
+
+  private Salvage run(List<Table> tables, Function<Path, BackingStore> create) {
     BackingStore copy = null;
     try {
       long bytes = files().stream().mapToLong(file -> file.toFile().length()).sum();
-      copy = open.apply(SalvageFiles.stage(directory, bytes));
+      copy = create.apply(SalvageFiles.stage(directory, bytes));
       for (Table table : tables) {
         copy(table, new BulkLoad(copy, table));
       }
@@ -68,18 +85,48 @@ public final class CopySalvage {
   }
 
   private void copy(Table table, BulkLoad load) {
+    for (KeyRange left = KeyRange.ALL; left != null; ) {
+      left = copyUntilLostValue(table, left, load);
+    }
+    load.flush();
+  }
+
+  /** Returns what is left of the range after a lost value, or null at its end. */
+  private @Nullable KeyRange copyUntilLostValue(Table table, KeyRange range, BulkLoad load) {
+    byte[] lost = null;
     try (SkippingIterator rows =
-        new SkippingIterator(range -> iterate(table, range), KeyRange.ALL, PRECISION_BYTES)) {
-      while (rows.next()) {
-        load.add(rows.key(), rows.value());
+        new SkippingIterator(part -> iterate(table, part), range, PRECISION_BYTES)) {
+      while (lost == null && rows.next()) {
+        byte[] value = walksOnlyKeys ? valueOf(table, rows.key()) : rows.value();
+        if (value == null) {
+          lost = rows.key();
+        } else {
+          load.add(rows.key(), value);
+        }
       }
-      load.flush();
       rows.gaps().forEach(gap -> losses.add(new Damage.Loss(table, gap)));
+    }
+    if (lost == null) {
+      return null;
+    }
+    byte[] next = KeyRange.successor(lost);
+    losses.add(new Damage.Loss(table, new KeyRange(lost, next)));
+    reopen();
+    return new KeyRange(next, range.to());
+  }
+
+  private byte @Nullable [] valueOf(Table table, byte[] key) {
+    try {
+      return source.get(table, key);
+    } catch (StorageException damaged) {
+      return null;
     }
   }
 
   private StorageIterator iterate(Table table, KeyRange range) {
     try {
+      // Shows whether an earlier failure has broken the engine, which a new iterator may not.
+      source.get(table, KeyRange.ALL.from());
       return source.iterate(table, range.from(), range.to());
     } catch (StorageException broken) {
       reopen();
