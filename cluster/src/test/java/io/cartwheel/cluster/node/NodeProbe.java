@@ -60,6 +60,16 @@ public final class NodeProbe {
     return null;
   }
 
+  /** The root of the hash tree over all rows of a partition, at its first owner among the nodes. */
+  public static long rootAtFirstOwner(List<Node> nodes, int partition) {
+    return nodes.stream()
+        .filter(node -> node.ring().ownership().of(partition).ownPlace() == 0)
+        .findAny()
+        .orElseThrow()
+        .roots()
+        .root(partition, 1);
+  }
+
   /** The latest change of the keyspaces that a node knows. */
   public static KeyspaceChange keyspaceChange(Node node) {
     return ((NodeAdmin) node.ring().admin()).membership().view().keyspaceChange();

@@ -20,6 +20,9 @@ final class Clients {
   private final List<Client> all = new ArrayList<>();
   private boolean loadIsOn;
 
+  /** Each client takes part in one of so many bursts, on average. */
+  int burstsPerTurn = 1;
+
   /** One or more round trips on one connection. */
   @FunctionalInterface
   interface Operation {
@@ -77,6 +80,7 @@ final class Clients {
   private final class Client {
     private final Operation operation;
     private final boolean isWorker;
+    private final int database = simulation.database;
     private @Nullable Connection connection;
     private boolean isBusy;
 
@@ -86,12 +90,13 @@ final class Clients {
     }
 
     void awaitBurst() {
-      simulation.time.after(nanosToBurst(), this::begin);
+      long skipped = burstsPerTurn == 1 || isWorker ? 0 : random.nextInt(2 * burstsPerTurn - 1);
+      simulation.time.after(nanosToBurst() + skipped * BURST_PERIOD_NANOS, this::begin);
     }
 
     private void begin() {
       if (connection == null || !connection.isOpen()) {
-        connection = simulation.connect();
+        connection = simulation.connect(database);
       }
       if (connection != null && (loadIsOn || isWorker)) {
         isBusy = true;

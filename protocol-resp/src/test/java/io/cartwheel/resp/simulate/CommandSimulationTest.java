@@ -12,12 +12,8 @@ import io.cartwheel.cluster.ring.Consistency;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -35,9 +31,7 @@ import org.slf4j.LoggerFactory;
 @Tag("simulation")
 class CommandSimulationTest {
   private static final int FIRST = Tier.firstSeed(0);
-  private static final int LAST = FIRST + Tier.size(2, 100, 500) - 1;
-  private static final String[] SEEDS =
-      System.getProperty("cartwheel.seeds", FIRST + ".." + LAST).split("\\.\\.", -1);
+  private static final Seeds SEEDS = Seeds.chosenOr(Tier.size(2, 100, 500));
 
   private static final String WORKLOADS =
       System.getProperty("cartwheel.workloads", String.join(",", Simulation.WORKLOADS.keySet()));
@@ -60,54 +54,21 @@ class CommandSimulationTest {
 
   @Test
   void commandsUnderFaults_keepTheGuarantees() throws IOException {
-    runSeeds("commands", Setup::of, seed -> run(seed, SEEDS.length == 1));
+    SEEDS.run("CommandSimulationTest#commands*", Setup::of, seed -> run(seed, SEEDS.isSingle()));
   }
 
   @Test
   @Tag("long")
   @Tag("safety")
   void linearizableKeys_areStrictlySerializable() throws IOException {
-    runSeeds(
-        "linearizable",
+    SEEDS.run(
+        "CommandSimulationTest#linearizable*",
         Setup::strict,
         seed ->
             Simulation.runStrict(
                 Setup.strict(seed),
                 Files.createTempDirectory(directory, "seed"),
-                SEEDS.length == 1));
-  }
-
-  private interface SeedRun {
-    Simulation.Report run(long seed) throws IOException;
-  }
-
-  private static void runSeeds(String test, LongFunction<Setup> setups, SeedRun run)
-      throws IOException {
-    Map<String, Long> counts = new TreeMap<>();
-    List<AssertionError> failures = new ArrayList<>();
-    for (long seed = Long.parseLong(SEEDS[0]);
-        seed <= Long.parseLong(SEEDS[SEEDS.length - 1]);
-        seed++) {
-      try {
-        run.run(seed).counts().forEach((name, count) -> counts.merge(name, count, Long::sum));
-      } catch (AssertionError | RuntimeException failure) {
-        System.out.println(setups.apply(seed) + " fails: " + failure);
-        String repeat =
-            "mvn -pl protocol-resp -am test -Dtest='CommandSimulationTest#"
-                + test
-                + "*'"
-                + " -Dsurefire.failIfNoSpecifiedTests=false -Dcartwheel.seeds="
-                + seed
-                + " -Dcartwheel.workloads="
-                + WORKLOADS;
-        failures.add(
-            new AssertionError("seed " + seed + " fails; repeat it with " + repeat, failure));
-      }
-    }
-    System.out.println("seeds " + String.join("..", SEEDS) + ": " + counts);
-    if (!failures.isEmpty()) {
-      throw failures.get(0);
-    }
+                SEEDS.isSingle()));
   }
 
   @Test
@@ -120,6 +81,7 @@ class CommandSimulationTest {
       assertNotEquals(previous, trace);
       previous = trace;
     }
+    assertEquals(runCombined(0, false), runCombined(0, false), "a second run of a combination");
   }
 
   @ParameterizedTest
@@ -153,11 +115,49 @@ class CommandSimulationTest {
     }
   }
 
+  @Test
+  @Tag("long")
+  @Tag("safety")
+  void combinedFeatures_keepTheGuarantees() throws IOException {
+    Seeds seeds = Seeds.chosenOr(Tier.size(2, 100, 1_000));
+    Pairs pairs = new Pairs();
+    try {
+      seeds.run(
+          "CommandSimulationTest#combined*",
+          Combination::of,
+          seed -> {
+            CombinedRun.Result result = runCombined(seed, seeds.isSingle());
+            pairs.add(result.features());
+            return result.report();
+          });
+    } finally {
+      System.out.println(pairs);
+    }
+    if (seeds.count() >= Pairs.SEEDS_FOR_ALL) {
+      assertEquals(List.of(), pairs.missing(), "pairs that no run has had");
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(Refusal.class)
+  void refusal_quotesTheManual(Refusal refusal) throws IOException {
+    assertSays(refusal.page, refusal.sentence);
+  }
+
   @ParameterizedTest
   @EnumSource(Excuse.class)
   void excuse_quotesTheManual(Excuse excuse) throws IOException {
-    String page = Files.readString(Path.of("../docs", excuse.page)).replaceAll("\\s+", " ");
-    assertTrue(page.contains(excuse.sentence), excuse.page + " does not say: " + excuse.sentence);
+    assertSays(excuse.page, excuse.sentence);
+  }
+
+  private static void assertSays(String page, String sentence) throws IOException {
+    String text = Files.readString(Path.of("../docs", page)).replaceAll("\\s+", " ");
+    assertTrue(text.contains(sentence), page + " does not say: " + sentence);
+  }
+
+  private CombinedRun.Result runCombined(long seed, boolean verbose) throws IOException {
+    return CombinedRun.run(
+        Combination.of(seed), Files.createTempDirectory(directory, "seed"), verbose);
   }
 
   private Simulation.Report run(long seed, boolean verbose) throws IOException {

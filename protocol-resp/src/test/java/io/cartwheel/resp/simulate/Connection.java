@@ -22,7 +22,11 @@ import java.util.Queue;
  * in-memory channel and back.
  */
 final class Connection {
-  private final Simulation simulation;
+  /** The cluster, and the database that the connection has selected. */
+  final Simulation simulation;
+
+  final int database;
+
   private final SimulatedTime time;
   private final SimulatedNode node;
   private final FakeEventLoop loop;
@@ -35,15 +39,26 @@ final class Connection {
   private record Pending(Call call, Runnable then) {}
 
   Connection(Simulation simulation, SimulatedNode node) {
+    this(simulation, node, simulation.database);
+  }
+
+  Connection(Simulation simulation, SimulatedNode node, int database) {
     this(
         simulation,
         node,
+        database,
         simulation.random.nextLong(20_000, 300_000),
         simulation.random.nextInt(node.process().loops().size()));
   }
 
   /** With this delay in each direction, to the loop with this index. */
   Connection(Simulation simulation, SimulatedNode node, long delayNanos, int index) {
+    this(simulation, node, 0, delayNanos, index);
+  }
+
+  private Connection(
+      Simulation simulation, SimulatedNode node, int database, long delayNanos, int index) {
+    this.database = database;
     this.simulation = simulation;
     this.time = simulation.time;
     this.node = node;
@@ -62,6 +77,9 @@ final class Connection {
               .addListener(closed -> time.after(delayNanos, this::onClosedByServer));
         });
     send(new Call("HELLO", 3), () -> {});
+    if (database != 0) {
+      send(new Call("SELECT", database), () -> {});
+    }
   }
 
   boolean isOpen() {

@@ -21,7 +21,7 @@ enum Fault {
   /** A client's connection breaks. */
   DISCONNECT,
 
-  // The rest is only for runs on linearizable keys.
+  // These are only for runs on linearizable keys.
 
   /** All messages of one step of the transaction protocol to some nodes are lost. */
   LOST_STEP,
@@ -40,5 +40,16 @@ enum Fault {
   /** The level is lowered and raised. */
   LEVEL,
   /** One node fails for many seconds; the others must serve every key. Never with another fault. */
-  OUTAGE
+  OUTAGE,
+
+  // The rest is only for a Combination, in which one node of each site is faulty at a time.
+
+  /** A node restarts on a salvaged disk, or on an empty one. */
+  DAMAGE,
+  /** A node leaves the ring, is stopped, and joins again with an empty disk. */
+  LEAVE,
+  /** A keyspace is added, deleted, or gets other quorums or another level. */
+  KEYSPACES,
+  /** The sites lose their connections to each other. */
+  SITE_CUT
 }

@@ -6,6 +6,7 @@ import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.storage.KeyRange;
+import io.cartwheel.storage.Table;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +39,7 @@ final class FaultInjector {
           ".*Compare.*");
 
   private static final long MAX_GAP_MILLIS = 1_000;
+  private static final long MAX_SITE_DELAY_MILLIS = 97;
   private static final long MAX_DELAY_NANOS = 500_000_000;
 
   private final Simulation simulation;
@@ -82,7 +84,7 @@ final class FaultInjector {
 
   private void begin(Fault fault) {
     if (!stopped) {
-      simulation.log(() -> fault + " begins");
+      simulation.log(() -> fault + " begins at " + nodes);
       FaultTimeline.Window window = simulation.timeline.open(fault);
       Runnable undo = inject(fault);
       active.put(
@@ -103,7 +105,7 @@ final class FaultInjector {
   private void end(Fault fault) {
     Runnable undo = active.remove(fault);
     if (undo != null) {
-      simulation.log(() -> fault + " ends");
+      simulation.log(() -> fault + " ends at " + nodes);
       undo.run();
       beginLater(fault);
     }
@@ -112,13 +114,14 @@ final class FaultInjector {
   /** Returns what ends the fault. */
   private Runnable inject(Fault fault) {
     SimulatedNode victim = nodes.get(random.nextInt(nodes.size()));
+    Operator operator = simulation.operator;
     List<SimulatedNode> group =
         nodes.stream().filter(node -> node == victim || random.nextInt(3) == 0).toList();
     return switch (fault) {
       case LOST, DOUBLED, LATE -> () -> {};
       case CUT -> cut(group);
       case ONE_WAY -> mute(victim);
-      case KILL -> kill(List.of(victim));
+      case KILL -> restart(operator.admitVictim(victim));
       case KILL_MANY -> kill(group);
       case PAUSE -> pause(victim);
       case LOST_STEP -> loseStep(group);
@@ -127,7 +130,7 @@ final class FaultInjector {
         group.forEach(node -> node.disk().losePower());
         yield restart;
       }
-      case LOST_DISK -> simulation.operator.mayLoseDisk() ? loseDisk(victim) : () -> {};
+      case LOST_DISK -> operator.mayLoseDisk() ? loseDisk(victim) : () -> {};
       case LOW_DISK -> {
         victim.isDiskLow = true;
         yield () -> victim.isDiskLow = false;
@@ -140,9 +143,19 @@ final class FaultInjector {
         victim.clockAheadMillis = random.nextInt(-MAX_CLOCK_ERROR_MILLIS, MAX_CLOCK_ERROR_MILLIS);
         yield () -> victim.clockAheadMillis = 0;
       }
-      case MOVE -> () -> simulation.operator.replace(victim, random.nextBoolean());
-      case LEVEL -> simulation.operator::changeLevel;
+      case MOVE -> () -> operator.replace(victim, random.nextBoolean());
+      case LEVEL -> operator::changeLevel;
       case OUTAGE -> outage(victim);
+      case DAMAGE -> damage(operator.admitVictim(victim));
+      case LEAVE -> {
+        operator.replace(victim, false);
+        yield () -> {};
+      }
+      case KEYSPACES -> {
+        operator.keyspaces.changeAny();
+        yield () -> {};
+      }
+      case SITE_CUT -> cutSites();
       case DISCONNECT -> {
         simulation.clients.resetSome();
         yield () -> {};
@@ -169,15 +182,44 @@ final class FaultInjector {
   private Runnable loseDisk(SimulatedNode victim) {
     Runnable restart = kill(List.of(victim));
     if (random.nextInt(3) > 0) {
+      simulation.log(() -> victim + " loses its disk");
       victim.disk().erase();
       simulation.count("lost disks");
     } else {
       byte[] from = {(byte) random.nextInt(0x80)};
       KeyRange range = new KeyRange(from, new byte[] {(byte) random.nextInt(0x80, 0x100)});
-      Salvages.lose(victim.disk(), random.nextInt(3) > 0 ? NodeStore.ROWS : NodeStore.PAGES, range);
-      simulation.count("salvages");
+      salvage(victim, range);
     }
     return restart;
+  }
+
+  private Runnable damage(SimulatedNode victim) {
+    if (victim.isJoining) {
+      return () -> {};
+    } else if (random.nextInt(3) == 0) {
+      return loseDisk(victim);
+    }
+    Runnable restart = kill(List.of(victim));
+    int from = random.nextInt(0x80);
+    byte[] to = {(byte) random.nextInt(from + 1, 0x100)};
+    salvage(victim, new KeyRange(new byte[] {(byte) from}, to));
+    return restart;
+  }
+
+  private void salvage(SimulatedNode victim, KeyRange range) {
+    Table table = random.nextInt(3) > 0 ? NodeStore.ROWS : NodeStore.PAGES;
+    int before = victim.disk().count(table);
+    Salvages.lose(victim.disk(), table, range);
+    int lost = before - victim.disk().count(table);
+    simulation.log(() -> victim + " loses " + lost + " entries of " + table.name());
+    simulation.count(lost > 0 ? "salvages" : "salvages without a loss");
+  }
+
+  private Runnable cutSites() {
+    for (SimulatedNode there : simulation.sites.get(1).nodes) {
+      nodes.forEach(here -> network.cut(here.siteAddress(), there.siteAddress()));
+    }
+    return this::repairLinks;
   }
 
   private Runnable outage(SimulatedNode victim) {
@@ -213,6 +255,13 @@ final class FaultInjector {
     network.setWeather(this::passage);
   }
 
+  private Runnable restart(SimulatedNode victim) {
+    if (victim.isRunning()) {
+      simulation.count("restarts");
+    }
+    return kill(List.of(victim));
+  }
+
   private Runnable kill(List<SimulatedNode> victims) {
     simulation.log(() -> victims + " are killed");
     victims.forEach(SimulatedNode::kill);
@@ -225,7 +274,10 @@ final class FaultInjector {
   }
 
   private VirtualNetwork.Passage passage(String from, String to, Message message, long delayNanos) {
-    if (isOfLostStep.test(to, message) || hits(Fault.LOST)) {
+    if (from.endsWith(SimulatedNode.SITE_PORT)) {
+      long distanceNanos = (1 + simulation.setup.seed() % MAX_SITE_DELAY_MILLIS) * 1_000_000;
+      return new VirtualNetwork.Passage(List.of(delayNanos + distanceNanos), false);
+    } else if (isOfLostStep.test(to, message) || hits(Fault.LOST)) {
       return new VirtualNetwork.Passage(List.of(), false);
     } else if (hits(Fault.DOUBLED)) {
       // The copy must not hold up the messages behind it: that would be the next fault.

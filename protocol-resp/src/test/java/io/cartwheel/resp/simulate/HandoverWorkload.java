@@ -69,7 +69,7 @@ final class HandoverWorkload implements Workload {
     }
 
     private void onPrepared() {
-      Connection observer = first.isAcknowledged() ? simulation.connect() : null;
+      Connection observer = first.isAcknowledged() ? simulation.connect(producer.database) : null;
       if (observer == null) {
         done.run();
         return;

@@ -21,7 +21,7 @@ final class IncrementWorkload implements Workload {
     this.simulation = simulation;
     this.counter = simulation.setup.key("stock", "left");
     this.hash = simulation.setup.key("stock", "sold");
-    simulation.clients.add(2, this::transfer);
+    simulation.writableSites().forEach(site -> site.clients.add(2, this::transfer));
   }
 
   private void transfer(Connection connection, Runnable done) {

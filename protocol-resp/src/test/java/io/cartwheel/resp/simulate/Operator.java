@@ -2,6 +2,8 @@ package io.cartwheel.resp.simulate;
 
 import io.cartwheel.cluster.node.NodeProbe;
 import io.cartwheel.cluster.node.RingAdmin;
+import io.cartwheel.cluster.node.RingView;
+import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.KeyspaceChange;
@@ -31,19 +33,22 @@ final class Operator {
   }
 
   final List<Period> periods = new ArrayList<>();
+  final KeyspaceEdits keyspaces;
   private final Simulation simulation;
   private final List<SimulatedNode> nodes;
   private boolean isReplacing;
   private boolean isRemoving;
   private boolean isChangingLevel;
+  private @Nullable SimulatedNode lastVictim;
 
   Operator(Simulation simulation) {
     this.simulation = simulation;
     this.nodes = simulation.nodes;
+    this.keyspaces = new KeyspaceEdits(simulation);
   }
 
   boolean isIdle() {
-    return !isReplacing && !isChangingLevel;
+    return !isReplacing && !isChangingLevel && keyspaces.areDone();
   }
 
   /** The keys are linearizable from now on. */
@@ -57,6 +62,27 @@ final class Operator {
         && !isChangingLevel
         && nodes.stream()
             .allMatch(node -> node.reachesAll() && node.count("ring.partitions.without-vote") == 0);
+  }
+
+  /**
+   * Returns the node that may fail now. Most promises hold for one faulty node, and one that has
+   * lost rows stays faulty after its restart. So a run with such nodes hits the same one until it
+   * has caught up.
+   */
+  SimulatedNode admitVictim(SimulatedNode drawn) {
+    if (lastVictim == null
+        || !simulation.setup.hasAny(Fault.DAMAGE, Fault.LEAVE)
+        || hasCaughtUp(lastVictim)) {
+      lastVictim = drawn;
+    }
+    return lastVictim;
+  }
+
+  private static boolean hasCaughtUp(SimulatedNode node) {
+    return node.isServing()
+        && node.process().node().ring().members().stream().allMatch(RingView.Peer::reachable)
+        && node.gauge("ring.partitions.not-current") == 0
+        && node.count("ring.partitions.without-vote") == 0;
   }
 
   /** Takes a node out of the ring, and joins it again with an empty disk. */
@@ -78,6 +104,15 @@ final class Operator {
               return isSettledAs(victim, Status.GONE);
             },
             () -> {
+              if (simulation.setup.hasAny(Fault.LEAVE)) {
+                if (admitVictim(victim) != victim) {
+                  return false;
+                }
+                // For its clients, and the transactions that it executes, this is a kill.
+                simulation.timeline.open(Fault.KILL).closeOnRecovery();
+                victim.isJoining = true;
+              }
+              simulation.log(() -> victim + " starts again with an empty disk");
               retire(victim);
               victim.disk().erase();
               victim.isRetired = false;
@@ -90,6 +125,11 @@ final class Operator {
             },
             () -> {
               simulation.count(isRemoving ? "removals" : "leaves");
+              if (victim.disk().count(NodeStore.ROWS) > 0) {
+                simulation.count("joins that moved rows");
+              }
+              simulation.log(() -> victim + " has joined");
+              victim.isJoining = false;
               isReplacing = false;
               isRemoving = false;
               return true;

@@ -42,7 +42,7 @@ final class OverwriteWorkload implements Workload {
           new Target(
               member -> new Call("ZADD", sortedSet, 1, member), "ZRANGE", sortedSet, "0", "-1"));
     }
-    simulation.clients.add(4, this::add);
+    simulation.writableSites().forEach(site -> site.clients.add(4, this::add));
   }
 
   private void add(Connection connection, Runnable done) {

@@ -64,6 +64,9 @@ final class PipelineWorkload implements Workload {
         calls,
         () -> {
           checks.forEach(Runnable::run);
+          if (calls.stream().allMatch(Call::isAcknowledged)) {
+            simulation.count("whole pipelines");
+          }
           done.run();
         });
   }

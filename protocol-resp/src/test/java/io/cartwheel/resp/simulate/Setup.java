@@ -11,10 +11,15 @@ import java.util.stream.Stream;
  *
  * @param loops the number of event loops in each node
  * @param isAcrossSlots whether the keys of a workload's transactions lack a hash tag
+ * @param site the cluster's number among the sites of the run
  */
-record Setup(long seed, int nodes, int loops, Set<Fault> faults, boolean isAcrossSlots) {
+record Setup(long seed, int nodes, int loops, Set<Fault> faults, boolean isAcrossSlots, int site) {
   /** The replication factor. R and W are 2. */
   static final int N = 3;
+
+  Setup(long seed, int nodes, int loops, Set<Fault> faults, boolean isAcrossSlots) {
+    this(seed, nodes, loops, faults, isAcrossSlots, 0);
+  }
 
   /**
    * A quarter of the seeds has no faults, and a quarter only kills one of three nodes at a time,
@@ -56,7 +61,7 @@ record Setup(long seed, int nodes, int loops, Set<Fault> faults, boolean isAcros
 
   /** The same cluster with other faults. */
   Setup with(Set<Fault> others) {
-    return new Setup(seed, nodes, loops, others, isAcrossSlots);
+    return new Setup(seed, nodes, loops, others, isAcrossSlots, site);
   }
 
   /** One of the keys that a workload's transactions use together. */
@@ -88,6 +93,7 @@ record Setup(long seed, int nodes, int loops, Set<Fault> faults, boolean isAcros
             Fault.POWER_LOSS,
             Fault.LOST_DISK,
             Fault.MOVE,
-            Fault.OUTAGE);
+            Fault.OUTAGE,
+            Fault.DAMAGE);
   }
 }

@@ -5,10 +5,13 @@ import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.environment.DiskSpace;
 import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.environment.ReadLimiter;
 import io.cartwheel.cluster.kit.FakeEventLoop;
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.kit.VirtualNetwork;
+import io.cartwheel.cluster.membership.Build;
 import io.cartwheel.cluster.membership.OldCopyException;
+import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.cluster.node.Node;
 import io.cartwheel.cluster.node.NodePorts;
 import io.cartwheel.cluster.node.NodeSettings;
@@ -17,6 +20,7 @@ import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.site.SitePort;
 import io.cartwheel.resp.command.ServerFacts;
 import io.cartwheel.resp.command.ServerMode;
 import io.cartwheel.resp.command.catalogue.Commands;
@@ -29,6 +33,7 @@ import io.cartwheel.storage.StorageEngine;
 import io.cartwheel.storage.StorageEngines;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -40,7 +45,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A machine with its disk, on which a server process comes and goes. */
 final class SimulatedNode {
-  private static final int PARTITIONS = 16;
+  static final String SITE_PORT = ":17379";
+
+  static final int PARTITIONS = 16;
   private static final long RESTART_NANOS = 100_000_000;
   private static final long PURGE_MILLIS = 6_000;
   private static final Keyspaces KEYSPACES =
@@ -76,6 +83,13 @@ final class SimulatedNode {
   /** While set, nothing starts it. */
   boolean isRetired;
 
+  /** From its start on an empty disk until it is a member again. */
+  boolean isJoining;
+
+  /** Whether it opens a site port, from its next start on. */
+  boolean hasSitePort;
+
+  private final int site;
   private final Setup setup;
   private final SimulatedTime time;
   private final VirtualNetwork network;
@@ -84,6 +98,7 @@ final class SimulatedNode {
   private DiskSpace space = DiskSpace.AMPLE;
   private Clock clock;
   private MetricRegistry metrics = new MetricRegistry();
+  private final Map<String, Long> earlierCounts = new HashMap<>();
   private @Nullable ServerProcess process;
   private SimulatedThreads scriptThreads;
 
@@ -104,7 +119,8 @@ final class SimulatedNode {
       int index, Setup setup, SimulatedTime time, VirtualNetwork network, Path directory) {
     // The clients of all workloads, about a hundred, can meet at the last node that is up.
     config.maxClients = 150;
-    this.name = "n" + index;
+    this.site = setup.site();
+    this.name = Character.toString('n' + site) + index;
     this.address = address(index);
     this.setup = setup;
     this.founders = setup.nodes();
@@ -114,8 +130,16 @@ final class SimulatedNode {
     this.disk = StorageEngines.open("memory", directory.resolve(name), Node.TABLES, Map.of());
   }
 
-  private static String address(int index) {
-    return "10.0.0." + (index + 1) + ":16379";
+  private String address(int index) {
+    return "10.0." + site + "." + (index + 1) + ":16379";
+  }
+
+  String siteName() {
+    return "s" + site;
+  }
+
+  String siteAddress() {
+    return address.replace(":16379", SITE_PORT);
   }
 
   /**
@@ -156,8 +180,15 @@ final class SimulatedNode {
     return metrics.counter(metric).getCount();
   }
 
+  /** A counter of all its processes together. */
+  long total(String metric) {
+    return earlierCounts.getOrDefault(metric, 0L) + count(metric);
+  }
+
   long gauge(String metric) {
-    return metrics.getMetrics().get(metric) instanceof Gauge<?> gauge ? (Long) gauge.getValue() : 0;
+    return metrics.getMetrics().get(metric) instanceof Gauge<?> gauge
+        ? ((Number) gauge.getValue()).longValue()
+        : 0;
   }
 
   RingAdmin admin() {
@@ -171,6 +202,11 @@ final class SimulatedNode {
   /** Whether it runs and has its ring. */
   boolean isServing() {
     return process != null && process.node.ring().ownership() != null;
+  }
+
+  /** As a load balancer decides it for a node that joins. */
+  boolean takesClients() {
+    return isServing() && !(isJoining && process().node.ring().unavailableReason() != null);
   }
 
   boolean reachesAll() {
@@ -202,6 +238,9 @@ final class SimulatedNode {
                 });
     scriptThreads = new SimulatedThreads(time, meter);
     Commands.Catalogue commands = Commands.forNode(scriptThreads);
+    metrics
+        .getCounters()
+        .forEach((metric, counter) -> earlierCounts.merge(metric, counter.getCount(), Long::sum));
     metrics = new MetricRegistry();
     NodePorts ports =
         new NodePorts(
@@ -213,7 +252,13 @@ final class SimulatedNode {
             space,
             io,
             io,
-            time.newRandom());
+            ReadLimiter.NONE,
+            time.newRandom(),
+            Build.UNMARKED,
+            NodeMemory.unlimited(),
+            hasSitePort
+                ? new SitePort(network.forProcess(control, loops), siteName(), siteAddress(), "")
+                : null);
     Node node =
         new Node(
             settings(),
@@ -266,7 +311,7 @@ final class SimulatedNode {
   }
 
   private NodeSettings settings() {
-    List<String> seeds = IntStream.range(0, founders).mapToObj(SimulatedNode::address).toList();
+    List<String> seeds = IntStream.range(0, founders).mapToObj(this::address).toList();
     return new NodeSettings(
         "simulated",
         PARTITIONS,
@@ -285,6 +330,7 @@ final class SimulatedNode {
       scriptThreads.kill();
       process.onKilled.forEach(Runnable::run);
       network.kill(address);
+      network.kill(siteAddress());
       process = null;
     }
   }

@@ -79,12 +79,18 @@ final class Simulation {
   final FaultTimeline timeline;
   final Operator operator;
 
+  /** All clusters of the run, this one included. They share time, network and counts. */
+  final List<Simulation> sites;
+
+  /** That of the clients that are added from now on, and of queries. */
+  int database;
+
   /** The victim of {@link Fault#OUTAGE}. */
   @Nullable SimulatedNode failedNode;
 
   private final FaultInjector faults;
   private final boolean verbose;
-  private final Map<String, Long> counts = new TreeMap<>();
+  private final Map<String, Long> counts;
   private boolean healthy = true;
   private Consistency level = Consistency.EVENTUAL;
 
@@ -95,11 +101,21 @@ final class Simulation {
   record Report(long trace, Map<String, Long> counts) {}
 
   private Simulation(Setup setup, Path directory, boolean verbose) {
+    this(setup, directory, verbose, null);
+  }
+
+  /**
+   * @param first the site that this cluster is to be linked with; null if it is the first
+   */
+  Simulation(Setup setup, Path directory, boolean verbose, @Nullable Simulation first) {
     this.setup = setup;
     this.verbose = verbose;
-    this.time = new SimulatedTime(setup.seed());
+    this.time = first != null ? first.time : new SimulatedTime(setup.seed());
     this.random = time.newRandom();
-    this.network = new VirtualNetwork(time, this::throughCodec);
+    this.network = first != null ? first.network : new VirtualNetwork(time, this::throughCodec);
+    this.counts = first != null ? first.counts : new TreeMap<>();
+    this.sites = first != null ? first.sites : new ArrayList<>();
+    sites.add(this);
     for (int i = 0; i < setup.nodes(); i++) {
       nodes.add(new SimulatedNode(i, setup, time, network, directory));
       nodes.get(i).meter = meter;
@@ -127,7 +143,7 @@ final class Simulation {
     simulation.level = level;
     try {
       simulation.runPhases(workloads);
-      return new Report(simulation.time.trace(), simulation.counts);
+      return simulation.report();
     } finally {
       simulation.nodes.forEach(SimulatedNode::close);
     }
@@ -170,11 +186,15 @@ final class Simulation {
    */
   static Simulation startStrict(Setup setup, Path directory, boolean verbose) {
     Simulation simulation = new Simulation(setup, directory, verbose);
-    simulation.level = Consistency.LINEARIZABLE;
-    simulation.nodes.forEach(SimulatedNode::makeFallible);
-    simulation.startAtLevel();
-    simulation.operator.beginPeriod();
+    simulation.startFallible(Consistency.LINEARIZABLE);
     return simulation;
+  }
+
+  void startFallible(Consistency wanted) {
+    level = wanted;
+    nodes.forEach(SimulatedNode::makeFallible);
+    startAtLevel();
+    operator.beginPeriod();
   }
 
   /** Runs a setup of {@link Setup#strict}, whose oracles accept no {@link Excuse}. */
@@ -192,10 +212,23 @@ final class Simulation {
       simulation.runWorkloads(workloads, STRICT_FAULTY_MILLIS);
       simulation.counts.put(
           "purged rows", simulation.nodes.stream().mapToLong(node -> node.count("reaped")).sum());
-      return new Report(simulation.time.trace(), simulation.counts);
+      return simulation.report();
     } finally {
       simulation.nodes.forEach(SimulatedNode::close);
     }
+  }
+
+  Report report() {
+    return new Report(time.trace(), counts);
+  }
+
+  /** Keys at a higher level take writes only at their home, which is the first site. */
+  List<Simulation> writableSites() {
+    return isTransactional() ? sites.subList(0, 1) : sites;
+  }
+
+  Consistency level() {
+    return level;
   }
 
   boolean isTransactional() {
@@ -220,35 +253,56 @@ final class Simulation {
     }
   }
 
-  private void runWorkloads(List<Workload> workloads, long faultyMillis) {
-
-    healthy = setup.faults().isEmpty();
-    faults.start();
+  void runWorkloads(List<Workload> workloads, long faultyMillis) {
+    for (Simulation site : sites) {
+      site.healthy = site.setup.faults().isEmpty();
+      site.faults.start();
+    }
     runLoad(faultyMillis);
-    faults.stop();
-    await("end of the operator's changes", operator::isIdle);
-    awaitConvergence();
+    sites.forEach(site -> site.faults.stop());
+    sites.forEach(site -> await("end of the operator's changes", site.operator::isIdle));
+    awaitAllSites();
     time.advanceMillis(healthy ? 0 : RECOVERY_MILLIS);
-    healthy = true;
+    sites.forEach(site -> site.healthy = true);
     workloads.forEach(Workload::checkRecovered);
 
     runLoad(HEALTHY_MILLIS);
-    awaitConvergence();
+    awaitAllSites();
     workloads.forEach(Workload::check);
     await(
         "end of all requests in the nodes",
-        () -> servers().allMatch(node -> NodeProbe.leftovers(node) == null));
+        () ->
+            sites.stream()
+                .flatMap(Simulation::servers)
+                .allMatch(node -> NodeProbe.leftovers(node) == null));
+  }
+
+  /** Waits until each site has converged, and has the writes of the other. */
+  void awaitAllSites() {
+    sites.forEach(Simulation::awaitConvergence);
+    if (sites.size() > 1) {
+      for (Simulation site : sites) {
+        Call wait = site.query("RING", "SITE", "WAIT", 1, LIMIT_MILLIS / 2);
+        if (!wait.texts().equals(List.of("1"))) {
+          throw new AssertionError(wait + ", with " + site.query("RING", "SITE", "STATUS"));
+        }
+      }
+    }
   }
 
   /** Changes the level of a keyspace, and waits until all nodes have finished. */
   void setLevel(String prefix, Consistency wanted) {
+    setKeyspace(prefix, "CONSISTENCY", wanted.word());
+  }
+
+  /** The same for any arguments of {@code RING KEYSPACE SET}. */
+  void setKeyspace(Object... words) {
     await(
-        "change of level",
+        "change of a keyspace",
         () ->
             query(
                     List.of(
-                        new Call("RING", "KEYSPACE", "SET", prefix, "CONSISTENCY", wanted.word())
-                            .orError("ERR")))
+                        new Call("RING", "KEYSPACE", "SET", new Call(words).words).orError("ERR")))
                 .isAcknowledged());
     await(
         "end of the change",
@@ -256,9 +310,9 @@ final class Simulation {
   }
 
   private void runLoad(long millis) {
-    clients.setLoad(true);
+    sites.forEach(site -> site.clients.setLoad(true));
     time.advanceMillis(millis);
-    clients.setLoad(false);
+    sites.forEach(site -> site.clients.setLoad(false));
   }
 
   void awaitConvergence() {
@@ -274,7 +328,7 @@ final class Simulation {
         && NodeProbe.treeDifference(servers().toList()) == null;
   }
 
-  private Stream<Node> servers() {
+  Stream<Node> servers() {
     return nodes.stream().map(node -> node.process().node());
   }
 
@@ -301,8 +355,12 @@ final class Simulation {
 
   /** Connects to any serving node; null if there is none. */
   @Nullable Connection connect() {
-    List<SimulatedNode> serving = nodes.stream().filter(SimulatedNode::isServing).toList();
-    return serving.isEmpty() ? null : new Connection(this, any(serving));
+    return connect(database);
+  }
+
+  @Nullable Connection connect(int selected) {
+    List<SimulatedNode> serving = nodes.stream().filter(SimulatedNode::takesClients).toList();
+    return serving.isEmpty() ? null : new Connection(this, any(serving), selected);
   }
 
   /** Runs a command to its end, for an oracle that reads the recovered cluster. */
@@ -355,9 +413,14 @@ final class Simulation {
 
   /** The same for an interval. */
   boolean excuses(long fromNanos, long toNanos, Excuse... candidates) {
+    return excusesAt(level, fromNanos, toNanos, candidates);
+  }
+
+  /** The same for keys at another level than the run's. */
+  boolean excusesAt(Consistency ofKeys, long fromNanos, long toNanos, Excuse... candidates) {
     Setup exposure = setup.with(timeline.between(fromNanos, toNanos));
     for (Excuse excuse : candidates) {
-      if (excuse.appliesTo(exposure) && excuse.appliesAt(level, exposure)) {
+      if (excuse.appliesTo(exposure) && excuse.appliesAt(ofKeys, exposure)) {
         count(excuse.name());
         return true;
       }
@@ -374,6 +437,7 @@ final class Simulation {
   void onEnded(SimulatedNode node, Call call) {
     log(() -> node + " " + call);
     count(call.outcome.name());
+    call.healthy &= healthy;
     boolean mayFail = !call.healthy && setup.losesNodes();
     if (failedNode != null && node != failedNode) {
       mayFail = false;

@@ -39,6 +39,16 @@ final class VolatileDisk implements StorageEngine {
     unsynced.clear();
   }
 
+  int count(Table table) {
+    int entries = 0;
+    try (StorageIterator all = engine.iterate(table, null, null)) {
+      while (all.next()) {
+        entries++;
+      }
+    }
+    return entries;
+  }
+
   void erase() {
     unsynced.clear();
     for (Table table : Node.TABLES) {

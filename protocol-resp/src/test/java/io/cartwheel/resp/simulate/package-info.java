@@ -7,6 +7,7 @@
  * fault, extend {@code Fault} and {@code FaultInjector}. An oracle may accept an anomaly only
  * through an {@code Excuse}, which quotes the manual.
  *
- * <p>Uses the front end through {@code FrontEnd} alone. Start with {@code Simulation}.
+ * <p>Uses the front end through {@code FrontEnd} alone. Start with {@code Simulation}; {@code
+ * CombinedRun} builds on it to run the features together.
  */
 package io.cartwheel.resp.simulate;

@@ -1,0 +1,63 @@
+package io.cartwheel.resp.simulate;
+
+import io.cartwheel.cluster.ring.Consistency;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+
+/**
+ * What a seed has chosen for a {@link CombinedRun}.
+ *
+ * @param level of all keys outside the keyspaces of {@link SessionWorkload}
+ * @param sites one or two clusters
+ */
+record Combination(long seed, Set<Feature> features, Consistency level, List<Setup> sites) {
+  private static final Map<Feature, Fault> FAULTS =
+      Map.of(
+          Feature.MOVES, Fault.LEAVE,
+          Feature.KEYSPACE_CHANGES, Fault.KEYSPACES,
+          Feature.RESTARTS, Fault.KILL,
+          Feature.DAMAGED_DISKS, Fault.DAMAGE);
+
+  /** Draws each feature by the toss of a coin. One seed in 25 has all of them, seed 0 included. */
+  static Combination of(long seed) {
+    SplittableRandom random = new SplittableRandom(seed);
+    Set<Feature> features = EnumSet.allOf(Feature.class);
+    features.removeIf(feature -> seed % 25 != 0 && random.nextBoolean());
+    Consistency higher =
+        random.nextBoolean() ? Consistency.TRANSACTIONAL : Consistency.LINEARIZABLE;
+    List<Setup> sites = new ArrayList<>(List.of(site(0, seed, features, random)));
+    if (features.contains(Feature.SITES)) {
+      Set<Feature> there = EnumSet.copyOf(features);
+      there.removeIf(feature -> random.nextBoolean());
+      there.remove(Feature.SITES);
+      sites.add(site(1, seed, there, random));
+    }
+    return new Combination(
+        seed, features, features.contains(Feature.LEVELS) ? higher : Consistency.EVENTUAL, sites);
+  }
+
+  private static Setup site(int number, long seed, Set<Feature> features, SplittableRandom random) {
+    Set<Fault> faults = EnumSet.noneOf(Fault.class);
+    features.stream().filter(FAULTS::containsKey).map(FAULTS::get).forEach(faults::add);
+    if (features.contains(Feature.SITES) && random.nextBoolean()) {
+      faults.add(Fault.SITE_CUT);
+    }
+    // One node more for a leave, and one for a higher n.
+    int nodes =
+        Setup.N
+            + (faults.contains(Fault.LEAVE) ? 1 : 0)
+            + (faults.contains(Fault.KEYSPACES) ? 1 : 0);
+    if (nodes == Setup.N && features.contains(Feature.RACKS)) {
+      nodes += random.nextInt(1, 3);
+    }
+    return new Setup(seed, nodes, random.nextInt(1, 3), faults, random.nextBoolean(), number);
+  }
+
+  boolean has(Feature feature) {
+    return features.contains(feature);
+  }
+}

@@ -1,0 +1,237 @@
+package io.cartwheel.resp.simulate;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.cartwheel.cluster.eviction.EvictionMetrics;
+import io.cartwheel.cluster.reap.ReapMetrics;
+import io.cartwheel.cluster.ring.NodeName;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** One {@link Combination} from beginning to end, with the workloads of {@link Simulation}. */
+final class CombinedRun {
+  private static final long FAULTY_MILLIS = 6_000;
+  private static final long CACHE_BYTES = 600;
+  private static final int RACKS = 3;
+
+  /** The load is most of a run's cost, and many seeds find more than a few dense ones. */
+  private static final int BURSTS_PER_TURN = 3;
+
+  /** The workload {@code undeclared} uses database 1. */
+  private static final int SECOND_DATABASE = 2;
+
+  private static final List<String> OTHERS =
+      List.of(
+          "append",
+          "serial",
+          "transfer",
+          "increment",
+          "json",
+          "blpop",
+          "blmove",
+          "overwrite",
+          "watch");
+
+  /**
+   * @param features those that have really happened
+   */
+  record Result(Simulation.Report report, Set<Feature> features) {}
+
+  private final Combination combination;
+  private final Simulation first;
+  private final List<Integer> databases;
+
+  /** Only the last of the databases has the cache, so the same keys in the other one must stay. */
+  private final int cachedDatabase;
+
+  private CombinedRun(Combination combination, Path directory, boolean verbose) {
+    this.combination = combination;
+    this.first = new Simulation(combination.sites().get(0), directory, verbose, null);
+    combination.sites().stream()
+        .skip(1)
+        .forEachOrdered(setup -> new Simulation(setup, directory, verbose, first));
+    this.databases = combination.has(Feature.DATABASES) ? List.of(0, SECOND_DATABASE) : List.of(0);
+    this.cachedDatabase = databases.get(databases.size() - 1);
+  }
+
+  /**
+   * @param directory an empty one, for the nodes
+   * @throws AssertionError if a guarantee is violated
+   */
+  static Result run(Combination combination, Path directory, boolean verbose) {
+    CombinedRun run = new CombinedRun(combination, directory, verbose);
+    try {
+      return run.run();
+    } finally {
+      run.nodes().forEach(SimulatedNode::close);
+    }
+  }
+
+  private Result run() {
+    first.log(combination::toString);
+    first.sites.forEach(this::start);
+    Simulation last = first.sites.get(first.sites.size() - 1);
+    LinkedSites link = new LinkedSites(first, last);
+    if (combination.has(Feature.SITES)) {
+      link.link();
+    }
+    Stream.of(Refusal.values())
+        .filter(refusal -> combination.features().containsAll(refusal.features))
+        .forEach(refusal -> refusal.demandAt(last));
+
+    first.runWorkloads(workloads(), FAULTY_MILLIS);
+
+    if (combination.has(Feature.CACHES)) {
+      first.await("cache within its limit", () -> nodes().allMatch(this::keepsTheLimit));
+    }
+    if (combination.has(Feature.RACKS)) {
+      first.sites.forEach(CombinedRun::checkRacks);
+    }
+    if (combination.has(Feature.SITES)) {
+      first.awaitAllSites();
+      link.awaitEqualRows();
+      databases.forEach(database -> in(database, link::checkEqualReplies));
+    }
+    Set<Feature> happened = EnumSet.allOf(Feature.class);
+    happened.removeIf(feature -> !combination.has(feature) || !hasHappened(feature));
+    return new Result(first.report(), happened);
+  }
+
+  private void start(Simulation site) {
+    for (SimulatedNode node : site.nodes) {
+      node.hasSitePort = combination.has(Feature.SITES);
+      node.rack = combination.has(Feature.RACKS) ? "rack" + site.nodes.indexOf(node) % RACKS : "";
+    }
+    site.clients.burstsPerTurn = BURSTS_PER_TURN;
+    site.startFallible(combination.level());
+    for (String prefix : List.of(SessionWorkload.SESSIONS, SessionWorkload.CACHE)) {
+      site.setKeyspace(
+          prefix, "CONSISTENCY", "eventual", "CONFLICTS", "newest", "FSYNC", "everysec");
+    }
+    if (combination.has(Feature.CACHES)) {
+      site.setKeyspace(SessionWorkload.CACHE, cacheScope(), "MAX-SIZE", CACHE_BYTES);
+    }
+  }
+
+  private List<Object> cacheScope() {
+    return cachedDatabase == 0 ? List.of() : List.of("DB", cachedDatabase);
+  }
+
+  /** A few for each run, which keeps it short. */
+  private List<Workload> workloads() {
+    List<Workload> workloads = new ArrayList<>();
+    List<String> names = new ArrayList<>(first.some(2, OTHERS));
+    if (combination.has(Feature.PIPELINES)) {
+      names.addAll(List.of("pipeline", first.any(List.of("handover", "undeclared"))));
+    }
+    first.log(() -> "workloads " + names);
+    for (String name : names) {
+      // With two databases, the first workload uses the same key names in both.
+      for (int database : name.equals(names.get(0)) ? databases : first.some(1, databases)) {
+        workloads.add(new InDatabase(database, Simulation.WORKLOADS.get(name)));
+      }
+    }
+    boolean expires = combination.has(Feature.EXPIRY);
+    for (int database : databases) {
+      boolean evicts = combination.has(Feature.CACHES) && database == cachedDatabase;
+      workloads.add(new InDatabase(database, site -> new SessionWorkload(site, expires, evicts)));
+    }
+    if (first.isLinearizable()) {
+      workloads.add(
+          new InDatabase(
+              first.any(databases), expires ? LeaseWorkload::new : VersionWorkload::new));
+    }
+    return workloads;
+  }
+
+  private final class InDatabase implements Workload {
+    private final int database;
+    private Workload workload;
+
+    InDatabase(int database, Function<Simulation, Workload> create) {
+      this.database = database;
+      in(database, () -> workload = create.apply(first));
+    }
+
+    @Override
+    public void checkRecovered() {
+      in(database, workload::checkRecovered);
+    }
+
+    @Override
+    public void check() {
+      in(database, workload::check);
+    }
+  }
+
+  private void in(int database, Runnable action) {
+    first.sites.forEach(site -> site.database = database);
+    action.run();
+    first.sites.forEach(site -> site.database = 0);
+  }
+
+  private boolean keepsTheLimit(SimulatedNode node) {
+    String cache = (cachedDatabase == 0 ? "" : "db" + cachedDatabase + ".") + SessionWorkload.CACHE;
+    return node.gauge(EvictionMetrics.name(cache, "limit")) == CACHE_BYTES
+        && node.gauge(EvictionMetrics.name(cache, "size")) <= CACHE_BYTES;
+  }
+
+  private static void checkRacks(Simulation site) {
+    site.nodes
+        .get(0)
+        .process()
+        .node()
+        .ring()
+        .ownership()
+        .all()
+        .map(owners -> owners.committed().subList(0, RACKS).stream().map(NodeName::value).toList())
+        .forEach(
+            owners ->
+                assertEquals(
+                    RACKS,
+                    site.nodes.stream()
+                        .filter(node -> owners.contains(node.name))
+                        .map(node -> node.rack)
+                        .distinct()
+                        .count(),
+                    "the racks of the owners " + owners));
+  }
+
+  private boolean hasHappened(Feature feature) {
+    return switch (feature) {
+      case LEVELS -> !first.query("RING", "POLICY", "token:").texts().contains("eventual");
+      case CACHES -> hasCounted(EvictionMetrics.EVICTED);
+      case SITES -> hasCounted("site.sent-rows");
+      case DATABASES -> !Collections.disjoint(keysIn(0), keysIn(SECOND_DATABASE));
+      case RACKS -> first.nodes.size() > RACKS;
+      case EXPIRY -> hasCounted(ReapMetrics.EXPIRED);
+      case PIPELINES -> hasSeen("whole pipelines");
+      case MOVES -> hasSeen("joins that moved rows");
+      case KEYSPACE_CHANGES -> hasSeen("changes of keyspaces");
+      case RESTARTS -> hasSeen("restarts");
+      case DAMAGED_DISKS -> hasSeen("salvages");
+    };
+  }
+
+  private List<String> keysIn(int database) {
+    return first.query(first.connect(database), List.of(new Call("KEYS", "*"))).texts();
+  }
+
+  private boolean hasCounted(String metric) {
+    return nodes().anyMatch(node -> node.total(metric) > 0);
+  }
+
+  private boolean hasSeen(String event) {
+    return first.report().counts().containsKey(event);
+  }
+
+  private Stream<SimulatedNode> nodes() {
+    return first.sites.stream().flatMap(site -> site.nodes.stream());
+  }
+}
