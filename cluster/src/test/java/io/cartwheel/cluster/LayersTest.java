@@ -89,6 +89,8 @@ class LayersTest {
         .definedBy("io.cartwheel.cluster.membership..")
         .layer("handoff")
         .definedBy("io.cartwheel.cluster.handoff..")
+        .layer("stream")
+        .definedBy("io.cartwheel.cluster.stream..")
         .layer("antientropy")
         .definedBy("io.cartwheel.cluster.antientropy..")
         .layer("reap")
@@ -113,6 +115,8 @@ class LayersTest {
         .mayOnlyBeAccessedByLayers("node")
         .whereLayer("antientropy")
         .mayOnlyBeAccessedByLayers("site", "node")
+        .whereLayer("stream")
+        .mayOnlyBeAccessedByLayers("antientropy", "node")
         .whereLayer("reap")
         .mayOnlyBeAccessedByLayers("node")
         .whereLayer("eviction")
@@ -132,6 +136,7 @@ class LayersTest {
         .mayOnlyBeAccessedByLayers(
             "site",
             "handoff",
+            "stream",
             "antientropy",
             "reap",
             "bus",
@@ -148,6 +153,7 @@ class LayersTest {
             "replica",
             "membership",
             "handoff",
+            "stream",
             "antientropy",
             "reap",
             "bus",
@@ -165,6 +171,7 @@ class LayersTest {
             "replica",
             "membership",
             "handoff",
+            "stream",
             "antientropy",
             "reap",
             "bus",

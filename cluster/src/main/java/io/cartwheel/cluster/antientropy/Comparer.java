@@ -9,6 +9,7 @@ import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.Message.NotServing;
 import io.cartwheel.cluster.message.Message.Overloaded;
+import io.cartwheel.cluster.message.StreamMessages.Filling;
 import io.cartwheel.cluster.replica.RowComparison;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
@@ -154,9 +155,14 @@ final class Comparer {
     int copies = 0;
     if (refusal == null) {
       copies = ports.ring().owners(asked.partition()).leastCopiesWith(from);
-      if (copies == 0 || !ports.replica().roots().isReady(asked.partition())) {
+      if (copies == 0
+          || !ports.replica().roots().isReady(asked.partition())
+          || (ports.copies().isEmpty(asked.partition()) && ports.ring().isVersionBehind())) {
         copies = 0;
         refusal = new NotServing(asked.id(), asked.partition());
+      } else if (ports.copies().isFillingFrom(asked.partition(), from)) {
+        copies = 0;
+        refusal = new Filling(asked.id(), ports.copies().fillingFrom(from));
       }
     }
     if (refusal != null) {

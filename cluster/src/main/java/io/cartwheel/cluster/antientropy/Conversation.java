@@ -6,10 +6,14 @@ import io.cartwheel.cluster.message.Message.StaleEpoch;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.stream.Cursor;
+import io.cartwheel.cluster.stream.PageStream;
+import io.cartwheel.cluster.stream.StreamSource;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.Durability;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -35,6 +39,8 @@ final class Conversation {
   private boolean ended;
   private long progressNanos;
   private long patienceMillis;
+  private final BitSet filling = new BitSet();
+  private int streams;
   private long taken;
   private long given;
 
@@ -80,7 +86,8 @@ final class Conversation {
    * Whether there has been no progress for too long, allowing extra time for large rows under way.
    */
   boolean isSilent(long nowNanos) {
-    return nowNanos - progressNanos > (settings.silenceMillis() + patienceMillis) * NANOS_PER_MILLI;
+    return streams == 0
+        && nowNanos - progressNanos > (settings.silenceMillis() + patienceMillis) * NANOS_PER_MILLI;
   }
 
   /** Allows more time for a large row under way; negative once it has arrived or been given up. */
@@ -195,6 +202,49 @@ final class Conversation {
   private void count(EntryId entry, Row row) {
     metrics.rows.inc();
     metrics.bytes.inc(KeyedRow.sizeOf(entry, row));
+  }
+
+  /**
+   * Fetches all the peer's rows of a partition; the stream notices by itself if it falls silent.
+   */
+  void stream(SharedRows rows, Cursor cursor, Consumer<PageStream.End> onEnded) {
+    streams++;
+    ports
+        .streams()
+        .add(
+            new StreamSource(peer, rows.partition(), rows.epoch(), false),
+            cursor,
+            new PageStream.Caller() {
+              @Override
+              public boolean isWaiting() {
+                return !ended;
+              }
+
+              @Override
+              public void onStored(int count, long bytes) {
+                taken += count;
+                metrics.rows.inc(count);
+                metrics.bytes.inc(bytes);
+              }
+
+              @Override
+              public void onEnded(PageStream.End end) {
+                streams--;
+                onProgress();
+                if (!ended) {
+                  onEnded.accept(end);
+                }
+              }
+            });
+  }
+
+  /** The peer fetches these partitions by itself, and wants no comparison of them meanwhile. */
+  void onFilling(List<Integer> partitions) {
+    partitions.forEach(filling::set);
+  }
+
+  boolean isFilling(int partition) {
+    return filling.get(partition);
   }
 
   /** The peer has stored a row of ours. */

@@ -2,13 +2,16 @@ package io.cartwheel.cluster.antientropy;
 
 import io.cartwheel.cluster.message.ExchangeMessages.CompareRoots;
 import io.cartwheel.cluster.message.ExchangeMessages.RootsCompared;
+import io.cartwheel.cluster.message.StreamMessages;
 import io.cartwheel.cluster.ring.Owners;
+import io.cartwheel.cluster.stream.Cursor;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One exchange with one peer over partitions that both own: compares all their roots, then works
@@ -34,8 +37,10 @@ final class Exchange {
   /**
    * A partition in this exchange. The generation tells whether its replica may have missed a write
    * meanwhile.
+   *
+   * @param cursor of the stream that has to come first; null for none
    */
-  private record Part(SharedRows rows, long generation) {
+  private record Part(SharedRows rows, long generation, @Nullable Cursor cursor) {
     int partition() {
       return rows.partition();
     }
@@ -97,23 +102,31 @@ final class Exchange {
 
   private Part partOf(int partition) {
     Owners owners = ports.ring().owners(partition);
+    boolean needsAllRows = freshness.copies().needsAllRows(partition, conversation.peer());
+    boolean streams = needsAllRows && ports.ring().clusterVersion() >= StreamMessages.SINCE;
     SharedRows rows =
         new SharedRows(
             partition,
             owners.epoch(),
             ports.ring().requireTable().partitions(),
             owners.leastCopiesWith(conversation.peer()),
-            freshness.needsAllRows(partition, conversation.peer()));
-    return new Part(rows, freshness.generation(partition));
+            needsAllRows && !streams);
+    Cursor cursor = streams ? freshness.copies().cursor(partition, conversation.peer()) : null;
+    return new Part(rows, freshness.generation(partition), cursor);
   }
 
   private void onRoots(List<Part> parts, RootsCompared compared, Consumer<Part> ifDiffering) {
     Set<Integer> differing = new LinkedHashSet<>(compared.differing());
     Set<Integer> unready = new LinkedHashSet<>(compared.unready());
     for (Part part : parts) {
+      if (part.cursor != null) {
+        part.cursor.setLockedOut(
+            unready.contains(part.partition())
+                && !freshness.isScanning(conversation.peer(), part.partition()));
+      }
       if (unready.contains(part.partition())) {
         someLeft = true;
-      } else if (part.rows.full() || differing.contains(part.partition())) {
+      } else if (part.cursor != null || part.rows.full() || differing.contains(part.partition())) {
         ifDiffering.accept(part);
       } else {
         onExchanged(part);
@@ -132,7 +145,7 @@ final class Exchange {
       if (putsOff.test(part.partition())) {
         continue;
       }
-      if (wouldCountOnlyIfBegunAnew(part)) {
+      if (part.cursor == null && wouldCountOnlyIfBegunAnew(part)) {
         compareRoots(List.of(part.partition()), this::exchange);
       } else {
         exchange(part);
@@ -152,6 +165,32 @@ final class Exchange {
   }
 
   private void exchange(Part part) {
+    if (part.cursor != null) {
+      stream(part, part.cursor);
+    } else if (conversation.isFilling(part.partition())) {
+      someLeft = true;
+    } else {
+      compare(part);
+    }
+  }
+
+  /** A stream may take hours, so the exchange that counts begins after it. */
+  private void stream(Part part, Cursor cursor) {
+    running++;
+    conversation.stream(
+        part.rows,
+        cursor,
+        end -> {
+          switch (end) {
+            case COMPLETE -> compareRoots(List.of(part.partition()), this::exchange);
+            case PARTLY -> someLeft = true;
+            case FAILED -> conversation.fail();
+          }
+          onOneLess();
+        });
+  }
+
+  private void compare(Part part) {
     running++;
     new PartitionExchange(
             conversation,

@@ -17,9 +17,9 @@ final class Exchanged {
     with.clear();
   }
 
-  /** Exchanges under way do not count, but completed ones still do. */
-  void nextGeneration() {
-    generation++;
+  /** Exchanges under way do not count, but completed ones still do. Returns the new generation. */
+  long nextGeneration() {
+    return ++generation;
   }
 
   /** To be passed to {@link #onCompleted} by an exchange that begins now. */

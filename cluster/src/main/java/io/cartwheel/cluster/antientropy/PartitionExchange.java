@@ -9,6 +9,8 @@ import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.message.MergeMessages;
 import io.cartwheel.cluster.message.MergeMessages.Merge;
 import io.cartwheel.cluster.message.MergeMessages.Merged;
+import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.StreamMessages.Filling;
 import io.cartwheel.cluster.replica.RowRanges;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.ring.ElementId;
@@ -85,9 +87,18 @@ final class PartitionExchange {
           if (reply instanceof ChildrenCompared compared) {
             onChildren(compared);
           } else {
-            conversation.fail();
+            onRefused(reply);
           }
         });
+  }
+
+  private void onRefused(Message.Reply reply) {
+    if (reply instanceof Filling filling) {
+      conversation.onFilling(filling.partitions());
+      onEnded.accept(false);
+    } else {
+      conversation.fail();
+    }
   }
 
   private long[] leaves() {
@@ -144,7 +155,7 @@ final class PartitionExchange {
             StorageKey end = compared.until();
             onRows(compared, (int) rows.stream().filter(row -> end.isAfter(row.entry())).count());
           } else {
-            conversation.fail();
+            onRefused(reply);
           }
         });
   }

@@ -7,6 +7,7 @@ import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.stream.StreamQueue;
 import io.cartwheel.cluster.version.HybridClock;
 import java.util.SplittableRandom;
 import java.util.function.Predicate;
@@ -16,13 +17,22 @@ import org.jspecify.annotations.Nullable;
  * What one shard's exchanges work with.
  *
  * @param freshness of the node's replicas
+ * @param streams of the same shard
  * @param random decides on jitter, and where exchanges begin
  */
 public record RepairPorts(
-    Shard shard, ReplicaService replica, ReplicaSyncState freshness, SplittableRandom random) {
+    Shard shard,
+    ReplicaService replica,
+    ReplicaSyncState freshness,
+    StreamQueue streams,
+    SplittableRandom random) {
 
   int index() {
     return shard.index();
+  }
+
+  FullCopies copies() {
+    return freshness.ofShard(index()).copies();
   }
 
   Ring ring() {

@@ -159,7 +159,8 @@ public final class RepairShard implements ShardService {
     freshness.onTick();
     PartitionTable table = ports.table();
     boolean isDiskLow = ports.ring().isDiskLow(ports.shard().self());
-    if (table != null && !isDiskLow) {
+    // An empty node would begin to compare all rows, a moment before it may fetch them in pages.
+    if (table != null && !isDiskLow && !ports.ring().isVersionBehind()) {
       for (NodeName name : ports.ring().reachable()) {
         beginIfDue(name, peer(name), table, now);
       }

@@ -10,11 +10,7 @@ import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,10 +46,6 @@ public final class ShardSyncState {
       this(partitions, replicaTimeoutMillis, missedMillis, isEmptied, null);
     }
 
-    private boolean isSalvaged(int partition) {
-      return salvaged != null && salvaged.contains(partition);
-    }
-
     private long pauseNanos() {
       int passedOverMillis = Math.min(TICK_MILLIS + replicaTimeoutMillis, missedMillis);
       return Math.max(2 * TICK_MILLIS, passedOverMillis) * 1_000_000L;
@@ -76,36 +68,8 @@ public final class ShardSyncState {
       return current && epoch == now;
     }
 
-    /** Whether it began in a new directory and has never yet held all it should. */
-    boolean empty;
-
-    /** Whether it began as {@link #empty} because a salvage had removed some of its rows. */
-    boolean salvaged;
-
     /** Whether it is counted in {@link #notCurrent}. */
     boolean counted;
-
-    /** During a copy, the owners with which an exchange has begun and ended since; else null. */
-    @Nullable Set<NodeName> copiedWith;
-
-    /** The first generation of exchanges that counts for the copy. */
-    long copyGeneration;
-
-    boolean copiesTombstones;
-
-    /** During a refill, the owners from which all rows have yet to be copied; else null. */
-    @Nullable Set<NodeName> refillFrom;
-
-    /** The first generation of exchanges that counts for the refill. */
-    long refillGeneration;
-
-    boolean isToRefillFrom(NodeName peer) {
-      return refillFrom != null && refillFrom.contains(peer);
-    }
-
-    boolean isToCopyWith(NodeName peer) {
-      return copiedWith != null && !copiedWith.contains(peer);
-    }
   }
 
   private final Share share;
@@ -118,6 +82,8 @@ public final class ShardSyncState {
 
   /** The replicas by their places in the share. */
   private final Replica[] replicas;
+
+  private final FullCopies copies;
 
   private @Nullable PartitionTable table;
   private boolean ticked;
@@ -148,9 +114,17 @@ public final class ShardSyncState {
     this.replicas = new Replica[share.size(settings.partitions)];
     for (int i = 0; i < replicas.length; i++) {
       replicas[i] = new Replica();
-      replicas[i].salvaged = settings.isSalvaged(share.partitionAt(i));
-      replicas[i].empty = settings.salvaged == null ? settings.isEmptied : replicas[i].salvaged;
     }
+    this.copies =
+        new FullCopies(
+            shard,
+            new FullCopies.Settings(settings.partitions, settings.isEmptied, settings.salvaged),
+            partition -> of(partition).exchanged.nextGeneration());
+  }
+
+  /** Which replicas need all rows of the others. */
+  public FullCopies copies() {
+    return copies;
   }
 
   private Replica of(int partition) {
@@ -262,7 +236,9 @@ public final class ShardSyncState {
         replicas[i].exchanged.end();
         replicas[i].absence.forget();
         // Who was to take the partition has been given all of it.
-        replicas[i].empty |= before != null && isNew(now.entry(partition), before.entry(partition));
+        if (before != null && isNew(now.entry(partition), before.entry(partition))) {
+          copies.onNewOwner(partition);
+        }
         look(i);
       }
     }
@@ -285,12 +261,7 @@ public final class ShardSyncState {
 
   void onExchanged(int partition, NodeName peer, long generation) {
     Replica replica = of(partition);
-    if (replica.copiedWith != null && generation >= replica.copyGeneration) {
-      replica.copiedWith.add(peer);
-    }
-    if (replica.refillFrom != null && generation >= replica.refillGeneration) {
-      replica.refillFrom.remove(peer);
-    }
+    copies.onExchanged(partition, peer, generation);
     boolean counts = replica.exchanged.onCompleted(peer, generation);
     if (ring.owners(partition).committed().stream()
         .allMatch(owner -> owner.equals(ring.self()) || replica.exchanged.isWith(owner))) {
@@ -303,71 +274,19 @@ public final class ShardSyncState {
 
   /** Whether an exchange with this owner is missing, and would count if it began now. */
   boolean lacks(int partition, NodeName peer) {
-    return (!of(partition).exchanged.isWith(peer)
-            || of(partition).isToRefillFrom(peer)
-            || of(partition).isToCopyWith(peer))
+    return (!of(partition).exchanged.isWith(peer) || copies.await(partition, peer))
         && !reports.areHintsForUs(partition);
-  }
-
-  /**
-   * Has each replica exchange with every other owner once more, so that it holds whatever any of
-   * them holds now. The replicas stay current meanwhile, and a write that they miss undoes nothing
-   * of it.
-   *
-   * @param copiesTombstones whether the owner at a place in the list needs dead rows too
-   */
-  public void beginCopy(IntPredicate copiesTombstones) {
-    for (int i = 0; i < replicas.length; i++) {
-      Replica replica = replicas[i];
-      replica.exchanged.nextGeneration();
-      replica.copyGeneration = replica.exchanged.generation();
-      replica.copiedWith = new TreeSet<>();
-      replica.copiesTombstones =
-          copiesTombstones.test(ring.owners(share.partitionAt(i)).ownPlace());
-    }
-  }
-
-  /** How many own replicas have yet to exchange with one of these owners for the copy. */
-  public int partitionsToCopy(Predicate<NodeName> counts) {
-    int count = 0;
-    for (int i = 0; i < replicas.length; i++) {
-      Replica replica = replicas[i];
-      boolean isLeft =
-          isOwn(i)
-              && ring.owners(share.partitionAt(i)).committed().stream()
-                  .anyMatch(
-                      owner ->
-                          !owner.equals(ring.self())
-                              && counts.test(owner)
-                              && replica.isToCopyWith(owner));
-      count += isLeft ? 1 : 0;
-    }
-    return count;
-  }
-
-  /** Ends the copy, if there is one. */
-  public void endCopy() {
-    for (Replica replica : replicas) {
-      replica.copiedWith = null;
-    }
   }
 
   /** Has a replica copy all rows from these owners, each after its present locks have ended. */
   void beginRefill(int partition, List<NodeName> owners) {
-    Replica replica = of(partition);
-    replica.exchanged.nextGeneration();
-    replica.refillGeneration = replica.exchanged.generation();
-    replica.refillFrom = new TreeSet<>(owners);
+    copies.beginRefill(partition, owners);
     tableNanos = clock.monotonicNanos();
   }
 
-  boolean isRefilled(int partition) {
-    Set<NodeName> left = of(partition).refillFrom;
-    return left != null && left.isEmpty();
-  }
-
-  void endRefill(int partition) {
-    of(partition).refillFrom = null;
+  /** Whether a peer has said that it cannot compare the partition yet. */
+  boolean isScanning(NodeName peer, int partition) {
+    return reports.isScanning(peer, partition);
   }
 
   /** Whether a peer holds hints of this partition for this node. */
@@ -384,31 +303,9 @@ public final class ShardSyncState {
     return count;
   }
 
-  /** Whether the replica has never held all it should, and so needs dead rows too. */
-  boolean isEmpty(int partition) {
-    return of(partition).empty;
-  }
-
-  /** Whether a salvage may have removed rows that the partition's giver has sent. */
-  boolean hasLostRows(int partition) {
-    return of(partition).salvaged && isEmpty(partition);
-  }
-
-  /** Whether an exchange with this peer must compare all rows, dead ones too. */
-  boolean needsAllRows(int partition, NodeName peer) {
-    return isEmpty(partition)
-        || of(partition).isToRefillFrom(peer)
-        || (of(partition).copiesTombstones && of(partition).isToCopyWith(peer));
-  }
-
   /** Whether none of this node's own replicas is empty; false without a table. */
   boolean isFilled() {
-    for (int i = 0; i < replicas.length; i++) {
-      if (table == null || (replicas[i].empty && isOwn(i))) {
-        return false;
-      }
-    }
-    return true;
+    return table != null && copies.areFilled();
   }
 
   /** How many of this shard's own replicas are not current; from any thread. */
@@ -426,7 +323,9 @@ public final class ShardSyncState {
     boolean isOwn = table != null && isOwn(place);
     replica.current = isOwn && hasExchangedEnough(place);
     replica.epoch = table == null ? 0 : table.epochOf(share.partitionAt(place));
-    replica.empty &= !replica.current;
+    if (replica.current) {
+      copies.onFilled(share.partitionAt(place));
+    }
     count(replica, isOwn && !replica.current);
   }
 

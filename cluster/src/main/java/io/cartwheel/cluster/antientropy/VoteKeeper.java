@@ -150,7 +150,7 @@ public final class VoteKeeper implements ShardService, Votes.Succession {
     boolean isValid =
         ring.epochOf(partition) <= passed.epoch() + 1
             && passed.directory() == ring.directoryOf(ring.self())
-            && !sync.hasLostRows(partition)
+            && !sync.copies().hasLostRows(partition)
             && votes.lacks(partition);
     if (isValid) {
       store(partition, true);
@@ -235,7 +235,7 @@ public final class VoteKeeper implements ShardService, Votes.Succession {
     }
 
     void advance() {
-      if (isOfPresentOwners() && sync.isRefilled(owners.partition())) {
+      if (isOfPresentOwners() && sync.copies().isRefilled(owners.partition())) {
         store(owners.partition(), true);
       }
       for (NodeName other : others) {
@@ -256,7 +256,7 @@ public final class VoteKeeper implements ShardService, Votes.Succession {
 
     void end() {
       calls.closeAll();
-      sync.endRefill(owners.partition());
+      sync.copies().endRefill(owners.partition());
       withoutVote.dec();
     }
   }

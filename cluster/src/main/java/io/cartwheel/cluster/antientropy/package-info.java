@@ -9,6 +9,9 @@
  * answers ({@code Comparer}). Whether a replica is current depends on what its node has exchanged,
  * and with whom ({@code ShardSyncState}).
  *
+ * <p>A replica that needs all rows of a peer ({@code FullCopies}) first fetches them as a stream of
+ * pages, from a cursor that survives a restart ({@code CursorSaver}).
+ *
  * <p>{@code InSyncRule}, {@code Exchanged} and {@code LeafRanges} decide, without ports or time of
  * their own.
  *
@@ -23,7 +26,7 @@
  * io.cartwheel.cluster.antientropy.AntiEntropy} are those of the node: coordinators ask the one, an
  * administrator the other ({@link io.cartwheel.cluster.antientropy.RepairView}).
  *
- * <p>May import {@code shard}, {@code replica}, {@code membership} and the floors below. Start with
- * {@link io.cartwheel.cluster.antientropy.RepairShard}, then {@code Exchange}.
+ * <p>May import {@code stream}, {@code shard}, {@code replica}, {@code membership} and the floors
+ * below. Start with {@link io.cartwheel.cluster.antientropy.RepairShard}, then {@code Exchange}.
  */
 package io.cartwheel.cluster.antientropy;

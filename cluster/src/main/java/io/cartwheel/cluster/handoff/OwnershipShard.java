@@ -2,9 +2,10 @@ package io.cartwheel.cluster.handoff;
 
 import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.StreamMessages;
 import io.cartwheel.cluster.replica.RowRanges;
+import io.cartwheel.cluster.replica.WatchedRange;
 import io.cartwheel.cluster.replica.hints.OutgoingMove;
-import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.KeyspaceChange;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.NodeName;
@@ -14,11 +15,7 @@ import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.ShardService;
 import io.cartwheel.cluster.shard.Votes;
-import io.cartwheel.cluster.version.StoredRow;
-import io.cartwheel.storage.Durability;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
@@ -26,11 +23,11 @@ import org.jspecify.annotations.Nullable;
  * Makes the steps by which the partitions of a shard get the owners that a plan wants: those in
  * which this node is the giver, one partition at a time.
  *
- * <p>The giver names the taker as a future owner, and sends it all rows of the partition as hints
- * are sent. When few are left it {@linkplain OutgoingMove closes}, waits until the taker has all
- * that was ever acknowledged here, and only then writes down that the taker is the owner. A crash
- * before that leaves the giver the owner, and it begins again. Afterwards it drops the rows. On the
- * shard's loop only.
+ * <p>The giver names the taker as a future owner, and has it fetch all rows of the partition. Rows
+ * that change meanwhile get hints. When few of these are left it {@linkplain OutgoingMove closes},
+ * waits until the taker has all that was ever acknowledged here, and only then writes down that the
+ * taker is the owner. A crash before that leaves the giver the owner, and it begins again.
+ * Afterwards it drops the rows. On the shard's loop only.
  */
 public final class OwnershipShard implements ShardService {
   private static final int IDLE_MILLIS = 200;
@@ -43,7 +40,10 @@ public final class OwnershipShard implements ShardService {
   private static final long CLOSING_NANOS = 2_000_000_000L;
 
   /** How many rows are dropped in one step. */
-  private static final int ROWS_PER_COMMIT = 128;
+  private static final int ROWS_PER_COMMIT = 256;
+
+  /** About how much of the heap the list of the next rows to drop takes. */
+  private static final int DROP_LIST_BYTES = 512 << 10;
 
   /** The search for rows of other owners pauses while a shard's hints take more than this. */
   private static final long MAX_HINT_BYTES = 16 << 20;
@@ -52,6 +52,7 @@ public final class OwnershipShard implements ShardService {
   private final RowRanges ranges;
   private final Votes.Succession votes;
   private @Nullable Giving giving;
+  private long moves;
 
   /**
    * Partitions in which there may be rows that others own, and for which there are no hints: those
@@ -244,7 +245,11 @@ public final class OwnershipShard implements ShardService {
       this.next = StorageKey.startOf(partition, table.partitions());
       this.end = StorageKey.endOf(partition, table.partitions());
       this.departure = ports.hints().depart(partition, taker);
-      this.transfer = new Transfer(ports, ranges, partition, table.partitions(), taker);
+      this.transfer =
+          ring().clusterVersion() >= StreamMessages.SINCE
+              ? new StreamTransfer(
+                  ports.shard(), partition, taker, ports.shard().incarnation() + ++moves)
+              : new RowTransfer(ports, ranges, partition, table.partitions(), taker);
     }
 
     void go(PartitionTable table) {
@@ -315,45 +320,26 @@ public final class OwnershipShard implements ShardService {
     /** The taker has all rows for which there is no hint. */
     private void drop() {
       dropping = true;
-      ranges.versions(next, end, key -> true, this::dropPage);
+      ranges.watch(next, end, DROP_LIST_BYTES, id -> true, range -> dropFrom(range, 0));
     }
 
-    private void dropPage(RowRanges.Page page) {
-      List<EntryId> ids = new ArrayList<>();
-      page.rows().forEach(row -> ids.add(row.entry()));
-      dropFrom(ids, 0, page.until());
-    }
-
-    private void dropFrom(List<EntryId> ids, int from, StorageKey until) {
-      if (from >= ids.size()) {
-        next = until;
-        if (next.equals(end)) {
-          giving = null;
-        } else {
-          drop();
-        }
+    private void dropFrom(WatchedRange range, int from) {
+      if (from < range.rows().size()) {
+        int to = Math.min(range.rows().size(), from + ROWS_PER_COMMIT);
+        range.drop(
+            range.rows().subList(from, to),
+            id -> ring().isForeign(id) && !ports.hintTable().isHeld(id),
+            () -> ports.loop().schedule(1, () -> dropFrom(range, to)));
         return;
       }
-      int to = Math.min(ids.size(), from + ROWS_PER_COMMIT);
-      List<EntryId> some = ids.subList(from, to);
-      ports
-          .rows()
-          .update(
-              some,
-              rows -> withoutForeign(some, rows),
-              Durability.BUFFERED,
-              () -> ports.loop().schedule(1, () -> dropFrom(ids, to, until)));
-    }
-  }
-
-  private List<StoredRow> withoutForeign(List<EntryId> ids, List<StoredRow> rows) {
-    List<StoredRow> left = new ArrayList<>(rows);
-    for (int i = 0; i < ids.size(); i++) {
-      if (ring().isForeign(ids.get(i)) && !ports.hintTable().isHeld(ids.get(i))) {
-        left.set(i, StoredRow.ABSENT);
+      range.close();
+      next = range.until();
+      if (next.equals(end)) {
+        giving = null;
+      } else {
+        drop();
       }
     }
-    return left;
   }
 
   /** Nobody knows whether the owners have such rows, so they are kept for them. */

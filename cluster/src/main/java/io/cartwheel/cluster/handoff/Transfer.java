@@ -1,141 +1,14 @@
 package io.cartwheel.cluster.handoff;
 
-import io.cartwheel.cluster.message.KeyedRow;
-import io.cartwheel.cluster.message.MergeMessages;
-import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.replica.RowRanges;
-import io.cartwheel.cluster.ring.EntryId;
-import io.cartwheel.cluster.ring.NodeName;
-import io.cartwheel.cluster.ring.Owners;
-import io.cartwheel.cluster.ring.StorageKey;
-import io.cartwheel.cluster.version.StoredRow;
-import java.util.ArrayDeque;
-import java.util.Iterator;
-import java.util.LinkedHashSet;
-import java.util.Queue;
-import java.util.Set;
-
-/**
- * Sends all rows of a partition to the node that is to own it. What does not arrive, and what is
- * large, gets a hint, and is delivered like any other row that a node has missed.
- *
- * <p>Clients come first, see {@link io.cartwheel.cluster.shard.BackgroundThrottle}: while they feel
- * it, fewer rows are sent in each step, but always some. On the shard's loop only.
- */
-final class Transfer {
-  private static final int MAX_ROWS = 256;
-  private static final int FEW_ROWS = 128;
-
-  private static final long ANSWER_NANOS = 3_000_000_000L;
-
-  private final HandoffPorts ports;
-  private final RowRanges ranges;
-  private final NodeName taker;
-  private final RowSender sender;
-  private final StorageKey end;
-
-  /** Where the next page begins. */
-  private StorageKey next;
-
-  private final Queue<EntryId> page = new ArrayDeque<>();
-  private final Set<RowSender.Sent> underWay = new LinkedHashSet<>();
-
-  /** How many pages and rows are being read. */
-  private int reading;
-
-  Transfer(HandoffPorts ports, RowRanges ranges, int partition, int partitions, NodeName taker) {
-    this.ports = ports;
-    this.ranges = ranges;
-    this.taker = taker;
-    this.sender = new RowSender(ports, taker, () -> false);
-    this.next = StorageKey.startOf(partition, partitions);
-    this.end = StorageKey.endOf(partition, partitions);
-  }
-
+/** Brings all rows of a partition to the node that is to own it. On the shard's loop only. */
+interface Transfer {
   /**
-   * Sends some more.
+   * Goes on; called many times a second.
    *
-   * @return whether all rows have arrived or have hints
+   * @return whether all rows are on the taker's disk, or have hints
    */
-  boolean step() {
-    ports.shard().admission().onWork();
-    int rowsPerStep = ports.shard().admission().pauseMillis() == 0 ? MAX_ROWS : FEW_ROWS;
-    leaveTheSilentToHints();
-    if (page.isEmpty() && reading == 0 && !next.equals(end)) {
-      reading++;
-      ranges.versions(next, end, key -> true, this::onPage);
-    }
-    for (int i = 0; i < rowsPerStep && reading + underWay.size() < MAX_ROWS; i++) {
-      EntryId entry = page.poll();
-      if (entry == null) {
-        break;
-      }
-      reading++;
-      ports.rows().read(entry, row -> onRead(entry, row));
-    }
-    return reading == 0 && page.isEmpty() && underWay.isEmpty() && next.equals(end);
-  }
+  boolean step();
 
   /** Nobody waits for what is under way any more. */
-  void end() {
-    underWay.forEach(sender::close);
-    underWay.clear();
-  }
-
-  private void onPage(RowRanges.Page read) {
-    reading--;
-    next = read.until();
-    for (KeyedRow row : read.rows()) {
-      Owners owners = ports.ring().ownersOf(row.entry());
-      if (owners.isKeeper(taker) && !owners.include(taker)) {
-        page.add(row.entry());
-      }
-    }
-  }
-
-  private void onRead(EntryId entry, StoredRow stored) {
-    reading--;
-    if (stored.isAbsent()) {
-      return;
-    }
-    boolean isLarge = KeyedRow.sizeOf(entry, stored.row()) > HintDispatcher.LARGE_BYTES;
-    RowSender.Sent sent =
-        isLarge ? null : sender.send(entry, stored.row(), sender.addition(entry), this::onReply);
-    if (sent != null) {
-      underWay.add(sent);
-    } else if (!ports.hints().add(taker, entry, stored.row())) {
-      page.add(entry);
-    }
-  }
-
-  private void onReply(RowSender.Sent sent, Message.Reply reply) {
-    if (!underWay.remove(sent)) {
-      return;
-    }
-    if (reply instanceof MergeMessages.Merged merged && merged.owner()) {
-      sender.keepForOthers(sent.entry, sent.row, merged.keptFor());
-    } else {
-      leaveToHint(sent);
-    }
-  }
-
-  private void leaveTheSilentToHints() {
-    long since = ports.shard().clock().monotonicNanos() - ANSWER_NANOS;
-    Iterator<RowSender.Sent> all = underWay.iterator();
-    while (all.hasNext()) {
-      RowSender.Sent sent = all.next();
-      if (sent.atNanos - since > 0 && ports.ring().isReachable(taker)) {
-        return;
-      }
-      all.remove();
-      sender.close(sent);
-      leaveToHint(sent);
-    }
-  }
-
-  private void leaveToHint(RowSender.Sent sent) {
-    if (!ports.hints().add(taker, sent.entry, sent.row)) {
-      page.add(sent.entry);
-    }
-  }
+  void end();
 }

@@ -2,6 +2,7 @@ package io.cartwheel.cluster.membership;
 
 import io.cartwheel.cluster.message.Control.Heartbeat;
 import io.cartwheel.cluster.message.Control.KeyspaceReport;
+import io.cartwheel.cluster.ring.Intake;
 import io.cartwheel.cluster.ring.Load;
 import io.cartwheel.cluster.ring.NodeName;
 import java.util.BitSet;
@@ -24,6 +25,7 @@ public final class Heartbeats {
   private volatile boolean holdsWrites;
   private BooleanSupplier isInSync = () -> false;
   private Supplier<byte[]> unscanned = () -> new byte[0];
+  private Supplier<Intake> intake = () -> Intake.NONE;
   private volatile Load load = Load.NONE;
   private volatile byte[] applicationState = {};
 
@@ -81,6 +83,16 @@ public final class Heartbeats {
         : reports.unscannedOf(node);
   }
 
+  /** Sets who knows, on any thread, what this node is fetching; before the start. */
+  public void reportIntake(Supplier<Intake> present) {
+    intake = present;
+  }
+
+  /** What a node, perhaps this one, has last said that it is fetching; from any thread. */
+  public Intake intakeOf(NodeName node) {
+    return node.equals(self) ? intake.get() : reports.intakeOf(node);
+  }
+
   /** What this node has to carry now. */
   public void onLoad(Load now) {
     load = now;
@@ -129,7 +141,8 @@ public final class Heartbeats {
         keyspaces,
         isDrained,
         isInSync.getAsBoolean(),
-        unscanned.get());
+        unscanned.get(),
+        intake.get());
   }
 
   /**

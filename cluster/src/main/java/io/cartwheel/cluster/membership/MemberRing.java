@@ -188,6 +188,11 @@ public final class MemberRing implements Ring {
   }
 
   @Override
+  public boolean isVersionBehind() {
+    return membership.versions().isBehind();
+  }
+
+  @Override
   public boolean holdsWrites() {
     return membership.heartbeats().holdsWrites();
   }

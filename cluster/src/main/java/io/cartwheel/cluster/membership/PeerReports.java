@@ -2,6 +2,7 @@ package io.cartwheel.cluster.membership;
 
 import io.cartwheel.cluster.message.Control.Heartbeat;
 import io.cartwheel.cluster.message.Control.KeyspaceReport;
+import io.cartwheel.cluster.ring.Intake;
 import io.cartwheel.cluster.ring.Load;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.NodeNames;
@@ -128,6 +129,11 @@ public final class PeerReports {
   boolean isHandingOnAny(NodeName peer) {
     Heartbeat heartbeat = last.get(peer);
     return heartbeat == null || !BitSet.valueOf(heartbeat.handingOn()).isEmpty();
+  }
+
+  Intake intakeOf(NodeName peer) {
+    Heartbeat heartbeat = last.get(peer);
+    return heartbeat == null ? Intake.NONE : heartbeat.intake();
   }
 
   /** What this peer has to carry. */

@@ -60,7 +60,7 @@ public final class VersionAgreement {
   /** What is to be on the disk; handshakes are judged by it already. */
   private StoredVersion wanted;
 
-  private int activeElsewhere;
+  private volatile int activeElsewhere;
   private boolean isWriting;
 
   /** False if this process has founded the ring, or has met a peer before it had one. */
@@ -107,6 +107,11 @@ public final class VersionAgreement {
    */
   public boolean isFounding() {
     return own.stored().active() < foundedAt && foundedAt <= newestOfAll();
+  }
+
+  /** Whether a peer's active version is later, and so about to be this node's. From any thread. */
+  boolean isBehind() {
+    return activeElsewhere > own.stored().active();
   }
 
   /** Whether this process has started without a ring. From any thread. */
@@ -175,7 +180,8 @@ public final class VersionAgreement {
     require(theirs.active());
     require(theirs.required());
     if (own.supported().contains(theirs.active())) {
-      activeElsewhere = Math.max(activeElsewhere, theirs.active());
+      int latest = Math.max(activeElsewhere, theirs.active());
+      activeElsewhere = latest;
     }
   }
 

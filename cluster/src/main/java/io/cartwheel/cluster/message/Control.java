@@ -2,6 +2,7 @@ package io.cartwheel.cluster.message;
 
 import io.cartwheel.cluster.format.StoredVersion;
 import io.cartwheel.cluster.ring.ClusterIdentity;
+import io.cartwheel.cluster.ring.Intake;
 import io.cartwheel.cluster.ring.KeyspaceChange;
 import io.cartwheel.cluster.ring.Load;
 import io.cartwheel.cluster.ring.MemberState;
@@ -190,6 +191,7 @@ public sealed interface Control extends Message {
    * @param isDrained whether others are to coordinate writes until further notice
    * @param isInSync whether none of its replicas may have missed a write
    * @param unscanned the partitions that it cannot compare yet; from cluster version 3 on
+   * @param intake what it is fetching; from cluster version 3 on
    */
   record Heartbeat(
       NodeName from,
@@ -205,7 +207,8 @@ public sealed interface Control extends Message {
       @Nullable KeyspaceReport keyspaces,
       boolean isDrained,
       boolean isInSync,
-      byte[] unscanned)
+      byte[] unscanned,
+      Intake intake)
       implements Control {
     /** Of a node without a table. */
     public Heartbeat(
@@ -233,7 +236,8 @@ public sealed interface Control extends Message {
           null,
           false,
           false,
-          new byte[0]);
+          new byte[0],
+          Intake.NONE);
     }
   }
 

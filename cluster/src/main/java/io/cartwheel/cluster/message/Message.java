@@ -73,6 +73,8 @@ public sealed interface Message
           ExchangeMessages.CompareRows,
           ExchangeMessages.ConfirmDead,
           ExchangeMessages.ForgetDead,
+          StreamMessages.FetchPage,
+          StreamMessages.TakePartition,
           EventMessages.Track,
           VoteMessages.AskVote,
           VoteMessages.PassVote {
@@ -110,6 +112,9 @@ public sealed interface Message
           ExchangeMessages.ChildrenCompared,
           ExchangeMessages.RowsCompared,
           ExchangeMessages.DeadConfirmed,
+          StreamMessages.FetchedPage,
+          StreamMessages.Taken,
+          StreamMessages.Filling,
           SystemMessages.SystemPage,
           SystemMessages.SystemStored,
           EventMessages.Notified,

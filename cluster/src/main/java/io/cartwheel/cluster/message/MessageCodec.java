@@ -37,6 +37,7 @@ public final class MessageCodec {
               MergeFormats.ALL,
               NodeFormats.ALL,
               ExchangeFormats.ALL,
+              StreamFormats.ALL,
               ClusterEventFormats.ALL,
               SystemFormats.ALL,
               SiteFormats.ALL,

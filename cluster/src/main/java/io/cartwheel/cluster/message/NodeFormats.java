@@ -22,6 +22,7 @@ import io.cartwheel.cluster.message.ScanMessages.RandomKey;
 import io.cartwheel.cluster.message.ScanMessages.RandomKeyFound;
 import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.Database;
+import io.cartwheel.cluster.ring.Intake;
 import io.cartwheel.cluster.ring.KeyCount;
 import io.cartwheel.cluster.ring.Load;
 import io.cartwheel.cluster.ring.MemberState;
@@ -40,6 +41,7 @@ final class NodeFormats {
   // The bits of a heartbeat's last flags.
   private static final int IN_SYNC = 1;
   private static final int SCANNING = 2;
+  private static final int FETCHING = 4;
 
   private static final byte[] NO_PARTITIONS = {};
 
@@ -155,8 +157,8 @@ final class NodeFormats {
           new Format<>(
                   183,
                   Heartbeat.class,
-                  (out, m) -> writeHeartbeat(out, m, m.unscanned().length > 0),
-                  in -> readHeartbeat(in, IN_SYNC | SCANNING))
+                  (out, m) -> writeHeartbeat(out, m, true),
+                  in -> readHeartbeat(in, IN_SYNC | SCANNING | FETCHING))
               .since(3),
           new Format<>(
               31,
@@ -279,7 +281,9 @@ final class NodeFormats {
     return new SharedSettings(engine, isDurable, clusterWide);
   }
 
-  private static void writeHeartbeat(ByteWriter out, Heartbeat m, boolean withUnscanned) {
+  private static void writeHeartbeat(ByteWriter out, Heartbeat m, boolean isVersion3) {
+    boolean withUnscanned = isVersion3 && m.unscanned().length > 0;
+    boolean withIntake = isVersion3 && !m.intake().equals(Intake.NONE);
     RingCodec.writeName(out, m.from());
     out.writeLong(m.losses()).writeBytes(m.hintsForYou()).writeBytes(m.handingOn());
     out.writeBoolean(m.diskLow()).writeBoolean(m.stopping()).writeLong(m.ring());
@@ -292,9 +296,16 @@ final class NodeFormats {
       KeyspaceCodec.writeReport(out, m.keyspaces());
     }
     out.writeBoolean(m.isDrained());
-    out.writeByte((m.isInSync() ? IN_SYNC : 0) | (withUnscanned ? SCANNING : 0));
+    out.writeByte(
+        (m.isInSync() ? IN_SYNC : 0)
+            | (withUnscanned ? SCANNING : 0)
+            | (withIntake ? FETCHING : 0));
     if (withUnscanned) {
       out.writeBytes(m.unscanned());
+    }
+    if (withIntake) {
+      out.writeLong(m.intake().partitionsLeft()).writeLong(m.intake().bytes());
+      out.writeLong(m.intake().bytesLeft()).writeLong(m.intake().bytesPerSecond());
     }
   }
 
@@ -314,6 +325,9 @@ final class NodeFormats {
         in.readBoolean() ? KeyspaceCodec.readReport(in) : null,
         in.readBoolean(),
         ((flags = in.readVarint(allowedFlags)) & IN_SYNC) != 0,
-        (flags & SCANNING) != 0 ? in.readBytes() : NO_PARTITIONS);
+        (flags & SCANNING) != 0 ? in.readBytes() : NO_PARTITIONS,
+        (flags & FETCHING) != 0
+            ? new Intake(in.readLong(), in.readLong(), in.readLong(), in.readLong())
+            : Intake.NONE);
   }
 }

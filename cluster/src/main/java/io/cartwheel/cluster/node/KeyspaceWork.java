@@ -92,7 +92,7 @@ final class KeyspaceWork implements ShardService {
     if (ring.table() != null && !now.equals(change)) {
       change = now;
       isCopying = false;
-      parts.sync.endCopy();
+      parts.sync.copies().endCopy();
       if (now.isUnderWay()) {
         look(now, begin(now));
       }
@@ -176,12 +176,12 @@ final class KeyspaceWork implements ShardService {
   private int copy(KeyspaceChange step) {
     if (!isCopying && outdatedTrees() == 0) {
       isCopying = true;
-      parts.sync.beginCopy(step::copiesTombstonesTo);
+      parts.sync.copies().beginCopy(step::copiesTombstonesTo);
     }
     if (!isCopying) {
       return all();
     }
-    int left = parts.sync.partitionsToCopy(owner -> takesPart(owner, step));
+    int left = parts.sync.copies().partitionsToCopy(owner -> takesPart(owner, step));
     return step.makesLinearizable() ? Math.max(left, withoutVote()) : left;
   }
 

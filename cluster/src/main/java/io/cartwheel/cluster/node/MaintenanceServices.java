@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.node;
 
 import io.cartwheel.cluster.antientropy.AntiEntropy;
+import io.cartwheel.cluster.antientropy.CursorSaver;
 import io.cartwheel.cluster.antientropy.RepairShard;
 import io.cartwheel.cluster.antientropy.VoteKeeper;
 import io.cartwheel.cluster.handoff.Handoff;
@@ -9,6 +10,8 @@ import io.cartwheel.cluster.handoff.OwnershipShard;
 import io.cartwheel.cluster.reap.ExpiryShard;
 import io.cartwheel.cluster.reap.ReapShard;
 import io.cartwheel.cluster.shard.ShardService;
+import io.cartwheel.cluster.stream.StreamMeter;
+import io.cartwheel.cluster.stream.StreamShard;
 import java.util.List;
 
 /** Assembles the services that move, repair and remove rows in the background. */
@@ -34,7 +37,12 @@ final class MaintenanceServices {
             requests.transactions::hasOverdueRecords);
     this.reapers = assembly.reapers(control.isAnyHandingOn(handoff));
     this.expiries = assembly.expiries(requests.notices, requests.coordinators);
-    List<RepairShard> exchanges = assembly.exchanges(control.ports.random());
+    StreamMeter meter =
+        new StreamMeter(data.shards.size(), control.ports.clock(), assembly.metrics());
+    control.membership.heartbeats().reportIntake(meter::intake);
+    List<StreamShard> streams = assembly.streams(meter);
+    List<CursorSaver> cursors = assembly.cursorSavers(data.disk, control.store);
+    List<RepairShard> exchanges = assembly.exchanges(streams, control.ports.random());
     this.antiEntropy = new AntiEntropy(exchanges, data.freshness, control.membership, data.common);
     List<KeyspaceWork> keyspaceWork =
         assembly.keyspaceWork(requests.coordinators, successions, requests.transactions);
@@ -44,7 +52,16 @@ final class MaintenanceServices {
         .awaitWork(
             change -> keyspaceWork.stream().mapToInt(work -> work.partitionsLeft(change)).sum());
     this.services =
-        List.of(handoffs, successions, reapers, expiries, exchanges, votes, keyspaceWork);
+        List.of(
+            handoffs,
+            successions,
+            reapers,
+            expiries,
+            exchanges,
+            streams,
+            cursors,
+            votes,
+            keyspaceWork);
   }
 
   List<ShardService> ofShard(int i) {

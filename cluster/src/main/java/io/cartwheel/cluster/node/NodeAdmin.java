@@ -5,6 +5,7 @@ import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.membership.Membership;
 import io.cartwheel.cluster.membership.MoveProgress;
+import io.cartwheel.cluster.ring.Intake;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
@@ -55,6 +56,11 @@ record NodeAdmin(
     MoveProgress now = membership.progress();
     long nanos = now.left() == 0 ? 0 : clock.monotonicNanos() - now.sinceNanos();
     return new Progress(now.moved(), now.left(), TimeUnit.NANOSECONDS.toMillis(nanos));
+  }
+
+  @Override
+  public Intake intakeOf(NodeName member) {
+    return membership.heartbeats().intakeOf(member);
   }
 
   @Override

@@ -14,6 +14,7 @@ import io.cartwheel.cluster.reap.ReapMetrics;
 import io.cartwheel.cluster.replica.Scrub;
 import io.cartwheel.cluster.replica.rows.disk.StorageMetrics;
 import io.cartwheel.cluster.site.SiteMetrics;
+import io.cartwheel.cluster.stream.StreamMeter;
 import io.cartwheel.cluster.transport.frame.TransportMetrics;
 import io.cartwheel.cluster.transport.tls.TlsMetrics;
 import java.util.List;
@@ -70,6 +71,7 @@ public final class NodeMetrics {
               StorageMetrics.ALL,
               MemoryMetrics.ALL,
               RepairMetrics.ALL,
+              StreamMeter.METRICS,
               ReapMetrics.ALL,
               Scrub.METRICS,
               SiteMetrics.ALL,

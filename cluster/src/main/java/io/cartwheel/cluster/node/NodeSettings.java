@@ -206,14 +206,43 @@ public record NodeSettings(
    * @param reapFloorMillis a dead row is kept at least this long after its death; well above the
    *     request timeout
    * @param scrubIntervalMillis all stored data is read once within this time; 0 for only on demand
+   * @param pageBytes the most that one page of a move or a refill brings, about
    */
   public record Repair(
       long hintsMaxBytes,
       long hintsMaxAgeMillis,
       int antiEntropyIntervalMillis,
       long reapFloorMillis,
-      long scrubIntervalMillis) {
+      long scrubIntervalMillis,
+      int pageBytes) {
     public static final Repair DEFAULTS = new Repair(256L << 20, 10_800_000L, 60_000, 60_000);
+
+    /** With pages of 1 MiB. */
+    public Repair(
+        long hintsMaxBytes,
+        long hintsMaxAgeMillis,
+        int antiEntropyIntervalMillis,
+        long reapFloorMillis,
+        long scrubIntervalMillis) {
+      this(
+          hintsMaxBytes,
+          hintsMaxAgeMillis,
+          antiEntropyIntervalMillis,
+          reapFloorMillis,
+          scrubIntervalMillis,
+          1 << 20);
+    }
+
+    /** The same with other pages. */
+    public Repair withPageBytes(int bytes) {
+      return new Repair(
+          hintsMaxBytes,
+          hintsMaxAgeMillis,
+          antiEntropyIntervalMillis,
+          reapFloorMillis,
+          scrubIntervalMillis,
+          bytes);
+    }
 
     /** With a scrub every 14 days. */
     public Repair(
@@ -233,7 +262,8 @@ public record NodeSettings(
       if (hintsMaxBytes < 0
           || hintsMaxAgeMillis < 1
           || antiEntropyIntervalMillis < 1
-          || reapFloorMillis < 1) {
+          || reapFloorMillis < 1
+          || pageBytes < 1) {
         throw new IllegalArgumentException("repair settings below 1");
       }
     }

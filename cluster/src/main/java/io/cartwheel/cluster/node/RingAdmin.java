@@ -1,6 +1,8 @@
 package io.cartwheel.cluster.node;
 
+import io.cartwheel.cluster.ring.Intake;
 import io.cartwheel.cluster.ring.MemberState;
+import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.site.SiteAdmin;
 import java.util.List;
@@ -43,6 +45,9 @@ public interface RingAdmin {
 
   /** How far the present moves are. */
   Progress progress();
+
+  /** What a member has last said that it is fetching, in moves or refills. */
+  Intake intakeOf(NodeName member);
 
   /** Who owns what, and is to own what once this is committed; null while there is no table. */
   @Nullable Ownership planned();

@@ -1,11 +1,13 @@
 package io.cartwheel.cluster.node;
 
 import com.codahale.metrics.MetricRegistry;
+import io.cartwheel.cluster.antientropy.CursorSaver;
 import io.cartwheel.cluster.antientropy.RepairMetrics;
 import io.cartwheel.cluster.antientropy.RepairPorts;
 import io.cartwheel.cluster.antientropy.RepairSettings;
 import io.cartwheel.cluster.antientropy.RepairShard;
 import io.cartwheel.cluster.antientropy.ReplicaSyncState;
+import io.cartwheel.cluster.antientropy.StoredCursors;
 import io.cartwheel.cluster.antientropy.VoteKeeper;
 import io.cartwheel.cluster.bus.NodeBus;
 import io.cartwheel.cluster.coordinate.CoordinatorShard;
@@ -34,6 +36,7 @@ import io.cartwheel.cluster.replica.eviction.CollectionSizes;
 import io.cartwheel.cluster.replica.hints.HintBudget;
 import io.cartwheel.cluster.replica.rows.VersionReader;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
+import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.replica.rows.disk.SystemTable;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.NodeName;
@@ -41,6 +44,9 @@ import io.cartwheel.cluster.shard.Promises;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.shard.ShardService;
 import io.cartwheel.cluster.site.ShardPorts;
+import io.cartwheel.cluster.stream.StreamMeter;
+import io.cartwheel.cluster.stream.StreamPorts;
+import io.cartwheel.cluster.stream.StreamShard;
 import io.cartwheel.cluster.system.SystemReplica;
 import io.cartwheel.cluster.version.DotAllocator;
 import java.util.List;
@@ -296,7 +302,35 @@ record ShardAssembly(
                 settings.repair().siteRepairIntervalMillis()));
   }
 
-  List<RepairShard> exchanges(SplittableRandom random) {
+  List<StreamShard> streams(StreamMeter meter) {
+    // A page for each shard takes at most a sixteenth of the memory for data in transit.
+    long affordable = Math.max(64 << 10, settings.limits().waitingBytes() / 16 / shards.size());
+    StreamPorts.Settings streaming =
+        new StreamPorts.Settings(
+            (int) Math.min(settings.repair().pageBytes(), affordable),
+            2 * settings.timeouts().request(),
+            settings.repair().maxRowAgeMillis());
+    return each(
+        shard -> {
+          int i = shard.index();
+          return new StreamShard(
+              new StreamPorts(
+                  shard, replica.rows(i), replica.ranges(i), replica.hints(i), meter, streaming),
+              freshness.ofShard(i).copies());
+        });
+  }
+
+  List<CursorSaver> cursorSavers(Disk disk, NodeStore store) {
+    StoredCursors stored = new StoredCursors(store, store.salvages());
+    return each(
+        shard -> {
+          int i = shard.index();
+          return new CursorSaver(
+              shard, freshness.ofShard(i).copies(), replica.rows(i), disk, stored);
+        });
+  }
+
+  List<RepairShard> exchanges(List<StreamShard> streams, SplittableRandom random) {
     RepairMetrics repairMetrics = new RepairMetrics(metrics);
     RepairSettings repairing =
         new RepairSettings(
@@ -306,7 +340,8 @@ record ShardAssembly(
     return each(
         shard ->
             new RepairShard(
-                new RepairPorts(shard, replica, freshness, random.split()),
+                new RepairPorts(
+                    shard, replica, freshness, streams.get(shard.index()).queue(), random.split()),
                 repairing,
                 repairMetrics));
   }

@@ -3,6 +3,7 @@ package io.cartwheel.cluster.replica;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.message.ExchangeMessages.CompareRows;
 import io.cartwheel.cluster.message.KeyedRow;
+import io.cartwheel.cluster.message.StreamMessages.FetchPage;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.ring.EntryId;
@@ -67,6 +68,48 @@ public final class RowRanges {
                 range -> RowComparison.of(range, asked, counts, nowMillis),
                 loop,
                 onceCommitted(then)));
+  }
+
+  /**
+   * Reads a page for a peer's stream.
+   *
+   * @param maxBytes the page ends once it has this much
+   */
+  public void page(
+      FetchPage asked, int maxBytes, Predicate<EntryId> counts, Consumer<StreamPage> then) {
+    rows.atBoundary(
+        () ->
+            disk.walk(
+                asked.from(),
+                asked.to(),
+                range -> StreamPage.read(range, asked, maxBytes, counts),
+                loop,
+                onceCommitted(then)));
+  }
+
+  /**
+   * Lists the first rows of a range, in order to change them. The caller closes the result.
+   *
+   * @param maxBytes about how much of the heap the list may take
+   */
+  public void watch(
+      StorageKey from,
+      StorageKey to,
+      int maxBytes,
+      Predicate<EntryId> counts,
+      Consumer<WatchedRange> then) {
+    WatchedRange watched = new WatchedRange(rows, from, to);
+    Consumer<WatchedRange.Listing> onListed =
+        listing -> {
+          watched.onListed(listing);
+          then.accept(watched);
+        };
+    rows.atBoundary(
+        () -> {
+          watched.watch();
+          disk.walk(
+              from, to, range -> WatchedRange.list(range, to, maxBytes, counts), loop, onListed);
+        });
   }
 
   /** A peer must not rely on what a crash could still undo. */

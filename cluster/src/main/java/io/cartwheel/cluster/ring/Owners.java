@@ -200,6 +200,11 @@ public final class Owners {
     return selfKeeps;
   }
 
+  /** Whether a move is bringing the keys to a node that does not own them yet. */
+  public boolean isToGet(NodeName node) {
+    return isKeeper(node) && !include(node);
+  }
+
   /** The asking node's place among the committed owners, from 0; -1 if it is not one of them. */
   public int ownPlace() {
     return ownPlace;

@@ -80,7 +80,7 @@ final class PartitionRepair {
   }
 
   private void compare(StorageKey from, StorageKey to, ScanMessages.Scanned theirs) {
-    if (theirs.until().compareTo(from) <= 0 || theirs.until().compareTo(to) > 0) {
+    if (feed.isEnded() || theirs.until().compareTo(from) <= 0 || theirs.until().compareTo(to) > 0) {
       feed.end();
       return;
     }
@@ -96,7 +96,18 @@ final class PartitionRepair {
                 ship(
                     found.rows(),
                     readTime,
-                    () -> shipLarge(found.large().iterator(), () -> walk(found.until(), to))));
+                    () ->
+                        shipLarge(
+                            found.large().iterator(), () -> goOn(found.until(), to, theirs))));
+  }
+
+  /** A new site has nothing in the range, and asking it again would double the round trips. */
+  private void goOn(StorageKey from, StorageKey to, ScanMessages.Scanned theirs) {
+    if (theirs.rows().isEmpty() && from.compareTo(theirs.until()) < 0) {
+      compare(from, to, theirs);
+    } else {
+      walk(from, to);
+    }
   }
 
   private void shipLarge(Iterator<ExchangeMessages.LargeRow> large, Runnable then) {

@@ -27,6 +27,9 @@ import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.stream.StreamMeter;
+import io.cartwheel.cluster.stream.StreamPorts;
+import io.cartwheel.cluster.stream.StreamQueue;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.Durability;
@@ -59,7 +62,19 @@ class ExchangeTest {
   private final ShardSyncState freshness = replicas.ofShard(0);
   private final Conversation conversation =
       new Conversation(
-          new RepairPorts(part, replica, replicas, shard.time.newRandom()),
+          new RepairPorts(
+              part,
+              replica,
+              replicas,
+              new StreamQueue(
+                  new StreamPorts(
+                      part,
+                      replica.rows(0),
+                      replica.ranges(0),
+                      replica.hints(0),
+                      new StreamMeter(1, shard.time, new MetricRegistry()),
+                      new StreamPorts.Settings(1 << 20, SILENCE_MILLIS, 30_000))),
+              shard.time.newRandom()),
           new RepairSettings(60_000, SILENCE_MILLIS, 30_000),
           new RepairMetrics(new MetricRegistry()),
           PEER);

@@ -158,7 +158,7 @@ class ShardSyncStateTest {
     ShardSyncState emptied = shard(true);
     assertFalse(emptied.isFilled(), "nobody knows yet what it is to hold");
     emptied.onRing();
-    assertTrue(emptied.isEmpty(SHARED));
+    assertTrue(emptied.copies().isEmpty(SHARED));
     assertFalse(emptied.isFilled());
     emptied.onExchanged(SHARED, B, emptied.generation(SHARED));
     emptied.onExchanged(SHARED, C, emptied.generation(SHARED));

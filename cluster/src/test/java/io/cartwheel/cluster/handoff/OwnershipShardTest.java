@@ -8,8 +8,8 @@ import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.kit.FakeRing;
 import io.cartwheel.cluster.kit.OneShard;
 import io.cartwheel.cluster.message.MergeMessages.Merge;
-import io.cartwheel.cluster.message.MergeMessages.Merged;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.StreamMessages.Taken;
 import io.cartwheel.cluster.replica.ReplicaPieces;
 import io.cartwheel.cluster.replica.hints.HintBudget;
 import io.cartwheel.cluster.replica.hints.Hints;
@@ -21,7 +21,6 @@ import io.cartwheel.cluster.ring.PartitionTable.Entry;
 import io.cartwheel.cluster.ring.PartitionTable.Placing;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.shard.ShardService;
-import io.cartwheel.cluster.version.Row;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -49,7 +48,7 @@ class OwnershipShardTest {
   private final OneShard shard = new OneShard(3);
   private final FakeRing ring =
       new FakeRing(SELF, new PartitionTable(List.of(OWN_STEP)), OneShard.KEYSPACES);
-  private final SortedMap<NodeName, Merge> sent = new TreeMap<>();
+  private final SortedMap<NodeName, Message.Request> sent = new TreeMap<>();
   private final Shard shared = shard.in(ring, this::send);
   private final HintBudget budget = new HintBudget(1L << 30, shard.time, new MetricRegistry());
   private final Hints hints = ReplicaPieces.hints(shard, shared, budget);
@@ -63,7 +62,7 @@ class OwnershipShardTest {
               (partition, step, epoch, directory, write) -> write.run()));
 
   private boolean send(int index, NodeName to, Message message) {
-    sent.put(to, (Merge) message);
+    sent.put(to, (Message.Request) message);
     return true;
   }
 
@@ -85,7 +84,7 @@ class OwnershipShardTest {
   }
 
   private void acknowledge(NodeName from) {
-    Merged stored = new Merged(sent.get(from).id(), false, true, List.of(), false, Row.EMPTY);
+    Taken stored = new Taken(sent.get(from).id());
     onLoop(() -> shared.calls().onReply(from, stored), 500);
   }
 
@@ -146,7 +145,7 @@ class OwnershipShardTest {
     storeAsOwnerThenLearn(MemberState.Status.WAITING);
 
     assertEquals(Set.of(B, C), sent.keySet());
-    sent.values().forEach(merge -> assertEquals("v", OneShard.text(merge.row())));
+    sent.values().forEach(merge -> assertEquals("v", OneShard.text(((Merge) merge).row())));
   }
 
   /** Its rows may have been deleted long ago. */

@@ -7,6 +7,7 @@ import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.kit.Wire;
 import io.cartwheel.cluster.message.ExchangeMessages;
+import io.cartwheel.cluster.message.StreamMessages;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.Copies;
 import io.cartwheel.cluster.request.Coordinator.CopiesRequest;
@@ -55,7 +56,9 @@ class CopiesTest {
     cluster.network.setWeather(
         (from, to, message, delayNanos) -> {
           boolean isLost =
-              (Wire.bringsRows(message) || message instanceof ExchangeMessages.RowsCompared)
+              (Wire.bringsRows(message)
+                      || message instanceof ExchangeMessages.RowsCompared
+                      || message instanceof StreamMessages.FetchedPage)
                   && starved.stream().anyMatch(node -> node.address().equals(to));
           return new VirtualNetwork.Passage(isLost ? List.of() : List.of(delayNanos), false);
         });

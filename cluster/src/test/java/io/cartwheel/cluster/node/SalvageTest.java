@@ -11,7 +11,7 @@ import io.cartwheel.cluster.kit.Salvages;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.membership.StartRefusedException;
 import io.cartwheel.cluster.membership.StoredRing;
-import io.cartwheel.cluster.message.ExchangeMessages;
+import io.cartwheel.cluster.message.StreamMessages.FetchPage;
 import io.cartwheel.cluster.node.SimulatedCluster.Machine;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.ring.Keyspaces;
@@ -62,8 +62,8 @@ class SalvageTest {
     Set<Integer> refilled = new TreeSet<>();
     cluster.onMessage =
         message -> {
-          if (message instanceof ExchangeMessages.CompareRows rows && rows.full()) {
-            refilled.add(rows.partition());
+          if (message instanceof FetchPage fetch) {
+            refilled.add(fetch.partition());
           }
         };
 

@@ -32,6 +32,8 @@ final class StallingEngine implements StorageEngine {
   /** Whether walks over rows find the engine unreachable. */
   volatile boolean refusesWalks;
 
+  Runnable onSync = () -> {};
+
   /** How often a key has been searched for. */
   final AtomicInteger gets = new AtomicInteger();
 
@@ -112,6 +114,7 @@ final class StallingEngine implements StorageEngine {
 
   @Override
   public void sync() {
+    onSync.run();
     isDirty = false;
     engine.sync();
   }

@@ -74,6 +74,9 @@ enum Fault {
   LEFT,
   /** The others are told to do without a dead node, whose disk is lost. */
   REMOVED,
+  /** A fault is aimed at the sender or the receiver of a stream's page. */
+  STREAM_HIT,
+
   /** A write is decided more than once. */
   RETRIED,
   /** A write that overwrites elements takes effect more than once. */

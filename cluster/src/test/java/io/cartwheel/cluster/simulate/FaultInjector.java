@@ -4,6 +4,7 @@ import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.membership.StartRefusedException;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.StreamMessages;
 import io.cartwheel.cluster.message.TransactionMessages;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -61,6 +62,8 @@ final class FaultInjector {
   private static final int COMMITS_ONE_IN = 6;
   private static final int REQUESTS_ONE_IN = 40;
   private static final int SUMMARIES_ONE_IN = 6;
+  private static final int PAGES_ONE_IN = 6;
+  private static final int MAX_STREAMS_HIT = 2;
 
   private final Plan plan;
   private final SimulatedTime time;
@@ -80,6 +83,7 @@ final class FaultInjector {
 
   private boolean storm;
   private int aimed;
+  private int streamsHit;
   private long summaryNanos;
   private boolean ended;
 
@@ -175,6 +179,7 @@ final class FaultInjector {
     season++;
     storm = true;
     aimed = 0;
+    streamsHit = 0;
     network.setWeather(weather);
     int present = season;
     if (plan.has(Fault.HELD_TURN)) {
@@ -291,6 +296,24 @@ final class FaultInjector {
         random.nextLong(random.nextBoolean() ? 1 : 3 * MILLI),
         () -> ifIn(present, () -> strike(fault, target, present)));
     return true;
+  }
+
+  /** So does a stream of pages, here, and so some of its messages attract a fault too. */
+  void onStreamed(Message message, Machine from, Machine to) {
+    boolean hasRows = message instanceof StreamMessages.FetchedPage page && !page.rows().isEmpty();
+    if (!storm || lasting.isEmpty() || !(hasRows || message instanceof StreamMessages.Taken)) {
+      return;
+    }
+    Machine target = random.nextBoolean() ? to : from;
+    if (streamsHit < MAX_STREAMS_HIT && mayFail(target) && random.nextInt(PAGES_ONE_IN) == 0) {
+      streamsHit++;
+      counts.add(Fault.STREAM_HIT);
+      int present = season;
+      Fault fault = lasting.get(random.nextInt(lasting.size()));
+      // Some come before the message has arrived, and some after the cursor has been stored.
+      long delayNanos = random.nextLong(random.nextBoolean() ? 3 * MILLI : 300 * MILLI);
+      time.after(delayNanos, () -> ifIn(present, () -> strike(fault, target, present)));
+    }
   }
 
   /** Storing or removing the summaries takes moments, so some of those writes attract a crash. */

@@ -332,10 +332,12 @@ final class Machine {
 
   private NodeSettings.Repair repair() {
     return new NodeSettings.Repair(
-        around.plan.bounds().hintsMaxBytes(),
-        around.plan.bounds().hintsMaxAgeMillis(),
-        around.plan.antiEntropyIntervalMillis(),
-        around.plan.reapFloorMillis());
+            around.plan.bounds().hintsMaxBytes(),
+            around.plan.bounds().hintsMaxAgeMillis(),
+            around.plan.antiEntropyIntervalMillis(),
+            around.plan.reapFloorMillis())
+        // From one row in a page to all, so that faults find streams half done.
+        .withPageBytes(64 << (3 * Math.floorMod(around.plan.seed() + index, 4)));
   }
 
   /** A commit or a sync keeps the loop that asked for it waiting; others go on. */

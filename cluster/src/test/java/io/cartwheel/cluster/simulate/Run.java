@@ -5,6 +5,7 @@ import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.kit.Wire;
 import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.StreamMessages;
 import io.cartwheel.cluster.node.NodeProbe;
 import io.cartwheel.cluster.replica.RowProbe;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
@@ -88,7 +89,7 @@ final class Run implements Disks {
     this.counters = new CounterWorkload(this, time);
     this.transactionOracle = new TransactionOracle(plan, oracle.excuses());
     this.transactions = new TransactionWorkload(this, time, transactionOracle);
-    this.observer = plan.collections() ? this::onSent : oracle.merges();
+    this.observer = this::onSent;
     network.observe(observer);
     List<String> seeds = new ArrayList<>();
     for (int i = 0; i < plan.nodes(); i++) {
@@ -458,7 +459,13 @@ final class Run implements Disks {
   }
 
   private void onSent(NodeName from, NodeName to, Message message, boolean arrives) {
-    if (plan.transactions()) {
+    if (message instanceof StreamMessages.FetchedPage || message instanceof StreamMessages.Taken) {
+      faults.onStreamed(
+          message, machines.get(ObservedRing.number(from)), machines.get(ObservedRing.number(to)));
+    }
+    if (!plan.collections()) {
+      oracle.merges().onSent(from, to, message, arrives);
+    } else if (plan.transactions()) {
       if (faults.mayStrikeAt(
           message,
           machines.get(ObservedRing.number(from)),

@@ -268,7 +268,7 @@ class GrowthTest {
         .sum();
   }
 
-  private static String name(TestNode node) {
+  static String name(TestNode node) {
     return "127.0.0.1:" + node.port();
   }
 

@@ -105,7 +105,7 @@ class LargeNodeTest {
         });
   }
 
-  private static long figure(TestNode node, String name) throws IOException {
+  static long figure(TestNode node, String name) throws IOException {
     try (RawClient client = node.connect(60_000)) {
       return RawClient.text(client.call("INFO", "ring"))
           .lines()

@@ -15,7 +15,6 @@ import java.util.Stack;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IParameterConsumer;
@@ -31,11 +30,10 @@ import picocli.CommandLine.Spec;
     name = "ring",
     description = {"Show or change the ring.", NodeOptions.PASSWORD_HELP})
 final class RingCommand implements Callable<Integer> {
-  private static final int BAR_SIGNS = 30;
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  /** The last line of {@code RING TRANSFERS} once all has moved. */
-  private static final String ENDED = "partitions-to-move=0 nodes-to-leave=0";
+  /** While the same partitions are moving, their bytes are shown this often. */
+  private static final long SHOW_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /** A refusal of OKTOSTOP that only a change of the cluster ends, when none is under way. */
   private static final Pattern NEVER_SAFE =
@@ -148,40 +146,14 @@ final class RingCommand implements Callable<Integer> {
       return ConfigValueFactory.fromAnyRef(pairs).render(ConfigRenderOptions.concise());
     }
     if (isStatus) {
-      String left = left(client);
-      return RingStatus.text(pairs, left.equals(ENDED) ? "nothing moves" : bar(left));
+      Moves moves = moves(client);
+      return RingStatus.text(pairs, moves.haveEnded() ? "nothing moves" : moves.text());
     }
     return TextTable.ofPairs(answer.lines().toList(), pairs);
   }
 
-  /** What is left as a bar that fills up, where that is known. */
-  static String bar(String left) {
-    long moved = number(left, "copies-moved");
-    long toMove = number(left, "copies-left");
-    if (toMove <= 0) {
-      return left;
-    }
-    long full = BAR_SIGNS * moved / (moved + toMove);
-    long seconds = number(left, "seconds-left");
-    return "["
-        + "#".repeat((int) full)
-        + "-".repeat((int) (BAR_SIGNS - full))
-        + "] "
-        + moved
-        + " of "
-        + (moved + toMove)
-        + " copies of partitions have moved"
-        + (seconds < 0 ? "" : ", about " + seconds + " s left");
-  }
-
-  private static long number(String line, String name) {
-    Matcher found = Pattern.compile("\\b" + name + "=(\\d+)").matcher(line);
-    return found.find() ? Long.parseLong(found.group(1)) : -1;
-  }
-
-  /** What is left to move, as {@code RING TRANSFERS} sums it up. */
-  private static String left(NodeClient client) throws IOException {
-    return lastLine(client.text("RING", "TRANSFERS"));
+  private static Moves moves(NodeClient client) throws IOException {
+    return Moves.of(client.text("RING", "TRANSFERS"));
   }
 
   /** Asks again while waiting can help, and shows each new reason. */
@@ -230,19 +202,20 @@ final class RingCommand implements Callable<Integer> {
   }
 
   private static void awaitMoves(NodeClient client) throws IOException {
-    String before = "";
-    while (true) {
-      String left = left(client);
-      // A line for each copy that has moved, not for each second.
-      String news = left.replaceAll(" seconds.*", "");
-      if (!news.equals(before)) {
-        System.err.println(bar(left));
-      }
-      if (left.equals(ENDED)) {
-        return;
-      }
-      before = news;
+    Moves shown = moves(client);
+    long shownNanos = System.nanoTime();
+    System.err.println(shown.text());
+    // A new owner's heartbeat tells of its refill a moment after the ring has changed.
+    for (int endedPolls = shown.haveEnded() ? 2 : 0; endedPolls < 2; ) {
       LockSupport.parkNanos(POLL_NANOS);
+      Moves now = moves(client);
+      endedPolls = now.haveEnded() ? endedPolls + 1 : 0;
+      boolean isDue = !now.haveEnded() && System.nanoTime() - shownNanos >= SHOW_NANOS;
+      if (endedPolls != 1 && (isDue || !now.stage().equals(shown.stage()))) {
+        System.err.println(now.text());
+        shown = now;
+        shownNanos = System.nanoTime();
+      }
     }
   }
 }

@@ -5,8 +5,10 @@ import io.cartwheel.cluster.node.KeyspaceAdmin;
 import io.cartwheel.cluster.node.RingAdmin;
 import io.cartwheel.cluster.node.SnapshotAdmin;
 import io.cartwheel.cluster.node.UpgradeAdmin;
+import io.cartwheel.cluster.ring.Intake;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.MemberState;
+import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.Planner;
@@ -73,6 +75,11 @@ public final class FixedAdmin implements RingAdmin {
   @Override
   public Progress progress() {
     return new Progress(0, 0, 0);
+  }
+
+  @Override
+  public Intake intakeOf(NodeName member) {
+    return Intake.NONE;
   }
 
   @Override

@@ -163,10 +163,12 @@ final class SimulatedNode {
         };
     repair =
         new NodeSettings.Repair(
-            REPAIR.hintsMaxBytes(),
-            REPAIR.hintsMaxAgeMillis(),
-            REPAIR.antiEntropyIntervalMillis(),
-            PURGE_MILLIS);
+                REPAIR.hintsMaxBytes(),
+                REPAIR.hintsMaxAgeMillis(),
+                REPAIR.antiEntropyIntervalMillis(),
+                PURGE_MILLIS)
+            // So that pages end within collections.
+            .withPageBytes(1 << 10);
     nodeLimits = new NodeSettings.Limits(16 << 20, 2, 100, PURGE_MILLIS, 1_000, 64L << 20);
   }
 

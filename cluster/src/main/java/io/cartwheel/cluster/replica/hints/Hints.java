@@ -92,6 +92,11 @@ public final class Hints implements RowStore.Listener {
     return move != null && id.partition(partitions) == move.partition();
   }
 
+  /** Whether this node is giving this partition to this taker. */
+  public boolean isDeparting(int partition, NodeName taker) {
+    return move != null && move.partition() == partition && move.taker().equals(taker);
+  }
+
   /** Whether a partition is being given to this node. */
   public boolean isDepartingTo(NodeName target) {
     return move != null && move.taker().equals(target);

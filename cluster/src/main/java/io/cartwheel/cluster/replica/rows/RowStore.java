@@ -169,6 +169,11 @@ public final class RowStore {
     listeners.add(listener);
   }
 
+  /** Undoes {@link #listen}; not from within a listener. */
+  public void stopListening(Listener listener) {
+    listeners.remove(listener);
+  }
+
   /**
    * Asks {@code whoIsAbsent} before it asks the engine: it is true only for an id that certainly
    * has no row.

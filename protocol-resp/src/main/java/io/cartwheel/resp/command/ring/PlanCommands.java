@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.cartwheel.cluster.node.RingAdmin;
 import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.ring.Consistency;
+import io.cartwheel.cluster.ring.Intake;
 import io.cartwheel.cluster.ring.Load;
 import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.MemberState.Status;
@@ -308,6 +309,7 @@ public final class PlanCommands {
             .end();
       }
     }
+    intakes(call, text);
     long leaving =
         admin(call).seats().stream().filter(state -> state.status() == Status.LEAVING).count();
     Line sum = new Line(text).pair("partitions-to-move", left).pair("nodes-to-leave", leaving);
@@ -322,6 +324,26 @@ public final class PlanCommands {
     }
     sum.end();
     return new Reply.Verbatim(text.toString());
+  }
+
+  /** A line for each node that is fetching partitions, in a move or a refill. */
+  private static void intakes(Call call, StringBuilder text) throws ReplyException {
+    for (RingView.Peer peer : call.services().ring().members()) {
+      Intake intake = admin(call).intakeOf(peer.member().name());
+      if (peer.reachable() && intake.partitionsLeft() > 0) {
+        Line line =
+            new Line(text)
+                .pair("fetching", peer.member().name())
+                .pair("partitions-left", intake.partitionsLeft())
+                .pair("bytes", intake.bytes())
+                .pair("bytes-left", intake.bytesLeft())
+                .pair("bytes-per-second", intake.bytesPerSecond());
+        if (intake.secondsLeft() >= 0) {
+          line.pair("seconds-left", intake.secondsLeft());
+        }
+        line.end();
+      }
+    }
   }
 
   private static Plan say(Call call, List<MemberState> words) throws ReplyException {

@@ -1,0 +1,78 @@
+package io.cartwheel.cluster.replica;
+
+import com.dynatrace.hash4j.hashing.Hashing;
+import io.cartwheel.cluster.message.ExchangeMessages.LargeRow;
+import io.cartwheel.cluster.message.KeyedRow;
+import io.cartwheel.cluster.message.StreamMessages.FetchPage;
+import io.cartwheel.cluster.replica.rows.disk.Disk;
+import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.StorageKey;
+import io.cartwheel.cluster.version.ByteWriter;
+import io.cartwheel.cluster.version.Row;
+import io.cartwheel.cluster.version.RowCodec;
+import io.cartwheel.storage.StorageIterator;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * The first rows of a range that a peer lacks, going by its fingerprints.
+ *
+ * @param large further ones, each of more than {@link RowComparison#LARGE_BYTES}
+ * @param until everything before this place was looked at
+ * @param coveredBytes the size of all rows up to there that count
+ */
+public record StreamPage(
+    List<KeyedRow> rows, List<LargeRow> large, StorageKey until, long coveredBytes) {
+  /** A smaller row counts as this much, for what its objects take on the heap. */
+  public static final int LEAST_ROW_BYTES = 128;
+
+  /** A walk ends after it has passed over so many times the bytes of a page. */
+  static final int WALKED_PER_PAGE = 8;
+
+  /** Equal for rows with the same versions. Nodes compare it, so it is part of the protocol. */
+  static long fingerprint(EntryId id, Row row, ByteWriter scratch) {
+    scratch.clear();
+    RowCodec.write(scratch.writeLong(id.hash()), row.versionsOnly());
+    return Hashing.xxh3_64().hashBytesToLong(scratch.buffer(), 0, scratch.size());
+  }
+
+  static StreamPage read(
+      StorageIterator range, FetchPage asked, int maxBytes, Predicate<EntryId> counts) {
+    long[] held = asked.held().stream().mapToLong(Long::longValue).sorted().toArray();
+    ByteWriter scratch = new ByteWriter();
+    List<KeyedRow> rows = new ArrayList<>();
+    List<LargeRow> large = new ArrayList<>();
+    long pageBytes = 0;
+    long coveredBytes = 0;
+    // Twice the asker's limit, so that a range which it holds already takes one request.
+    long walkableBytes = 2L * WALKED_PER_PAGE * maxBytes;
+    while (range.next()) {
+      byte[] key = range.key();
+      if (pageBytes >= maxBytes || walkableBytes <= 0) {
+        return new StreamPage(rows, large, new StorageKey(key), coveredBytes);
+      }
+      byte[] value = range.value();
+      walkableBytes -= key.length + value.length;
+      EntryId id = Disk.entryAt(key);
+      Row row = counts.test(id) ? Disk.decode(value).row() : Row.EMPTY;
+      if (row.isEmpty()) {
+        continue;
+      }
+      long size = KeyedRow.sizeOf(id, row);
+      coveredBytes += size;
+      if (held.length > 0 && Arrays.binarySearch(held, fingerprint(id, row, scratch)) >= 0) {
+        continue;
+      }
+      if (size > RowComparison.LARGE_BYTES) {
+        large.add(new LargeRow(id, size));
+        pageBytes += LEAST_ROW_BYTES + key.length;
+      } else {
+        rows.add(new KeyedRow(id, row));
+        pageBytes += Math.max(LEAST_ROW_BYTES, size);
+      }
+    }
+    return new StreamPage(rows, large, asked.to(), coveredBytes);
+  }
+}

@@ -1,0 +1,94 @@
+package io.cartwheel.cluster.stream;
+
+import io.cartwheel.cluster.ring.StorageKey;
+
+/**
+ * How far the streams of one partition from one source have come. All pages before its place are
+ * committed here, but may not be on the disk yet. On the shard's loop only.
+ */
+public final class Cursor {
+  /** Pages shrink to a 32nd at most. */
+  private static final int MAX_HALVINGS = 5;
+
+  private final StorageKey start;
+  private final StorageKey end;
+  private StorageKey place;
+  private boolean isCancelled;
+  private boolean lacksRow;
+  private boolean isLockedOut;
+  private int halvings;
+
+  /** At the start of the partition. */
+  public Cursor(int partition, int partitions) {
+    this.start = StorageKey.startOf(partition, partitions);
+    this.end = StorageKey.endOf(partition, partitions);
+    this.place = start;
+  }
+
+  public StorageKey place() {
+    return place;
+  }
+
+  StorageKey end() {
+    return end;
+  }
+
+  public void moveTo(StorageKey further) {
+    place = further;
+    lacksRow = false;
+  }
+
+  public boolean isAtEnd() {
+    return place.equals(end);
+  }
+
+  /** The part of the partition's positions that lies ahead, from 0 to 1. */
+  public double shareLeft() {
+    return share(place, end);
+  }
+
+  double share(StorageKey from, StorageKey to) {
+    return (positionOf(to) - positionOf(from)) / (positionOf(end) - positionOf(start));
+  }
+
+  private static double positionOf(StorageKey place) {
+    return (double) (place.position() >>> 1);
+  }
+
+  /** The pages so far no longer count; a stream that uses the cursor ends. */
+  public void cancel() {
+    isCancelled = true;
+  }
+
+  public boolean isCancelled() {
+    return isCancelled;
+  }
+
+  /** A large row at its place has not come. */
+  void onRowMissing() {
+    lacksRow = true;
+  }
+
+  /** Whether a lock at the source keeps a stream from starting. */
+  public void setLockedOut(boolean now) {
+    isLockedOut = now;
+  }
+
+  /** Whether it may not move for long, although the source answers. */
+  public boolean isStuck() {
+    return lacksRow || isLockedOut;
+  }
+
+  /** The size of the next page: smaller after timeouts, so that a slow link gets some through. */
+  int pageBytes(int maxBytes) {
+    return Math.max(1, maxBytes >> halvings);
+  }
+
+  void onPageLate() {
+    halvings = Math.min(MAX_HALVINGS, halvings + 1);
+  }
+
+  void onPageEarly() {
+    halvings = Math.max(0, halvings - 1);
+  }
+}

@@ -1,0 +1,77 @@
+package io.cartwheel.cluster.stream;
+
+import io.cartwheel.cluster.environment.Backoff;
+import io.cartwheel.cluster.message.ExchangeMessages.LargeRow;
+import io.cartwheel.cluster.message.KeyedRow;
+import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.ReadMessages.ReadRow;
+import io.cartwheel.cluster.message.ReadMessages.RowRead;
+import io.cartwheel.cluster.shard.LargeTransfers;
+import io.cartwheel.cluster.version.Row;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * Reads the rows that were too large for their page, one at a time. A row for which either node
+ * lacks the memory is tried a few times, and then left to the next stream.
+ *
+ * @param goesOn whether the stream still runs
+ */
+record LargeRows(
+    StreamPorts ports,
+    StreamSource source,
+    SourceCalls calls,
+    BooleanSupplier goesOn,
+    Consumer<List<KeyedRow>> onStored) {
+  private static final int RETRIES = 3;
+  private static final long FIRST_PAUSE_MILLIS = 100;
+  private static final long MAX_PAUSE_MILLIS = 800;
+
+  /**
+   * @param done told whether all have been stored
+   */
+  void fetch(List<LargeRow> rows, Consumer<Boolean> done) {
+    LargeTransfers queue =
+        new LargeTransfers(
+            ports.shard().loop(), new Backoff(FIRST_PAUSE_MILLIS, MAX_PAUSE_MILLIS), RETRIES);
+    rows.forEach(row -> queue.add(row.entry(), attempt -> read(attempt, row.bytes())));
+    queue.run(() -> done.accept(!queue.hasDropped()));
+  }
+
+  private void read(LargeTransfers.Attempt attempt, long bytes) {
+    if (!goesOn.getAsBoolean()) {
+      attempt.drop();
+      return;
+    }
+    long askedMillis = ports.shard().hybrid().nowMillis();
+    calls.ask(
+        id -> new ReadRow(id, source.partition(), source.epoch(), attempt.entry(), false, true),
+        bytes,
+        reply -> {
+          if (reply instanceof RowRead read
+              && read.row().isWhole()
+              && ports.isRecent(askedMillis)) {
+            store(attempt, read.row());
+          } else if (reply instanceof Message.Overloaded) {
+            attempt.fail();
+          } else {
+            attempt.drop();
+          }
+        });
+  }
+
+  private void store(LargeTransfers.Attempt attempt, Row row) {
+    List<KeyedRow> stored = List.of(new KeyedRow(attempt.entry(), row));
+    ports
+        .rows()
+        .update(
+            List.of(attempt.entry()),
+            ours -> List.of(ours.get(0).merge(row)),
+            ports.durabilityOf(stored),
+            () -> {
+              onStored.accept(stored);
+              attempt.succeed();
+            });
+  }
+}

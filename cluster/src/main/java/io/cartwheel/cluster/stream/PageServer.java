@@ -1,0 +1,129 @@
+package io.cartwheel.cluster.stream;
+
+import io.cartwheel.cluster.message.ExchangeMessages.LargeRow;
+import io.cartwheel.cluster.message.KeyedRow;
+import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.StreamMessages.FetchPage;
+import io.cartwheel.cluster.message.StreamMessages.FetchedPage;
+import io.cartwheel.cluster.replica.StreamPage;
+import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.StorageKey;
+import io.cartwheel.cluster.shard.Shard;
+import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.Set;
+
+/** Answers the peers that fetch pages. On the shard's loop only. */
+final class PageServer {
+  /** How many pages are read, or wait out a pause, at the same time. */
+  private static final int MAX_PAGES = 4;
+
+  /** Peers' requests beyond these are refused; they hold fingerprints, and no rows. */
+  private static final int MAX_WAITING = 16;
+
+  private final StreamPorts ports;
+  private final Shard shard;
+  private final Refills refills;
+  private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
+  private int pages;
+
+  PageServer(StreamPorts ports, Refills refills) {
+    this.refills = refills;
+    this.ports = ports;
+    this.shard = ports.shard();
+  }
+
+  void onFetch(NodeName from, FetchPage asked) {
+    Message refusal = shard.ring().refusal(from, asked);
+    if (refusal != null) {
+      shard.send(from, refusal);
+    } else if (!isValid(from, asked)) {
+      shard.send(from, new Message.NotServing(asked.id(), asked.partition()));
+    } else if (pages < MAX_PAGES) {
+      read(from, asked);
+    } else if (waiting.size() < MAX_WAITING) {
+      waiting.add(() -> onFetch(from, asked));
+    } else {
+      shard.send(from, new Message.Overloaded(asked.id()));
+    }
+  }
+
+  private boolean isValid(NodeName from, FetchPage asked) {
+    int partition = asked.partition();
+    int partitions = shard.ring().requireTable().partitions();
+    return (asked.isMove()
+            ? ports.hints().isDeparting(partition, from)
+            : shard.ring().owners(partition).leastCopiesWith(from) > 0)
+        && asked.maxBytes() > 0
+        && asked.from().compareTo(StorageKey.startOf(partition, partitions)) >= 0
+        && asked.from().compareTo(asked.to()) < 0
+        && asked.to().compareTo(StorageKey.endOf(partition, partitions)) <= 0;
+  }
+
+  private void read(NodeName from, FetchPage asked) {
+    pages++;
+    shard.admission().onWork();
+    long readTime = shard.hybrid().now();
+    boolean isEmpty = refills.isEmpty(asked.partition());
+    long begunNanos = shard.clock().monotonicNanos();
+    ports
+        .ranges()
+        .page(
+            asked,
+            Math.min(asked.maxBytes(), ports.settings().pageBytes()),
+            ports.rowsOf(asked.partition(), asked.isMove(), from, from),
+            page -> {
+              hintWhatIsKeptForOthers(from, asked, page);
+              long pauseMillis =
+                  shard.admission().pauseMillisAfter(shard.clock().monotonicNanos() - begunNanos);
+              shard
+                  .loop()
+                  .schedule(
+                      Math.min(pauseMillis, ports.settings().silenceMillis() / 4),
+                      () ->
+                          send(
+                              from,
+                              new FetchedPage(
+                                  asked.id(),
+                                  readTime,
+                                  page.until(),
+                                  page.rows(),
+                                  page.large(),
+                                  page.coveredBytes(),
+                                  isEmpty)));
+            });
+  }
+
+  /**
+   * If the giver simply let go of a row that the taker also keeps for a third node, one copy would
+   * count for two nodes. The delivery of a hint sees to that.
+   */
+  private void hintWhatIsKeptForOthers(NodeName taker, FetchPage asked, StreamPage page) {
+    if (asked.keptForOthers().isEmpty() || !ports.hints().isDeparting(asked.partition(), taker)) {
+      return;
+    }
+    Set<EntryId> kept = new HashSet<>(asked.keptForOthers());
+    for (KeyedRow row : page.rows()) {
+      if (kept.contains(row.entry())) {
+        ports.hints().keep(taker, row.entry(), row.row());
+      }
+    }
+    for (LargeRow row : page.large()) {
+      if (kept.contains(row.entry())) {
+        // The taker's own read of the row queues behind this one.
+        ports
+            .rows()
+            .read(row.entry(), stored -> ports.hints().keep(taker, row.entry(), stored.row()));
+      }
+    }
+  }
+
+  private void send(NodeName to, FetchedPage page) {
+    shard.send(to, page);
+    pages--;
+    while (pages < MAX_PAGES && !waiting.isEmpty()) {
+      waiting.remove().run();
+    }
+  }
+}

@@ -1,0 +1,265 @@
+package io.cartwheel.cluster.stream;
+
+import io.cartwheel.cluster.message.KeyedRow;
+import io.cartwheel.cluster.message.StreamMessages.FetchPage;
+import io.cartwheel.cluster.message.StreamMessages.FetchedPage;
+import io.cartwheel.cluster.replica.StreamPage;
+import io.cartwheel.cluster.replica.WatchedRange;
+import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.StorageKey;
+import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.version.HybridClock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Fetches a partition's rows from one source, from a cursor to the end. For each page it lists this
+ * node's rows ahead, asks for the others, merges them in slices, reads the large ones, and moves
+ * the cursor. It ends at the first failure; the next stream with the same cursor goes on from
+ * there. On the shard's loop only.
+ */
+public final class PageStream {
+  /** A slice is one commit, and clients get their turn between two. */
+  private static final int SLICE_ROWS = 256;
+
+  private static final int SLICE_BYTES = 256 << 10;
+
+  /** How it has ended. */
+  public enum End {
+    /** The cursor is at the end. */
+    COMPLETE,
+    /** It was refused or cancelled, or a large row has not come. */
+    PARTLY,
+    /** The source is gone or silent. */
+    FAILED
+  }
+
+  /** Who has asked for a stream. */
+  public interface Caller {
+    /** If not, the stream ends at its next step. */
+    default boolean isWaiting() {
+      return true;
+    }
+
+    /** So many rows have been stored. */
+    default void onStored(int rows, long bytes) {}
+
+    /** A page comes from a replica that has yet to get all rows itself. */
+    default void onEmptySource() {}
+
+    /** Called once. */
+    void onEnded(End end);
+  }
+
+  private final StreamPorts ports;
+  private final Shard shard;
+  private final StreamSource source;
+  private final Cursor cursor;
+  private final Caller caller;
+  private final SourceCalls calls;
+
+  /** Ahead of the cursor once a large row is missing, so that it holds up no other row. */
+  private StorageKey next;
+
+  /** How much of this node's rows the next request may list. */
+  private int listBytes;
+
+  private @Nullable WatchedRange own;
+  private long coveredBytes;
+  private boolean isEnded;
+  private Runnable afterEnd = () -> {};
+
+  PageStream(StreamPorts ports, StreamSource source, Cursor cursor, Caller caller) {
+    this.ports = ports;
+    this.shard = ports.shard();
+    this.source = source;
+    this.cursor = cursor;
+    this.caller = caller;
+    this.calls = new SourceCalls(ports, source.node());
+    this.next = cursor.place();
+    this.listBytes = ports.settings().pageBytes();
+  }
+
+  int partition() {
+    return source.partition();
+  }
+
+  /** Whether it has come to the end, and has passed fewer bytes of the source's rows. */
+  boolean isShorterThan(long bytes) {
+    return cursor.isAtEnd() && coveredBytes < bytes;
+  }
+
+  void start(Runnable whenEnded) {
+    afterEnd = whenEnded;
+    next = cursor.place();
+    nextPage();
+  }
+
+  /** Ends the stream unless it may go on. */
+  private boolean goesOn() {
+    if (cursor.isCancelled()
+        || !caller.isWaiting()
+        || ports.ring().epochOf(source.partition()) != source.epoch()
+        || ports.ring().isDiskLow(shard.self())) {
+      end(End.PARTLY);
+    }
+    return !isEnded;
+  }
+
+  private void nextPage() {
+    if (!goesOn()) {
+      return;
+    }
+    if (next.equals(cursor.end())) {
+      end(cursor.isAtEnd() ? End.COMPLETE : End.PARTLY);
+      return;
+    }
+    Predicate<EntryId> counts =
+        ports.rowsOf(source.partition(), source.isMove(), shard.self(), source.node());
+    int maxBytes = Math.min(listBytes, cursor.pageBytes(ports.settings().pageBytes()));
+    ports.ranges().watch(next, cursor.end(), maxBytes, counts, range -> fetch(range, counts));
+  }
+
+  private void fetch(WatchedRange range, Predicate<EntryId> counts) {
+    own = range;
+    if (!goesOn()) {
+      return;
+    }
+    List<Long> held = new ArrayList<>();
+    List<EntryId> keptForOthers = new ArrayList<>();
+    for (WatchedRange.Listed row : range.rows()) {
+      if (source.isMove() && ports.hints().table().isHeld(row.id())) {
+        keptForOthers.add(row.id());
+      } else {
+        held.add(row.fingerprint());
+      }
+    }
+    int maxBytes = cursor.pageBytes(ports.settings().pageBytes());
+    long askedNanos = shard.clock().monotonicNanos();
+    calls.ask(
+        id ->
+            new FetchPage(
+                id,
+                source.partition(),
+                source.epoch(),
+                source.isMove(),
+                next,
+                range.until(),
+                maxBytes,
+                held,
+                keptForOthers),
+        maxBytes,
+        reply -> {
+          if (reply == null) {
+            cursor.onPageLate();
+            end(End.FAILED);
+          } else if (reply instanceof FetchedPage page && isValid(page, range, counts)) {
+            onPage(page, range, askedNanos);
+          } else {
+            end(End.PARTLY);
+          }
+        });
+  }
+
+  /** While keyspaces change, the two nodes may differ for a moment in which rows count. */
+  private boolean isValid(FetchedPage page, WatchedRange range, Predicate<EntryId> counts) {
+    Predicate<EntryId> belongs = id -> range.includes(id) && counts.test(id);
+    return page.until().compareTo(next) > 0
+        && page.until().compareTo(range.until()) <= 0
+        && page.rows().stream().allMatch(row -> row.row().isWhole() && belongs.test(row.entry()))
+        && page.large().stream().allMatch(row -> belongs.test(row.entry()));
+  }
+
+  private void onPage(FetchedPage page, WatchedRange range, long askedNanos) {
+    long tookMillis = TimeUnit.NANOSECONDS.toMillis(shard.clock().monotonicNanos() - askedNanos);
+    if (tookMillis < ports.settings().silenceMillis() / 4) {
+      cursor.onPageEarly();
+    }
+    if (page.isFromEmpty()) {
+      caller.onEmptySource();
+    }
+    // Fingerprints beyond the page's end were sent in vain: list twice as many as were of use.
+    long used = range.rows().stream().takeWhile(row -> page.until().isAfter(row.id())).count();
+    long maxBytes = ports.settings().pageBytes();
+    long enough =
+        page.until().equals(range.until()) ? 4L * listBytes : 2 * used * StreamPage.LEAST_ROW_BYTES;
+    listBytes = (int) Math.min(maxBytes, Math.max(1 + maxBytes / 64, enough));
+    store(page, range, 0);
+  }
+
+  private void store(FetchedPage page, WatchedRange range, int from) {
+    if (!goesOn()) {
+      return;
+    }
+    if (from == page.rows().size()) {
+      range.close();
+      new LargeRows(ports, source, calls, this::goesOn, this::onStored)
+          .fetch(page.large(), areAll -> onPageStored(page, areAll));
+      return;
+    }
+    if (!ports.isRecent(HybridClock.millisOf(page.readTime()))) {
+      cursor.onPageLate();
+      end(End.PARTLY);
+      return;
+    }
+    int to = from;
+    for (long bytes = 0;
+        to < page.rows().size() && to - from < SLICE_ROWS && bytes < SLICE_BYTES; ) {
+      bytes += page.rows().get(to++).sizeBytes();
+    }
+    List<KeyedRow> slice = page.rows().subList(from, to);
+    shard.admission().onWork();
+    range.merge(
+        slice,
+        ports.durabilityOf(slice),
+        () -> {
+          onStored(slice);
+          afterPause(slice.size(), () -> store(page, range, from + slice.size()));
+        });
+  }
+
+  private void onStored(List<KeyedRow> rows) {
+    long bytes = rows.stream().mapToLong(KeyedRow::sizeBytes).sum();
+    ports.meter().onStored(rows.size(), bytes);
+    caller.onStored(rows.size(), bytes);
+  }
+
+  private void onPageStored(FetchedPage page, boolean isWhole) {
+    if (isEnded) {
+      return;
+    }
+    coveredBytes += page.coveredBytes();
+    ports.meter().onPage(page.coveredBytes(), cursor.share(next, page.until()));
+    if (isWhole && next.equals(cursor.place())) {
+      cursor.moveTo(page.until());
+    } else {
+      cursor.onRowMissing();
+    }
+    next = page.until();
+    nextPage();
+  }
+
+  private void afterPause(int rows, Runnable task) {
+    long pauseMillis = (long) shard.admission().pauseMillis() * rows / SLICE_ROWS;
+    if (pauseMillis == 0) {
+      shard.loop().execute(task);
+    } else {
+      shard.loop().schedule(pauseMillis, task);
+    }
+  }
+
+  private void end(End how) {
+    if (isEnded) {
+      return;
+    }
+    isEnded = true;
+    if (own != null) {
+      own.close();
+    }
+    caller.onEnded(how);
+    afterEnd.run();
+  }
+}

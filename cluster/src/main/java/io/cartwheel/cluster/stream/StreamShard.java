@@ -1,0 +1,81 @@
+package io.cartwheel.cluster.stream;
+
+import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.StreamMessages.FetchPage;
+import io.cartwheel.cluster.message.StreamMessages.TakePartition;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.Owners;
+import io.cartwheel.cluster.ring.PartitionTable;
+import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.shard.ShardService;
+
+/**
+ * A shard's part in streams: it serves pages, takes the partitions that it is given, and tells the
+ * node's meter how much is left. On the shard's loop only.
+ */
+public final class StreamShard implements ShardService {
+  private static final int LOOK_MILLIS = 250;
+
+  private final StreamPorts ports;
+  private final Shard shard;
+  private final Refills refills;
+  private final StreamQueue queue;
+  private final PageServer server;
+  private final IncomingMoves moves;
+
+  public StreamShard(StreamPorts ports, Refills refills) {
+    this.ports = ports;
+    this.shard = ports.shard();
+    this.refills = refills;
+    this.queue = new StreamQueue(ports);
+    this.server = new PageServer(ports, refills);
+    this.moves = new IncomingMoves(ports, queue, refills);
+  }
+
+  public StreamQueue queue() {
+    return queue;
+  }
+
+  @Override
+  public void start() {
+    look();
+  }
+
+  @Override
+  public void onRing() {
+    measure();
+  }
+
+  @Override
+  public boolean onMessage(NodeName from, Message message) {
+    if (message instanceof FetchPage asked) {
+      server.onFetch(from, asked);
+    } else if (message instanceof TakePartition asked) {
+      moves.onTake(from, asked);
+    } else {
+      return false;
+    }
+    return true;
+  }
+
+  private void look() {
+    moves.forgetAbandoned();
+    measure();
+    shard.loop().schedule(LOOK_MILLIS, this::look);
+  }
+
+  private void measure() {
+    PartitionTable table = shard.ring().table();
+    int partitions = 0;
+    double shares = 0;
+    for (int place = 0; table != null && place < shard.share().size(table.partitions()); place++) {
+      int partition = shard.share().partitionAt(place);
+      Owners owners = shard.ring().owners(partition);
+      boolean isComing = owners.ownPlace() < 0 && owners.wanted().contains(shard.self());
+      double share = isComing ? moves.shareToFetch(partition) : refills.shareToFetch(partition);
+      partitions += isComing || share > 0 ? 1 : 0;
+      shares += share;
+    }
+    ports.meter().onLeft(shard.index(), partitions, shares);
+  }
+}

@@ -1,0 +1,20 @@
+/**
+ * Copies all rows of a partition from one node to another, in pages: for moves, replacements and
+ * refills.
+ *
+ * <p>The receiver drives a stream ({@link io.cartwheel.cluster.stream.PageStream}), and the source
+ * keeps no state ({@code PageServer}). Each request names the receiver's rows in its range by
+ * fingerprints, so no row travels twice, whoever has brought it and whoever has been killed. A
+ * {@link io.cartwheel.cluster.stream.Cursor} also spares both sides the reading. It belongs to the
+ * caller, which knows for how long the pages before it count: {@code IncomingMoves} for a move, and
+ * anti-entropy for a refill.
+ *
+ * <p>A shard holds up to four pages that it has fetched and four that it serves, and one large row
+ * for each of its streams.
+ *
+ * <p>May import {@code replica}, {@code shard} and the floors below. Start with {@code PageStream}.
+ */
+@NullMarked
+package io.cartwheel.cluster.stream;
+
+import org.jspecify.annotations.NullMarked;
