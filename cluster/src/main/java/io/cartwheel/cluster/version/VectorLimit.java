@@ -4,8 +4,8 @@ package io.cartwheel.cluster.version;
  * Keeps contexts short. Applied when a row is stored, never in a merge, which would then not be
  * associative. The entry with the oldest time goes first, because an actor minted long ago may be
  * the latest writer. Two kinds of entries stay: those of siblings that are in the row, however
- * many, and those younger than the grace, within which a replica that was away may come back.
- * Beyond {@link #HARD_FACTOR} times the limit, the grace no longer protects.
+ * many, and those whose successor is younger than the grace, within which a replica that was away
+ * may come back. Beyond {@link #HARD_FACTOR} times the limit, the grace no longer protects.
  *
  * <p>What a cut costs: a write that the cut entry covered may come back as a sibling of its
  * successor, from a replica that has missed what overwrote it. A cut never costs a value.
@@ -46,7 +46,7 @@ public final class VectorLimit {
       if (oldest < 0) {
         break;
       }
-      long ageMillis = HybridClock.millisOf(now) - HybridClock.millisOf(context.timeAt(oldest));
+      long ageMillis = HybridClock.millisOf(now) - HybridClock.millisOf(nextTime(context, oldest));
       if (ageMillis < graceMillis) {
         if (context.size() <= (long) entries * HARD_FACTOR) {
           break;
@@ -76,6 +76,21 @@ public final class VectorLimit {
               : 0;
     }
     return new VectorLimit(Math.max(entries, context.size() - old + 1), graceMillis).cut(row, now);
+  }
+
+  /**
+   * The time of the entry that follows this one, or its own if none does. A value can be old and
+   * yet have been overwritten a moment ago, so other replicas may hold it until that write is old.
+   */
+  private static long nextTime(VersionVector context, int entry) {
+    long own = context.timeAt(entry);
+    long next = Long.MAX_VALUE;
+    for (int i = 0; i < context.size(); i++) {
+      if (context.timeAt(i) > own) {
+        next = Math.min(next, context.timeAt(i));
+      }
+    }
+    return next == Long.MAX_VALUE ? own : next;
   }
 
   private static int oldestWithoutSibling(VersionVector context, Row row) {

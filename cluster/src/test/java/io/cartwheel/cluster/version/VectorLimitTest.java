@@ -43,8 +43,15 @@ class VectorLimitTest {
   }
 
   @Test
+  void oldValueThatWasJustOverwritten_doesNotReturnFromALaggingReplica() {
+    Row lagging = Row.of(at(value(dot(1, 1), "old"), HybridClock.ofMillis(NOW_MILLIS - 9_000)));
+    Row stored = cut(2, rowAgedMillis(9_000, 5)).row();
+    assertEquals(stored.siblings(), lagging.merge(stored).siblings());
+  }
+
+  @Test
   void entriesYoungerThanTheGrace_stay() {
-    VectorLimit.Cut cut = cut(1, rowAgedMillis(999, 1_000, 5));
+    VectorLimit.Cut cut = cut(1, rowAgedMillis(999, 2_000, 5, 1_000));
     assertEquals(1, cut.entries());
     assertTrue(cut.row().context().covers(dot(1, 1)));
     assertTrue(cut.row().context().covers(dot(3, 1)));
