@@ -39,7 +39,7 @@ find_user_options() { # extended regular expression
         word="${word#@}"
         read -r -d '' -a options < <(sed "s/#.*//; s/[\"']//g" "${word#-XX:VMOptionsFile=}" 2>/dev/null)
         ;;
-      *) options=("$word") ;;
+      *) options=("${word//[\"\']/}") ;;
     esac
     for option in ${options[@]+"${options[@]}"}; do
       [[ ! $option =~ ^$1 ]] || matches+=("$option")
@@ -64,16 +64,19 @@ heap_mib() {
 
 # Sets collector to the options of a server's garbage collector. docs/internals/memory.md has the reasons.
 choose_collector() {
-  local heap
+  local heap option
   heap="$(heap_mib)"
-  if [ "$heap" -lt 2048 ]; then
-    collector=(-XX:+UseParallelGC)
-  elif [[ $heap -ge 4096 && $(major_in "$java_version") -ge 25 ]]; then
-    collector=(-XX:+UseZGC)
-  else
+  if [[ $heap -ge 4096 && $(major_in "$java_version") -ge 25 ]] && ! user_sets '-XX:-UseZGC'; then
+    # Its heap is shared memory, for which most kernels have no large pages; the JVM would warn of that in the output.
+    collector=(-XX:+UseZGC -Xlog:pagesize=off)
+  elif [ "$heap" -ge 2048 ] && ! user_sets '-XX:-UseG1GC'; then
+    collector=(-XX:+UseG1GC)
     # Large regions let values share them. What survives one collection is a page of a cache: copy it only once.
-    collector=(-XX:+UseG1GC -XX:G1HeapRegionSize=$((heap < 4096 ? 16 : 32))m -XX:MaxGCPauseMillis=50
-      -XX:MaxTenuringThreshold=1)
+    for option in G1HeapRegionSize=$((heap < 4096 ? 16 : 32))m MaxGCPauseMillis=50 MaxTenuringThreshold=1; do
+      user_sets "-XX:${option%=*}=" || collector+=("-XX:$option")
+    done
+  else
+    collector=(-XX:+UseParallelGC)
   fi
 }
 

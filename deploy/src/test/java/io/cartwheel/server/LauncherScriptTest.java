@@ -64,6 +64,7 @@ class LauncherScriptTest {
     "server, CARTWHEEL_JAVA_OPTS, -XX:+UseMaximumCompactionOnSystemGC, -XX:+UseParallelGC",
     "server, CARTWHEEL_JAVA_OPTS, @options, ''",
     "server, JAVA_TOOL_OPTIONS, -XX:+UseG1GC, ''",
+    "server, JAVA_TOOL_OPTIONS, \"-XX:+UseG1GC\", ''",
     "local, JDK_JAVA_OPTIONS, -XX:+UseG1GC, ''"
   })
   void collectorOfTheUser_replacesTheDefault(
@@ -80,12 +81,30 @@ class LauncherScriptTest {
     "17, -Xmx8g -Xmx512m, -XX:+UseParallelGC",
     "17, -XX:MaxRAM=8g -XX:MaxRAMPercentage=50, -XX:+UseG1GC",
     "17, @options, -XX:+UseG1GC",
+    "17, -Xmx2g -XX:-UseG1GC, -XX:+UseParallelGC -XX:-UseG1GC",
+    "25, -Xmx4g -XX:-UseZGC, -XX:+UseG1GC -XX:-UseZGC",
     "25, -Xmx2g, -XX:+UseG1GC",
     "25, -Xmx4g, -XX:+UseZGC"
   })
   void collectorOfAServer_dependsOnHeapAndJdk(int jdk, String options, String expected)
       throws Exception {
     Files.writeString(home.resolve("options"), "-Xmx3g # not -Xmx1g\n");
+    javaThatKnowsItsHeap(jdk);
+    assertEquals(expected, collectorsOf(launch("server", Map.of("CARTWHEEL_JAVA_OPTS", options))));
+  }
+
+  /** The JVM reads this variable before its command line, where the launcher's option would win. */
+  @Test
+  void pauseGoalOfTheUser_isNotOverridden() throws Exception {
+    javaThatKnowsItsHeap(17);
+    Ended ended = launch("server", Map.of("JAVA_TOOL_OPTIONS", "-Xmx2g -XX:MaxGCPauseMillis=20"));
+    assertEquals("-XX:+UseG1GC", collectorsOf(ended));
+    assertTrue(
+        ended.lines.stream().noneMatch(flag -> flag.startsWith("-XX:MaxGCPauseMillis")),
+        ended.toString());
+  }
+
+  private void javaThatKnowsItsHeap(int jdk) throws Exception {
     program(
         "java",
         "case \"$*\" in *PrintFlagsFinal*) exec '%s/bin/java' \"$@\";; esac\n"
@@ -93,7 +112,6 @@ class LauncherScriptTest {
             + "echo 'version \""
             + jdk
             + "\"'; printf '%s\\n' \"$@\"");
-    assertEquals(expected, collectorsOf(launch("server", Map.of("CARTWHEEL_JAVA_OPTS", options))));
   }
 
   private static String collectorsOf(Ended ended) {
