@@ -46,7 +46,7 @@ public final class Liveness {
   private MembershipListener listener;
 
   @SuppressWarnings("NullAway.Init")
-  private HeldForOthers held;
+  private volatile HeldForOthers held;
 
   Liveness(Parts parts, ControlLinks links, EventLoop loop, Clock clock, MembershipLog log) {
     this.members = parts.members;
@@ -214,6 +214,16 @@ public final class Liveness {
       }
     }
     return false;
+  }
+
+  /**
+   * Whether a member, perhaps this node, is known to hold hints of a partition; from any thread.
+   */
+  boolean holdsHints(NodeName member, int partition) {
+    PeerReports reports = heartbeats.reports();
+    return member.equals(members.self().name())
+        ? held == null || held.isHandingOn(partition)
+        : reports.hasReported(member) && reports.isHandingOn(member, partition);
   }
 
   private void sendHeartbeats(SortedSet<NodeName> peers) {

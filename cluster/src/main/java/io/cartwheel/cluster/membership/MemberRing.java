@@ -115,6 +115,12 @@ public final class MemberRing implements Ring {
   }
 
   @Override
+  public boolean isHintedAtFallback(int partition) {
+    return owners(partition).fallbacks().stream()
+        .anyMatch(node -> membership.liveness().holdsHints(node, partition));
+  }
+
+  @Override
   public boolean isConverged() {
     return membership.isConverged();
   }

@@ -163,7 +163,8 @@ public interface Coordinator {
    *     granularityBits} prefix
    * @param granularityBits a page never ends between two positions that share this many top bits
    * @param misses whether the page may miss keys that a read could miss too, because R + W is not
-   *     more than N; otherwise enough owners are asked to find every acknowledged write
+   *     more than N; otherwise enough owners are asked to find every acknowledged write, and the
+   *     request is refused as busy while a fallback may have one to deliver
    * @param partitions to search; others are skipped
    * @param types of the keys that are wanted, as their siblings have them
    * @param filter accepts the keys that are wanted, by their versions; strings' values are left out

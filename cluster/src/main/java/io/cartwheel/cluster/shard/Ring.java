@@ -258,6 +258,11 @@ public interface Ring {
     return isWhole();
   }
 
+  /** Whether a member that does not own the partition is known to hold hints of it. */
+  default boolean isHintedAtFallback(int partition) {
+    return false;
+  }
+
   /** Which writes a read that begins now is sure to find. */
   default Completeness completeness() {
     return Completeness.FULL;

@@ -179,6 +179,11 @@ public final class ReadTracker {
     return other.isMetBy(candidates, i -> i < owners && states[i] == State.ANSWERED);
   }
 
+  /** Whether the answers of current replicas alone meet the quorum. */
+  public boolean haveCurrentMet() {
+    return quorum.isMetBy(candidates, i -> is(i, State.ANSWERED, true));
+  }
+
   /** Whether all owners have answered. */
   boolean haveOwnersAnswered() {
     for (int i = 0; i < owners; i++) {

@@ -32,8 +32,15 @@ final class PartitionScan extends QuorumRead {
    * @param to exclusive; within the partition
    * @param limit how many keys to ask for
    * @param omitsDead whether the owners may leave dead rows out of their pages
+   * @param mayMiss whether the pages may lack writes that a read could miss too
    */
-  record Range(int database, StorageKey from, StorageKey to, int limit, boolean omitsDead) {}
+  record Range(
+      int database,
+      StorageKey from,
+      StorageKey to,
+      int limit,
+      boolean omitsDead,
+      boolean mayMiss) {}
 
   private final Range range;
 
@@ -44,6 +51,9 @@ final class PartitionScan extends QuorumRead {
   /** The owners whose answer so far is {@link NoLiveKeys}. */
   private final List<NodeName> withoutLiveKeys = new ArrayList<>();
 
+  /** Hints that are delivered during the scan may come too late for it. */
+  private final boolean wasHinted;
+
   private boolean needsTombstones;
   private @Nullable End end;
 
@@ -51,6 +61,7 @@ final class PartitionScan extends QuorumRead {
     super(shard, owners, owners.selfFirst().subList(0, owners.copies()), plan);
     this.range = range;
     this.done = done;
+    this.wasHinted = isHinted();
     this.pages = new Scanned[tracker.candidates().size()];
   }
 
@@ -66,6 +77,15 @@ final class PartitionScan extends QuorumRead {
   /** Whether it ended with as many answers as it needs. */
   boolean isEnough() {
     return end == End.ENOUGH;
+  }
+
+  /** Whether the pages need a write that a fallback may not have delivered yet. */
+  boolean mayLackHintedWrites() {
+    return !tracker.haveCurrentMet() && (wasHinted || isHinted());
+  }
+
+  private boolean isHinted() {
+    return !range.mayMiss && shard.ring().isHintedAtFallback(owners.partition());
   }
 
   /** By owner. */

@@ -141,7 +141,8 @@ public final class ScanOperation {
     boolean omitsDead = disputedHere == 0 && shard.ring().clusterVersion() >= ScanLive.SINCE;
     // A single dispute is usually a write in flight; several mean that an owner is behind.
     int rows = disputedHere == 1 ? SPARE_ROWS : rowLimit;
-    return new PartitionScan.Range(request.database(), from, end, rows, omitsDead);
+    return new PartitionScan.Range(
+        request.database(), from, end, rows, omitsDead, request.misses());
   }
 
   /** Where to go on after a range that ends here. */
@@ -191,6 +192,10 @@ public final class ScanOperation {
       }
       if (!scan.isEnough()) {
         finishShort(scan);
+        return;
+      }
+      if (scan.mayLackHintedWrites()) {
+        done.accept(new Result<>(null, new Failure.Busy("fallbacks have writes to deliver")));
         return;
       }
       whole = take(scan);

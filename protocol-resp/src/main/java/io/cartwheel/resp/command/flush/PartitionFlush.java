@@ -11,6 +11,7 @@ import io.cartwheel.cluster.ring.Position;
 import io.cartwheel.resp.command.plan.Fanout;
 import io.cartwheel.resp.command.plan.WriteLedger;
 import io.cartwheel.resp.command.update.DeleteUpdate;
+import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.command.walk.KeyspaceScan;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,12 +23,19 @@ import org.jspecify.annotations.Nullable;
  * acknowledged write. Its deletions are ordinary writes, so they obey the level, home and locks of
  * each key. They all begin in one turn and have one coordinator, so they share messages and
  * commits. Each request has the usual timeout; all of them together take as long as they take.
+ *
+ * <p>A plain deletion covers only the values that its coordinator knows, or learns of in time. So a
+ * second walk follows, and deletes what is left by read-modify-writes, which wait for a read
+ * quorum. It usually finds nothing, which the owners know without reading.
  */
 final class PartitionFlush {
   /** A busy node is asked again so often without progress; other failures have taken their time. */
   private static final int BUSY_RETRIES = 100;
 
   private static final long BUSY_DELAY_MILLIS = 20;
+
+  /** A page is refused while fallbacks deliver their hints, which can take seconds. */
+  private static final long BUSY_PAGE_DELAY_MILLIS = 200;
 
   /**
    * @param refusal why a key may not be deleted at this site
@@ -44,6 +52,9 @@ final class PartitionFlush {
   private final List<WriteLedger> ledgers;
   private Consumer<Outcome> done = outcome -> {};
 
+  /** Where the partition begins. */
+  private long first;
+
   /** Where the page begins that is read next. */
   private long from;
 
@@ -52,6 +63,8 @@ final class PartitionFlush {
 
   private long pageBegunNanos;
   private int retries;
+  private boolean hasFoundKeys;
+  private boolean isSecondWalk;
 
   /**
    * @param ledgers of the connections for which it deletes
@@ -74,7 +87,8 @@ final class PartitionFlush {
    */
   void start(int partition, Consumer<Outcome> then) {
     done = then;
-    from = Position.firstOf(partition, pass.ringPartitions());
+    first = Position.firstOf(partition, pass.ringPartitions());
+    from = first;
     to = Position.firstOf(partition + 1, pass.ringPartitions());
     ports.pages().acquire(this::read);
   }
@@ -97,10 +111,11 @@ final class PartitionFlush {
 
   private void onRead(Result<ScanPage> result) {
     if (result.failure() instanceof Failure.Busy) {
-      retry(this::read);
+      retry(BUSY_PAGE_DELAY_MILLIS, this::read);
     } else if (result.failure() != null) {
       end(Outcome.FAILED);
     } else if (pass.deletes()) {
+      hasFoundKeys |= !result.value().keys().isEmpty();
       delete(result.value(), result.value().keys());
     } else {
       check(result.value());
@@ -130,12 +145,18 @@ final class PartitionFlush {
             ports
                 .coordinator()
                 .write(
-                    WriteRequest.plain(List.of(keys.get(index)), DeleteUpdate.ALL, 0),
+                    deletionOf(keys.get(index)),
                     result -> {
                       results[index] = result;
                       end.run();
                     }),
         () -> ports.loop().execute(() -> onDeleted(page, keys, results)));
+  }
+
+  private WriteRequest<UpdateResult> deletionOf(Key key) {
+    return isSecondWalk
+        ? WriteRequest.readModifyWrite(List.of(key), DeleteUpdate.ALL, 0)
+        : WriteRequest.plain(List.of(key), DeleteUpdate.ALL, 0);
   }
 
   private void onDeleted(ScanPage page, List<Key> keys, Result<?>[] results) {
@@ -160,7 +181,7 @@ final class PartitionFlush {
     if (failed != null) {
       end(failed);
     } else if (!busy.isEmpty()) {
-      retry(() -> delete(page, busy));
+      retry(BUSY_DELAY_MILLIS, () -> delete(page, busy));
     } else {
       onPageDone(page);
     }
@@ -171,21 +192,25 @@ final class PartitionFlush {
     ledgers.forEach(ledger -> ledger.note(keys, result));
   }
 
-  private void retry(Runnable step) {
+  private void retry(long delayMillis, Runnable step) {
     if (++retries > BUSY_RETRIES) {
       end(Outcome.FAILED);
     } else {
-      ports.loop().schedule(BUSY_DELAY_MILLIS, step);
+      ports.loop().schedule(delayMillis, step);
     }
   }
 
   private void onPageDone(ScanPage page) {
     pageSize.onPage(page.keys().size(), ports.clock().monotonicNanos() - pageBegunNanos);
-    if (KeyspaceScan.isLast(page.next(), to)) {
+    if (!KeyspaceScan.isLast(page.next(), to)) {
+      from = page.next();
+    } else if (hasFoundKeys && !isSecondWalk) {
+      isSecondWalk = true;
+      from = first;
+    } else {
       end(Outcome.COMPLETE);
       return;
     }
-    from = page.next();
     retries = 0;
     ports.pages().release();
     ports.pages().acquire(this::read);
