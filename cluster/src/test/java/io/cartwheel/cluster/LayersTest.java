@@ -116,7 +116,7 @@ class LayersTest {
         .whereLayer("antientropy")
         .mayOnlyBeAccessedByLayers("site", "node")
         .whereLayer("stream")
-        .mayOnlyBeAccessedByLayers("antientropy", "node")
+        .mayOnlyBeAccessedByLayers("site", "antientropy", "node")
         .whereLayer("reap")
         .mayOnlyBeAccessedByLayers("node")
         .whereLayer("eviction")

@@ -6,6 +6,7 @@ import io.cartwheel.cluster.message.StreamMessages;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.stream.Cursor;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -21,6 +22,11 @@ import org.jspecify.annotations.Nullable;
 final class Exchange {
   /** How many partitions are compared row by row at the same time. */
   private static final int PARTITIONS_AT_ONCE = 4;
+
+  /** Partitions whose streams end in quick succession have their roots compared together. */
+  private static final int STREAMED_AT_ONCE = 16;
+
+  private static final long STREAMED_NANOS = 5_000_000_000L;
 
   /** How it ended. */
   enum End {
@@ -53,6 +59,8 @@ final class Exchange {
   private final List<Integer> partitions;
   private final Consumer<End> onEnded;
   private final ArrayDeque<Part> waiting = new ArrayDeque<>();
+  private final List<Integer> streamed = new ArrayList<>();
+  private long comparedNanos;
   private boolean someLeft;
 
   private int running;
@@ -88,6 +96,7 @@ final class Exchange {
     List<Long> roots =
         parts.stream().map(part -> ports.root(part.partition(), part.rows.copies())).toList();
     running++;
+    comparedNanos = ports.clock().monotonicNanos();
     conversation.ask(
         id -> new CompareRoots(id, some, roots, freshness.ownedNanos()),
         reply -> {
@@ -140,6 +149,10 @@ final class Exchange {
   }
 
   private void next() {
+    if (!conversation.isEnded() && !streamed.isEmpty() && areStreamedDue()) {
+      compareRoots(List.copyOf(streamed), waiting::addFirst);
+      streamed.clear();
+    }
     while (!conversation.isEnded() && running < PARTITIONS_AT_ONCE && !waiting.isEmpty()) {
       Part part = waiting.remove();
       if (putsOff.test(part.partition())) {
@@ -151,10 +164,18 @@ final class Exchange {
         exchange(part);
       }
     }
-    if (!conversation.isEnded() && running == 0) {
+    if (!conversation.isEnded() && running == 0 && !streamed.isEmpty()) {
+      next();
+    } else if (!conversation.isEnded() && running == 0) {
       conversation.end();
       onEnded.accept(someLeft ? End.PARTLY : End.COMPLETE);
     }
+  }
+
+  private boolean areStreamedDue() {
+    return (waiting.isEmpty() && running == 0)
+        || streamed.size() >= STREAMED_AT_ONCE
+        || ports.clock().monotonicNanos() - comparedNanos > STREAMED_NANOS;
   }
 
   /** Much may happen while a partition waits; a node that returns is several events in a row. */
@@ -182,7 +203,7 @@ final class Exchange {
         cursor,
         end -> {
           switch (end) {
-            case COMPLETE -> compareRoots(List.of(part.partition()), this::exchange);
+            case COMPLETE -> streamed.add(part.partition());
             case PARTLY -> someLeft = true;
             case FAILED -> conversation.fail();
           }

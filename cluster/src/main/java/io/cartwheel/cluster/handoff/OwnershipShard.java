@@ -16,18 +16,23 @@ import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.ShardService;
 import io.cartwheel.cluster.shard.Votes;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the steps by which the partitions of a shard get the owners that a plan wants: those in
- * which this node is the giver, one partition at a time.
+ * which this node is the giver. It sends one partition at a time.
  *
  * <p>The giver names the taker as a future owner, and has it fetch all rows of the partition. Rows
  * that change meanwhile get hints. When few of these are left it {@linkplain OutgoingMove closes},
  * waits until the taker has all that was ever acknowledged here, and only then writes down that the
  * taker is the owner. A crash before that leaves the giver the owner, and it begins again.
  * Afterwards it drops the rows. On the shard's loop only.
+ *
+ * <p>Each change of the ring is told to all nodes, and has the owners compare their trees. So that
+ * small partitions share these messages, they are named and handed over in groups.
  */
 public final class OwnershipShard implements ShardService {
   private static final int IDLE_MILLIS = 200;
@@ -38,6 +43,15 @@ public final class OwnershipShard implements ShardService {
 
   /** Acknowledgements wait no longer than this for a taker that is silent. */
   private static final long CLOSING_NANOS = 2_000_000_000L;
+
+  /** The most partitions in a group. */
+  private static final int GROUP_PARTITIONS = 16;
+
+  /** A group ends after this long, since a kill would have all its partitions read again. */
+  private static final long GROUP_NANOS = 30_000_000_000L;
+
+  /** A group ends after so many writes, whose hints cost more messages than it saves. */
+  private static final int GROUP_CHANGES = 32;
 
   /** How many rows are dropped in one step. */
   private static final int ROWS_PER_COMMIT = 256;
@@ -51,7 +65,15 @@ public final class OwnershipShard implements ShardService {
   private final HandoffPorts ports;
   private final RowRanges ranges;
   private final Votes.Succession votes;
-  private @Nullable Giving giving;
+
+  /** All but the last have been fetched by their takers. */
+  private final List<Giving> group = new ArrayList<>();
+
+  private long groupNanos;
+
+  /** Whether the group gets no further partition, and is being handed over. */
+  private boolean isGroupComplete;
+
   private long moves;
 
   /**
@@ -95,7 +117,7 @@ public final class OwnershipShard implements ShardService {
       if (table != null
           && table.entry(partition).isKeeper(self())
           && !now.entry(partition).isKeeper(self())
-          && (giving == null || giving.partition != partition)) {
+          && !isInGroup(partition)) {
         unchecked.add(partition);
       }
     }
@@ -128,7 +150,11 @@ public final class OwnershipShard implements ShardService {
 
   /** Whether a partition is on its way to another owner. */
   public boolean isMoving() {
-    return giving != null && !giving.dropping;
+    return group.stream().anyMatch(giving -> !giving.isGiven);
+  }
+
+  private boolean isInGroup(int partition) {
+    return group.stream().anyMatch(giving -> giving.partition == partition);
   }
 
   /** Whether all rows here that others own have hints, and none is on its way; from any thread. */
@@ -151,54 +177,113 @@ public final class OwnershipShard implements ShardService {
       checkRows(now);
     }
     if (now != null && !ring().isGone(self()) && ports.hintTable().isLoaded()) {
-      if (giving == null) {
-        isBusy = begin(now);
-      } else {
-        giving.go(now);
-        isBusy = true;
-      }
-      quiet = giving == null && !checking && unchecked.isEmpty();
+      isBusy = !group.isEmpty() || begin(now);
+      advanceGroup(now);
+      quiet = group.isEmpty() && !checking && unchecked.isEmpty();
     }
     ports.loop().schedule(isBusy ? busyMillis() : IDLE_MILLIS, this::look);
   }
 
   private int busyMillis() {
     // Clients wait for the end of a departure that closes; a pause would only hold them up.
-    return giving != null && giving.departure.isClosing()
+    return group.stream().anyMatch(giving -> giving.departure.isClosing())
         ? 1
         : BUSY_MILLIS + ports.shard().admission().pauseMillis();
   }
 
-  /** Returns whether there is a step to make. */
-  private boolean begin(PartitionTable table) {
-    KeyspaceChange change = ring().keyspaceChange();
-    if (change.isJoint()) {
+  private int groupPartitions() {
+    // Without a stream, a kill would have all rows of the group sent again.
+    return ring().clusterVersion() >= StreamMessages.SINCE ? GROUP_PARTITIONS : 1;
+  }
+
+  /** A step that this node is to make. */
+  private record Due(int partition, PartitionTable.Entry entry, OwnershipTransfer step) {}
+
+  private List<Due> dueSteps(PartitionTable table) {
+    List<Due> due = new ArrayList<>();
+    if (ring().keyspaceChange().isJoint()) {
       // A move keeps the quorums of one n intact, and nodes may be using two.
-      return false;
+      return due;
     }
     for (int place = 0; place < ports.shard().share().size(table.partitions()); place++) {
       int partition = ports.shard().share().partitionAt(place);
       PartitionTable.Entry entry = table.entry(partition);
       OwnershipTransfer step = OwnershipTransfer.due(entry, this::isKept);
-      if (step == null || !self().equals(step.maker(entry, ring()::isGone))) {
-        continue;
+      if (step != null && self().equals(step.maker(entry, ring()::isGone))) {
+        due.add(new Due(partition, entry, step));
       }
-      NodeName taker = step.taker();
-      if (taker == null || !step.giver().equals(self())) {
+    }
+    return due;
+  }
+
+  /** Makes the steps that need no rows, or else begins a group. Returns whether there was any. */
+  private boolean begin(PartitionTable table) {
+    List<Due> toName = new ArrayList<>();
+    int made = 0;
+    for (Due due : dueSteps(table)) {
+      NodeName taker = due.step.taker();
+      if (made == groupPartitions()) {
+        break;
+      } else if (taker == null || !due.step.giver().equals(self())) {
         // Nobody needs anything, or who has it is gone: then the new owner gets it from all others.
-        ring().change(partition, step.made(entry));
-      } else if (isObsolete(entry, taker)) {
-        ring().announce(partition, step.cancelled(entry));
-      } else if (!ring().isReachable(taker)) {
-        continue;
-      } else if (entry.isSettled()) {
-        ring().announce(partition, step.announced(entry));
-      } else {
-        giving = new Giving(table, partition, step, taker, change);
+        ring().change(due.partition, due.step.made(due.entry));
+        made++;
+      } else if (isObsolete(due.entry, taker)) {
+        ring().announce(due.partition, due.step.cancelled(due.entry));
+        made++;
+      } else if (due.entry.isSettled() && ring().isReachable(taker)) {
+        toName.add(due);
       }
+    }
+    if (made > 0) {
       return true;
     }
+    groupNanos = ports.shard().nanos();
+    isGroupComplete = false;
+    if (addToGroup(table)) {
+      return true;
+    }
+    toName.stream()
+        .limit(groupPartitions())
+        .forEach(due -> ring().announce(due.partition, due.step.announced(due.entry)));
+    return !toName.isEmpty();
+  }
+
+  /** Begins to send a partition whose taker has been named. Returns whether there is one. */
+  private boolean addToGroup(PartitionTable table) {
+    for (Due due : dueSteps(table)) {
+      NodeName taker = due.step.taker();
+      if (taker != null
+          && due.step.giver().equals(self())
+          && !due.entry.isSettled()
+          && !isObsolete(due.entry, taker)
+          && ring().isReachable(taker)
+          && !isInGroup(due.partition)) {
+        group.add(new Giving(table, due.partition, due.step, taker, ring().keyspaceChange()));
+        return true;
+      }
+    }
     return false;
+  }
+
+  private void advanceGroup(PartitionTable table) {
+    List.copyOf(group).forEach(giving -> giving.go(table));
+    if (group.isEmpty()) {
+      return;
+    }
+    if (!isGroupComplete) {
+      boolean isFetched = group.get(group.size() - 1).isTaken;
+      isGroupComplete =
+          isWaitingCostly()
+              || (isFetched && (group.size() >= groupPartitions() || !addToGroup(table)));
+    } else if (group.stream().noneMatch(giving -> giving.dropping)) {
+      group.stream().filter(giving -> giving.isGiven).findFirst().ifPresent(Giving::drop);
+    }
+  }
+
+  private boolean isWaitingCostly() {
+    return ports.shard().nanos() - groupNanos > GROUP_NANOS
+        || group.stream().mapToLong(giving -> giving.departure.changes()).sum() > GROUP_CHANGES;
   }
 
   /** Whether the taker has been named, and a later plan, or an administrator, does without it. */
@@ -226,6 +311,8 @@ public final class OwnershipShard implements ShardService {
     /** Where the next page of rows begins that are to be dropped. */
     private StorageKey next;
 
+    private boolean isTaken;
+    private boolean isGiven;
     private boolean dropping;
     private long closedNanos;
     private boolean written;
@@ -253,7 +340,7 @@ public final class OwnershipShard implements ShardService {
     }
 
     void go(PartitionTable table) {
-      if (dropping) {
+      if (isGiven) {
         return;
       }
       if (written) {
@@ -261,7 +348,7 @@ public final class OwnershipShard implements ShardService {
         boolean isMade = table.entry(partition).epoch() > entry.epoch();
         if (isMade && (departure.isQuiet() || !ring().isReachable(taker))) {
           departure.end();
-          drop();
+          isGiven = true;
         }
       } else if (!table.entry(partition).hasOwnersOf(entry)) {
         // Another owner has made another step, perhaps of the same epoch: nodes may be apart.
@@ -282,11 +369,12 @@ public final class OwnershipShard implements ShardService {
     private void end() {
       transfer.end();
       departure.end();
-      giving = null;
+      group.remove(this);
     }
 
     private void send() {
-      if (transfer.step() && ports.hintTable().missed(taker, partition) <= FEW) {
+      isTaken = transfer.step();
+      if (isGroupComplete && isTaken && ports.hintTable().missed(taker, partition) <= FEW) {
         closedNanos = ports.shard().clock().monotonicNanos();
         departure.close();
       }
@@ -335,7 +423,7 @@ public final class OwnershipShard implements ShardService {
       range.close();
       next = range.until();
       if (next.equals(end)) {
-        giving = null;
+        group.remove(this);
       } else {
         drop();
       }

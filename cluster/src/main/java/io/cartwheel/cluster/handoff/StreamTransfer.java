@@ -12,8 +12,11 @@ import java.util.ArrayDeque;
  * made once each change of the partition gets a hint, so that no row slips between page and hint.
  */
 final class StreamTransfer implements Transfer {
-  /** Covers a lost message, and restarts a stream that has failed. */
-  private static final long REPEAT_NANOS = 500_000_000;
+  /** Covers a lost message, and restarts a stream that has failed. The pauses double. */
+  private static final long FIRST_REPEAT_NANOS = 1_000_000_000;
+
+  /** Well before the taker takes the move for abandoned. */
+  private static final long MAX_REPEAT_NANOS = 4_000_000_000L;
 
   /** A taker refuses until it has heard of the step, which takes a moment. */
   private static final long REFUSED_NANOS = 20_000_000;
@@ -28,6 +31,7 @@ final class StreamTransfer implements Transfer {
 
   private final ArrayDeque<Long> calls = new ArrayDeque<>();
 
+  private long repeatNanos = FIRST_REPEAT_NANOS;
   private long dueNanos;
   private boolean isTaken;
 
@@ -49,7 +53,8 @@ final class StreamTransfer implements Transfer {
   @Override
   public boolean step() {
     if (!isTaken && shard.nanos() - dueNanos >= 0) {
-      dueNanos = shard.nanos() + REPEAT_NANOS;
+      dueNanos = shard.nanos() + repeatNanos;
+      repeatNanos = Math.min(MAX_REPEAT_NANOS, 2 * repeatNanos);
       if (calls.size() == MAX_CALLS) {
         shard.calls().close(calls.remove());
       }
@@ -68,6 +73,7 @@ final class StreamTransfer implements Transfer {
       end();
     } else {
       dueNanos = shard.nanos() + REFUSED_NANOS;
+      repeatNanos = FIRST_REPEAT_NANOS;
     }
   }
 

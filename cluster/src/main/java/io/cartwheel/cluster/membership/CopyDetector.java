@@ -23,10 +23,16 @@ import org.jspecify.annotations.Nullable;
  * loop.
  */
 public final class CopyDetector {
-  private static final int TICK_MILLIS = 1_000;
+  private static final int TICK_MILLIS = 750;
+
+  /**
+   * A new value waits this long for a heartbeat to carry it. With the tick, that makes the second
+   * after which peers know of synced rows.
+   */
+  private static final int CARRY_MILLIS = 250;
 
   /** The counter of an idle node rises too, because it also dates a copy. */
-  private static final int IDLE_TICKS = 60;
+  private static final int IDLE_TICKS = 80;
 
   /** A lost question is repeated soon, because messages wait for its answer. */
   private static final int ASK_MILLIS = 50;
@@ -100,12 +106,14 @@ public final class CopyDetector {
   }
 
   public void onConnected(NodeName peer) {
+    membership.heartbeats().takeCounter(peer);
     confirmed.remove(peer);
     unconfirmed.add(peer);
     ask();
   }
 
   public void onDisconnected(NodeName peer) {
+    membership.heartbeats().takeCounter(peer);
     confirmed.remove(peer);
     unconfirmed.remove(peer);
   }
@@ -212,8 +220,20 @@ public final class CopyDetector {
     hasNews |= !isStored;
     if (isStored && value != null) {
       synced = value;
-      confirmed.forEach(peer -> host.send(peer, new Control.TellCounter(value)));
+      confirmed.forEach(peer -> tell(peer, value));
     }
+  }
+
+  private void tell(NodeName peer, DiskCounter value) {
+    membership.heartbeats().offerCounter(peer, value);
+    machine.loop.schedule(
+        CARRY_MILLIS,
+        () -> {
+          DiskCounter left = membership.heartbeats().takeCounter(peer);
+          if (left != null) {
+            host.send(peer, new Control.TellCounter(left));
+          }
+        });
   }
 
   private long directory() {

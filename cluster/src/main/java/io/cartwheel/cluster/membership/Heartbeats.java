@@ -1,11 +1,14 @@
 package io.cartwheel.cluster.membership;
 
+import io.cartwheel.cluster.message.Control.DiskCounter;
 import io.cartwheel.cluster.message.Control.Heartbeat;
 import io.cartwheel.cluster.message.Control.KeyspaceReport;
 import io.cartwheel.cluster.ring.Intake;
 import io.cartwheel.cluster.ring.Load;
 import io.cartwheel.cluster.ring.NodeName;
 import java.util.BitSet;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +23,7 @@ public final class Heartbeats {
   private final BooleanSupplier diskLow;
   private final MemberClocks clocks;
   private final PeerReports reports = new PeerReports();
+  private final Map<NodeName, DiskCounter> counters = new TreeMap<>();
   private boolean stopping;
   private volatile boolean isDrained;
   private volatile boolean holdsWrites;
@@ -142,7 +146,18 @@ public final class Heartbeats {
         isDrained,
         isInSync.getAsBoolean(),
         unscanned.get(),
-        intake.get());
+        intake.get(),
+        takeCounter(peer));
+  }
+
+  /** Has the next heartbeat to a peer carry this counter. */
+  void offerCounter(NodeName peer, DiskCounter counter) {
+    counters.put(peer, counter);
+  }
+
+  /** Removes and returns the counter that no heartbeat has carried to the peer yet. */
+  @Nullable DiskCounter takeCounter(NodeName peer) {
+    return counters.remove(peer);
   }
 
   /**

@@ -42,6 +42,9 @@ final class RingGossip {
   /** What a peer could tell again is written down so much later. */
   private static final int GATHER_MILLIS = 200;
 
+  /** New entries wait this long for the others of their group, to be told in one message. */
+  private static final int LINGER_MILLIS = 1;
+
   /** A peer is not asked for the same entry again before this has passed. */
   private static final long ASK_NANOS = 5_000_000;
 
@@ -81,6 +84,8 @@ final class RingGossip {
 
   /** What this node has decided on and is being written down. */
   private final SortedMap<Integer, PartitionTable.Entry> decided = new TreeMap<>();
+
+  private final SortedMap<Integer, PartitionTable.Entry> untold = new TreeMap<>();
 
   /** When a peer was last asked for a partition's entry, so that thousands of requests ask once. */
   private final AtomicLongArray askedNanos;
@@ -358,10 +363,22 @@ final class RingGossip {
           if (bootstrap.onEntry(partition, entry) == ClusterBootstrap.Told.RING_CHANGED) {
             onLearned();
             if (isNews) {
-              tell(entry(partition, entry));
+              tellSoon(partition, entry);
             }
           }
         });
+  }
+
+  private void tellSoon(int partition, PartitionTable.Entry entry) {
+    if (untold.isEmpty()) {
+      loop.schedule(
+          LINGER_MILLIS,
+          () -> {
+            tell(new TellRing(bootstrap.origin(), List.of(), new TreeMap<>(untold)));
+            untold.clear();
+          });
+    }
+    untold.put(partition, entry);
   }
 
   /** As {@link io.cartwheel.cluster.shard.Ring#change}; from any thread. */

@@ -192,6 +192,7 @@ public sealed interface Control extends Message {
    * @param isInSync whether none of its replicas may have missed a write
    * @param unscanned the partitions that it cannot compare yet; from cluster version 3 on
    * @param intake what it is fetching; from cluster version 3 on
+   * @param counter in place of a {@link TellCounter}; null if there is no new value
    */
   record Heartbeat(
       NodeName from,
@@ -208,7 +209,8 @@ public sealed interface Control extends Message {
       boolean isDrained,
       boolean isInSync,
       byte[] unscanned,
-      Intake intake)
+      Intake intake,
+      @Nullable DiskCounter counter)
       implements Control {
     /** Of a node without a table. */
     public Heartbeat(
@@ -237,7 +239,8 @@ public sealed interface Control extends Message {
           false,
           false,
           new byte[0],
-          Intake.NONE);
+          Intake.NONE,
+          null);
     }
   }
 

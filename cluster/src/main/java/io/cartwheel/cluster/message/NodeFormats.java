@@ -42,6 +42,7 @@ final class NodeFormats {
   private static final int IN_SYNC = 1;
   private static final int SCANNING = 2;
   private static final int FETCHING = 4;
+  private static final int COUNTED = 8;
 
   private static final byte[] NO_PARTITIONS = {};
 
@@ -158,7 +159,7 @@ final class NodeFormats {
                   183,
                   Heartbeat.class,
                   (out, m) -> writeHeartbeat(out, m, true),
-                  in -> readHeartbeat(in, IN_SYNC | SCANNING | FETCHING))
+                  in -> readHeartbeat(in, IN_SYNC | SCANNING | FETCHING | COUNTED))
               .since(3),
           new Format<>(
               31,
@@ -284,6 +285,7 @@ final class NodeFormats {
   private static void writeHeartbeat(ByteWriter out, Heartbeat m, boolean isVersion3) {
     boolean withUnscanned = isVersion3 && m.unscanned().length > 0;
     boolean withIntake = isVersion3 && !m.intake().equals(Intake.NONE);
+    Control.DiskCounter counter = isVersion3 ? m.counter() : null;
     RingCodec.writeName(out, m.from());
     out.writeLong(m.losses()).writeBytes(m.hintsForYou()).writeBytes(m.handingOn());
     out.writeBoolean(m.diskLow()).writeBoolean(m.stopping()).writeLong(m.ring());
@@ -299,13 +301,17 @@ final class NodeFormats {
     out.writeByte(
         (m.isInSync() ? IN_SYNC : 0)
             | (withUnscanned ? SCANNING : 0)
-            | (withIntake ? FETCHING : 0));
+            | (withIntake ? FETCHING : 0)
+            | (counter != null ? COUNTED : 0));
     if (withUnscanned) {
       out.writeBytes(m.unscanned());
     }
     if (withIntake) {
       out.writeLong(m.intake().partitionsLeft()).writeLong(m.intake().bytes());
       out.writeLong(m.intake().bytesLeft()).writeLong(m.intake().bytesPerSecond());
+    }
+    if (counter != null) {
+      Control.DiskCounter.write(out, counter);
     }
   }
 
@@ -328,6 +334,7 @@ final class NodeFormats {
         (flags & SCANNING) != 0 ? in.readBytes() : NO_PARTITIONS,
         (flags & FETCHING) != 0
             ? new Intake(in.readLong(), in.readLong(), in.readLong(), in.readLong())
-            : Intake.NONE);
+            : Intake.NONE,
+        (flags & COUNTED) != 0 ? Control.DiskCounter.read(in) : null);
   }
 }

@@ -21,6 +21,7 @@ final class MaintenanceServices {
   final List<ReapShard> reapers;
   final List<ExpiryShard> expiries;
   final AntiEntropy antiEntropy;
+  final List<StreamShard> streams;
 
   private final List<List<? extends ShardService>> services;
 
@@ -40,7 +41,7 @@ final class MaintenanceServices {
     StreamMeter meter =
         new StreamMeter(data.shards.size(), control.ports.clock(), assembly.metrics());
     control.membership.heartbeats().reportIntake(meter::intake);
-    List<StreamShard> streams = assembly.streams(meter);
+    this.streams = assembly.streams(meter);
     List<CursorSaver> cursors = assembly.cursorSavers(data.disk, control.store);
     List<RepairShard> exchanges = assembly.exchanges(streams, control.ports.random());
     this.antiEntropy = new AntiEntropy(exchanges, data.freshness, control.membership, data.common);

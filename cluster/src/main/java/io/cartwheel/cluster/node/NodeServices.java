@@ -66,7 +66,12 @@ final class NodeServices {
     return new Sites(
         ports.site(),
         control.siteView,
-        assembly.sitePorts(requests.coordinators, requests.hold, isAnyHandingOn, ports.memory()),
+        assembly.sitePorts(
+            requests.coordinators,
+            requests.hold,
+            maintenance.streams,
+            isAnyHandingOn,
+            ports.memory()),
         system,
         control.membership.gate(),
         metrics);

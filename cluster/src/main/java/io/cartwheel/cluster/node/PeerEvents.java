@@ -53,6 +53,10 @@ final class PeerEvents implements Transport.Listener {
       onControl(() -> disk.onMessage(from, ofDisk));
     } else if (shard == Share.CONTROL && message instanceof Control control) {
       onControl(() -> membership.onMessage(from, control));
+      if (control instanceof Control.Heartbeat beat && beat.counter() != null) {
+        Control.TellCounter told = new Control.TellCounter(beat.counter());
+        onControl(() -> disk.onMessage(from, told));
+      }
     } else {
       shards.onMessage(shard, from, message);
     }

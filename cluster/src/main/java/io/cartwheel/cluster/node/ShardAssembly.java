@@ -286,6 +286,7 @@ record ShardAssembly(
   List<ShardPorts> sitePorts(
       List<CoordinatorShard> coordinators,
       WriteHold hold,
+      List<StreamShard> streams,
       IntPredicate isAnyHandingOn,
       NodeMemory memory) {
     ByteBudget budget = memory.newBudget(MemoryUse.SENT, NodeBudgets.ofSites(settings.limits()));
@@ -296,6 +297,7 @@ record ShardAssembly(
                 replica,
                 freshness,
                 new RemoteWrites(coordinators.get(shard.index()), hold),
+                streams.get(shard.index()),
                 isAnyHandingOn,
                 budget,
                 settings.repair().maxRowAgeMillis(),

@@ -1,8 +1,8 @@
 package io.cartwheel.cluster.ring;
 
 /**
- * How far a node is with fetching whole partitions, in a move or a refill. Sizes are those of rows
- * in messages.
+ * How far a node is with fetching whole partitions, in a move, a refill or a site's fill. Sizes are
+ * those of rows in messages.
  *
  * @param partitionsLeft that it has yet to fetch
  * @param bytes that it has received since it last had none to fetch, or since its start
@@ -12,6 +12,15 @@ package io.cartwheel.cluster.ring;
 public record Intake(long partitionsLeft, long bytes, long bytesLeft, long bytesPerSecond) {
   /** Of a node that fetches nothing. */
   public static final Intake NONE = new Intake(0, 0, 0, 0);
+
+  /** Of two nodes together. */
+  public Intake plus(Intake other) {
+    return new Intake(
+        partitionsLeft + other.partitionsLeft,
+        bytes + other.bytes,
+        bytesLeft + other.bytesLeft,
+        bytesPerSecond + other.bytesPerSecond);
+  }
 
   /** At the present rate; -1 while nothing arrives. */
   public long secondsLeft() {

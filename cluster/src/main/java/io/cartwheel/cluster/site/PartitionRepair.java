@@ -3,8 +3,10 @@ package io.cartwheel.cluster.site;
 import io.cartwheel.cluster.antientropy.LeafRanges;
 import io.cartwheel.cluster.message.ExchangeMessages;
 import io.cartwheel.cluster.message.KeyedRow;
+import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.ScanMessages;
 import io.cartwheel.cluster.message.SiteMessages.ListVersions;
+import io.cartwheel.cluster.message.StreamMessages;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.shard.Shard;
@@ -42,8 +44,17 @@ final class PartitionRepair {
     List<Long> children = LeafRanges.children(ports.leaves(partition));
     feed.ask(
         id -> new ExchangeMessages.CompareChildren(id, partition, 0, children),
-        ExchangeMessages.ChildrenCompared.class,
-        this::onChildren);
+        Message.Reply.class,
+        reply -> {
+          if (reply instanceof ExchangeMessages.ChildrenCompared compared) {
+            onChildren(compared);
+          } else if (reply instanceof StreamMessages.Filling) {
+            // A joining site is still fetching the partition.
+            start();
+          } else {
+            feed.end();
+          }
+        });
   }
 
   private void onChildren(ExchangeMessages.ChildrenCompared compared) {

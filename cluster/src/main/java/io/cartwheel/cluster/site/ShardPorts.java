@@ -9,6 +9,7 @@ import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.shard.InSyncState;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.stream.StreamShard;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 
@@ -25,6 +26,7 @@ public record ShardPorts(
     ReplicaService replica,
     InSyncState inSync,
     RemoteWrites writes,
+    StreamShard streams,
     IntPredicate isAnyHandingOn,
     ByteBudget budget,
     long maxRowAgeMillis,

@@ -102,11 +102,11 @@ final class SiteCalls {
 
     @Override
     public void onReply(NodeName from, Message.Reply reply) {
-      if (expected.isInstance(reply)) {
+      if (reply instanceof Message.Overloaded) {
+        sendLater();
+      } else if (expected.isInstance(reply)) {
         end();
         answer.accept(expected.cast(reply));
-      } else if (reply instanceof Message.Overloaded) {
-        sendLater();
       } else {
         fail();
       }

@@ -8,11 +8,13 @@ import io.cartwheel.cluster.message.ScanMessages;
 import io.cartwheel.cluster.message.SiteMessages.Done;
 import io.cartwheel.cluster.message.SiteMessages.ListVersions;
 import io.cartwheel.cluster.message.SiteMessages.Ship;
+import io.cartwheel.cluster.message.StreamMessages;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.stream.StreamSource;
 import io.cartwheel.cluster.version.HybridClock;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -21,6 +23,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /** Answers other sites for the partitions that this shard leads. On the shard's loop only. */
 final class SiteReceiver {
@@ -30,32 +33,34 @@ final class SiteReceiver {
   private final ShardPorts ports;
   private final Shard shard;
   private final SiteSender sender;
+  private final SiteFill fill;
+  private final SiteMetrics metrics;
   private int walks;
 
-  SiteReceiver(ShardPorts ports, SiteSender sender) {
+  SiteReceiver(ShardPorts ports, SiteSender sender, SiteFill fill, SiteMetrics metrics) {
     this.ports = ports;
     this.shard = ports.shard();
     this.sender = sender;
+    this.fill = fill;
+    this.metrics = metrics;
   }
 
   void onRequest(long siteId, NodeName from, Message.Request request) {
     if (!ports.leads(request.partition())) {
       refuse(from, request);
     } else if (request instanceof Ship ship && isValid(ship)) {
-      ports
-          .writes()
-          .merge(
-              ship.rows(),
-              ship.readTime(),
-              (entry, merged) -> sender.onReceived(siteId, entry, merged),
-              isStored ->
-                  shard.send(
-                      from, isStored ? new Done(ship.id()) : new Message.Overloaded(ship.id())));
+      fill.onShipped(ship.rows());
+      merge(
+          siteId,
+          ship,
+          isStored ->
+              shard.send(from, isStored ? new Done(ship.id()) : new Message.Overloaded(ship.id())));
     } else if (request instanceof ExchangeMessages.CompareChildren asked) {
-      Message answer = LeafRanges.compare(ports.leaves(asked.partition()), asked);
-      // The trees include staged rows, which a crash could still undo.
-      RowStore rows = ports.replica().rows(shard.index());
-      rows.atBoundary(() -> rows.whenAllCommitted(() -> shard.send(from, answer)));
+      fill.onQuestion(
+          new SiteFill.Question(
+              siteId, from, asked, quorum(siteId, asked.partition()), () -> compare(from, asked)));
+    } else if (request instanceof StreamMessages.FetchPage asked) {
+      ports.streams().serveSite(from, asked, () -> servesPages(asked.partition()), this::count);
     } else if (request instanceof ListVersions asked && isValid(asked)) {
       list(from, asked);
     } else if (request instanceof ExchangeMessages.ConfirmDead asked) {
@@ -74,6 +79,45 @@ final class SiteReceiver {
     } else {
       refuse(from, request);
     }
+  }
+
+  private void merge(long siteId, Ship ship, Consumer<Boolean> done) {
+    ports
+        .writes()
+        .merge(
+            ship.rows(),
+            ship.readTime(),
+            (entry, merged) -> sender.onReceived(siteId, entry, merged),
+            done);
+  }
+
+  /** The rows of a page are checked and merged as if they had been shipped. */
+  private StreamSource.QuorumWrites quorum(long siteId, int partition) {
+    return (rows, readTime, done) -> {
+      Ship ship = new Ship(0, partition, readTime, rows);
+      if (isValid(ship)) {
+        merge(siteId, ship, done);
+      } else {
+        done.accept(false);
+      }
+    };
+  }
+
+  private void compare(NodeName from, ExchangeMessages.CompareChildren asked) {
+    Message answer = LeafRanges.compare(ports.leaves(asked.partition()), asked);
+    // The trees include staged rows, which a crash could still undo.
+    RowStore rows = ports.replica().rows(shard.index());
+    rows.atBoundary(() -> rows.whenAllCommitted(() -> shard.send(from, answer)));
+  }
+
+  private boolean servesPages(int partition) {
+    return ports.leads(partition) && shard.ring().clusterVersion() >= StreamMessages.SINCE;
+  }
+
+  private void count(StreamMessages.FetchedPage page) {
+    metrics.sentRows.inc(page.rows().size());
+    metrics.repairedRows.inc(page.rows().size());
+    metrics.sentBytes.inc(page.rows().stream().mapToLong(KeyedRow::sizeBytes).sum());
   }
 
   void refuse(NodeName from, Message.Request request) {

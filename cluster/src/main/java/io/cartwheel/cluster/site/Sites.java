@@ -33,6 +33,7 @@ public final class Sites implements ShardService {
   private final SiteLinks links;
   private final List<SiteSender> senders = new ArrayList<>();
   private final List<SiteReceiver> receivers = new ArrayList<>();
+  private final List<SiteFill> fills = new ArrayList<>();
   private final SiteBarriers barriers;
   private final SiteTransitions transitions;
   private final HandOvers handOvers;
@@ -65,7 +66,9 @@ public final class Sites implements ShardService {
     for (ShardPorts ports : shards) {
       SiteSender sender = new SiteSender(ports, view, metrics);
       senders.add(sender);
-      receivers.add(new SiteReceiver(ports, sender));
+      SiteFill fill = new SiteFill(ports, view);
+      fills.add(fill);
+      receivers.add(new SiteReceiver(ports, sender, fill, metrics));
     }
     registry.gauge(SiteMetrics.LAG, () -> () -> ofLinks(SiteAdmin.Link::lagMillis).max().orElse(0));
     registry.gauge(SiteMetrics.UNREPAIRED, () -> () -> ofLinks(SiteAdmin.Link::toSend).sum());
@@ -84,7 +87,9 @@ public final class Sites implements ShardService {
   /** What a shard runs for the sake of sites. */
   public List<ShardService> services(int shard) {
     HomeCheck homes = new HomeCheck(view, system);
-    return shard == 0 ? List.of(senders.get(0), homes, this) : List.of(senders.get(shard), homes);
+    return shard == 0
+        ? List.of(senders.get(0), fills.get(0), homes, this)
+        : List.of(senders.get(shard), fills.get(shard), homes);
   }
 
   /** Listens on the site port; before the shards start. */

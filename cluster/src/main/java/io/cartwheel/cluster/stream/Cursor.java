@@ -7,19 +7,24 @@ import io.cartwheel.cluster.ring.StorageKey;
  * committed here, but may not be on the disk yet. On the shard's loop only.
  */
 public final class Cursor {
-  /** Pages shrink to a 32nd at most. */
-  private static final int MAX_HALVINGS = 5;
-
   private final StorageKey start;
   private final StorageKey end;
+  private final PageSize pageSize;
   private StorageKey place;
   private boolean isCancelled;
   private boolean lacksRow;
   private boolean isLockedOut;
-  private int halvings;
 
   /** At the start of the partition. */
   public Cursor(int partition, int partitions) {
+    this(partition, partitions, PageSize.largest());
+  }
+
+  /**
+   * @param pageSize may be shared by the cursors of one link
+   */
+  public Cursor(int partition, int partitions, PageSize pageSize) {
+    this.pageSize = pageSize;
     this.start = StorageKey.startOf(partition, partitions);
     this.end = StorageKey.endOf(partition, partitions);
     this.place = start;
@@ -79,16 +84,7 @@ public final class Cursor {
     return lacksRow || isLockedOut;
   }
 
-  /** The size of the next page: smaller after timeouts, so that a slow link gets some through. */
-  int pageBytes(int maxBytes) {
-    return Math.max(1, maxBytes >> halvings);
-  }
-
-  void onPageLate() {
-    halvings = Math.min(MAX_HALVINGS, halvings + 1);
-  }
-
-  void onPageEarly() {
-    halvings = Math.max(0, halvings - 1);
+  PageSize pageSize() {
+    return pageSize;
   }
 }

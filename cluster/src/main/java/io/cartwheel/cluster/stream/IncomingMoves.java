@@ -52,8 +52,15 @@ final class IncomingMoves {
     move.onAsked(asked.id());
   }
 
+  /** A fetched partition may wait for the rest of its group, and is not left to fetch meanwhile. */
   void forgetAbandoned() {
-    moves.values().removeIf(move -> shard.nanos() - move.askedNanos > ABANDONED_NANOS);
+    moves
+        .values()
+        .removeIf(
+            move ->
+                move.cursor.isAtEnd()
+                    ? shard.ring().epochOf(move.source.partition()) != move.source.epoch()
+                    : shard.nanos() - move.askedNanos > ABANDONED_NANOS);
   }
 
   /** How much of a partition that this node is to get has yet to be fetched, from 0 to 1. */

@@ -13,6 +13,9 @@ import io.cartwheel.cluster.shard.Shard;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** Answers the peers that fetch pages. On the shard's loop only. */
 final class PageServer {
@@ -38,30 +41,50 @@ final class PageServer {
     Message refusal = shard.ring().refusal(from, asked);
     if (refusal != null) {
       shard.send(from, refusal);
-    } else if (!isValid(from, asked)) {
-      shard.send(from, new Message.NotServing(asked.id(), asked.partition()));
-    } else if (pages < MAX_PAGES) {
-      read(from, asked);
-    } else if (waiting.size() < MAX_WAITING) {
-      waiting.add(() -> onFetch(from, asked));
-    } else {
-      shard.send(from, new Message.Overloaded(asked.id()));
+    } else if (admit(from, asked, mayFetch(from, asked), () -> onFetch(from, asked))) {
+      read(from, asked, ports.rowsOf(asked.partition(), asked.isMove(), from, from), page -> {});
     }
   }
 
-  private boolean isValid(NodeName from, FetchPage asked) {
+  void onSiteFetch(
+      NodeName from, FetchPage asked, BooleanSupplier isServed, Consumer<FetchedPage> onPage) {
+    boolean mayFetch = isServed.getAsBoolean() && asked.keptForOthers().isEmpty();
+    if (admit(from, asked, mayFetch, () -> onSiteFetch(from, asked, isServed, onPage))) {
+      read(from, asked, id -> true, onPage);
+    }
+  }
+
+  /** Whether the page is to be read now. If not, it is refused, or {@code again} runs later. */
+  private boolean admit(NodeName from, FetchPage asked, boolean mayFetch, Runnable again) {
+    if (!mayFetch || !isValid(asked)) {
+      shard.send(from, new Message.NotServing(asked.id(), asked.partition()));
+    } else if (pages < MAX_PAGES) {
+      return true;
+    } else if (waiting.size() < MAX_WAITING) {
+      waiting.add(again);
+    } else {
+      shard.send(from, new Message.Overloaded(asked.id()));
+    }
+    return false;
+  }
+
+  private boolean mayFetch(NodeName from, FetchPage asked) {
+    return asked.isMove()
+        ? ports.hints().isDeparting(asked.partition(), from)
+        : shard.ring().owners(asked.partition()).leastCopiesWith(from) > 0;
+  }
+
+  private boolean isValid(FetchPage asked) {
     int partition = asked.partition();
     int partitions = shard.ring().requireTable().partitions();
-    return (asked.isMove()
-            ? ports.hints().isDeparting(partition, from)
-            : shard.ring().owners(partition).leastCopiesWith(from) > 0)
-        && asked.maxBytes() > 0
+    return asked.maxBytes() > 0
         && asked.from().compareTo(StorageKey.startOf(partition, partitions)) >= 0
         && asked.from().compareTo(asked.to()) < 0
         && asked.to().compareTo(StorageKey.endOf(partition, partitions)) <= 0;
   }
 
-  private void read(NodeName from, FetchPage asked) {
+  private void read(
+      NodeName from, FetchPage asked, Predicate<EntryId> counts, Consumer<FetchedPage> onPage) {
     pages++;
     shard.admission().onWork();
     long readTime = shard.hybrid().now();
@@ -72,26 +95,26 @@ final class PageServer {
         .page(
             asked,
             Math.min(asked.maxBytes(), ports.settings().pageBytes()),
-            ports.rowsOf(asked.partition(), asked.isMove(), from, from),
+            counts,
             page -> {
               hintWhatIsKeptForOthers(from, asked, page);
               long pauseMillis =
                   shard.admission().pauseMillisAfter(shard.clock().monotonicNanos() - begunNanos);
+              FetchedPage fetched =
+                  new FetchedPage(
+                      asked.id(),
+                      readTime,
+                      page.until(),
+                      page.rows(),
+                      page.large(),
+                      page.coveredBytes(),
+                      isEmpty);
+              onPage.accept(fetched);
               shard
                   .loop()
                   .schedule(
                       Math.min(pauseMillis, ports.settings().silenceMillis() / 4),
-                      () ->
-                          send(
-                              from,
-                              new FetchedPage(
-                                  asked.id(),
-                                  readTime,
-                                  page.until(),
-                                  page.rows(),
-                                  page.large(),
-                                  page.coveredBytes(),
-                                  isEmpty)));
+                      () -> send(from, fetched));
             });
   }
 

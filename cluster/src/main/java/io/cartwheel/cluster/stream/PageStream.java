@@ -118,9 +118,15 @@ public final class PageStream {
       return;
     }
     Predicate<EntryId> counts =
-        ports.rowsOf(source.partition(), source.isMove(), shard.self(), source.node());
-    int maxBytes = Math.min(listBytes, cursor.pageBytes(ports.settings().pageBytes()));
+        source.isOtherSite()
+            ? id -> true
+            : ports.rowsOf(source.partition(), source.isMove(), shard.self(), source.node());
+    int maxBytes = Math.min(listBytes, pageBytes());
     ports.ranges().watch(next, cursor.end(), maxBytes, counts, range -> fetch(range, counts));
+  }
+
+  private int pageBytes() {
+    return cursor.pageSize().bytes(ports.settings().pageBytes());
   }
 
   private void fetch(WatchedRange range, Predicate<EntryId> counts) {
@@ -137,7 +143,7 @@ public final class PageStream {
         held.add(row.fingerprint());
       }
     }
-    int maxBytes = cursor.pageBytes(ports.settings().pageBytes());
+    int maxBytes = pageBytes();
     long askedNanos = shard.clock().monotonicNanos();
     calls.ask(
         id ->
@@ -154,10 +160,11 @@ public final class PageStream {
         maxBytes,
         reply -> {
           if (reply == null) {
-            cursor.onPageLate();
+            cursor.pageSize().shrink();
             end(End.FAILED);
           } else if (reply instanceof FetchedPage page && isValid(page, range, counts)) {
-            onPage(page, range, askedNanos);
+            adjustPageSize(page, maxBytes, askedNanos);
+            onPage(page, range);
           } else {
             end(End.PARTLY);
           }
@@ -173,11 +180,17 @@ public final class PageStream {
         && page.large().stream().allMatch(row -> belongs.test(row.entry()));
   }
 
-  private void onPage(FetchedPage page, WatchedRange range, long askedNanos) {
+  /** Only a full page of the present size shows that the link could carry larger ones. */
+  private void adjustPageSize(FetchedPage page, int askedBytes, long askedNanos) {
     long tookMillis = TimeUnit.NANOSECONDS.toMillis(shard.clock().monotonicNanos() - askedNanos);
-    if (tookMillis < ports.settings().silenceMillis() / 4) {
-      cursor.onPageEarly();
+    if (tookMillis < ports.settings().silenceMillis() / 4
+        && askedBytes == pageBytes()
+        && !page.until().equals(cursor.end())) {
+      cursor.pageSize().grow();
     }
+  }
+
+  private void onPage(FetchedPage page, WatchedRange range) {
     if (page.isFromEmpty()) {
       caller.onEmptySource();
     }
@@ -196,12 +209,15 @@ public final class PageStream {
     }
     if (from == page.rows().size()) {
       range.close();
+      // Between sites, the comparison after the stream ships them within the link's budget.
       new LargeRows(ports, source, calls, this::goesOn, this::onStored)
-          .fetch(page.large(), areAll -> onPageStored(page, areAll));
+          .fetch(
+              source.isOtherSite() ? List.of() : page.large(),
+              areAll -> onPageStored(page, areAll));
       return;
     }
     if (!ports.isRecent(HybridClock.millisOf(page.readTime()))) {
-      cursor.onPageLate();
+      cursor.pageSize().shrink();
       end(End.PARTLY);
       return;
     }
@@ -212,13 +228,26 @@ public final class PageStream {
     }
     List<KeyedRow> slice = page.rows().subList(from, to);
     shard.admission().onWork();
-    range.merge(
-        slice,
-        ports.durabilityOf(slice),
+    Runnable stored =
         () -> {
           onStored(slice);
           afterPause(slice.size(), () -> store(page, range, from + slice.size()));
-        });
+        };
+    StreamSource.QuorumWrites quorum = source.quorum();
+    if (quorum == null) {
+      range.merge(slice, ports.durabilityOf(slice), stored);
+    } else {
+      quorum.merge(
+          slice,
+          page.readTime(),
+          isStored -> {
+            if (isStored) {
+              stored.run();
+            } else {
+              end(End.PARTLY);
+            }
+          });
+    }
   }
 
   private void onStored(List<KeyedRow> rows) {

@@ -23,9 +23,15 @@ import java.util.stream.IntStream;
 public final class StreamMeter {
   public static final List<Metric> METRICS =
       List.of(
-          counter("stream.pages", "pages that this node has fetched in moves and refills"),
-          counter("stream.rows", "rows that this node has received in moves and refills"),
-          counter("stream.bytes", "approximate size of the rows received in moves and refills")
+          counter(
+              "stream.pages",
+              "pages that this node has fetched in moves, refills and a site's fill"),
+          counter(
+              "stream.rows",
+              "rows that this node has received in moves, refills and a site's fill"),
+          counter(
+                  "stream.bytes",
+                  "approximate size of the rows received in moves, refills and a site's fill")
               .in(BYTES),
           gauge("stream.partitions.left", "partitions that this node has yet to fetch"),
           gauge("stream.left.bytes", "estimated size of what this node has yet to fetch").in(BYTES),
@@ -42,7 +48,7 @@ public final class StreamMeter {
   private final Counter allRows;
   private final Counter allBytes;
 
-  // By shard.
+  // By shard, and then by shard again for what is to come from another site.
   private final int[] partitionsLeft;
   private final double[] sharesLeft;
 
@@ -55,8 +61,8 @@ public final class StreamMeter {
 
   public StreamMeter(int shards, Clock clock, MetricRegistry metrics) {
     this.clock = clock;
-    this.partitionsLeft = new int[shards];
-    this.sharesLeft = new double[shards];
+    this.partitionsLeft = new int[2 * shards];
+    this.sharesLeft = new double[2 * shards];
     this.older = new Sample(clock.monotonicNanos(), 0);
     this.newer = older;
     this.allPages = metrics.counter("stream.pages");
@@ -68,7 +74,7 @@ public final class StreamMeter {
         "stream.left.ms", (Gauge<Long>) () -> Math.max(0, 1_000 * intake().secondsLeft()));
   }
 
-  synchronized void onStored(int rows, long rowBytes) {
+  public synchronized void onStored(int rows, long rowBytes) {
     allRows.inc(rows);
     allBytes.inc(rowBytes);
     bytes += rowBytes;
@@ -102,6 +108,11 @@ public final class StreamMeter {
       older = newer;
       newer = new Sample(now, bytes);
     }
+  }
+
+  /** As {@link #onLeft}, of what a shard has yet to fetch from another site. */
+  public void onLeftOfSite(int shard, int partitions, double shares) {
+    onLeft(partitionsLeft.length / 2 + shard, partitions, shares);
   }
 
   /** {@link Intake#NONE} until a page has shown that there are rows to fetch. */

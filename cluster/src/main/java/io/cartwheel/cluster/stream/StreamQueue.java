@@ -18,9 +18,18 @@ public final class StreamQueue {
   private final StreamPorts ports;
   private final List<PageStream> waiting = new ArrayList<>();
   private final List<PageStream> running = new ArrayList<>();
+  private final boolean isWideArea;
   private boolean areShort;
 
   public StreamQueue(StreamPorts ports) {
+    this(ports, false);
+  }
+
+  /**
+   * @param isWideArea whether round trips are so long that all streams count as short
+   */
+  StreamQueue(StreamPorts ports, boolean isWideArea) {
+    this.isWideArea = isWideArea;
     this.ports = ports;
   }
 
@@ -31,7 +40,7 @@ public final class StreamQueue {
   }
 
   private void startNext() {
-    if (running.size() >= (areShort ? SHORT_AT_ONCE : 1)) {
+    if (running.size() >= (areShort || isWideArea ? SHORT_AT_ONCE : 1)) {
       return;
     }
     for (PageStream stream : waiting) {

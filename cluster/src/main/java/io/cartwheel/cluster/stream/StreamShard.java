@@ -2,12 +2,15 @@ package io.cartwheel.cluster.stream;
 
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.StreamMessages.FetchPage;
+import io.cartwheel.cluster.message.StreamMessages.FetchedPage;
 import io.cartwheel.cluster.message.StreamMessages.TakePartition;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.shard.ShardService;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * A shard's part in streams: it serves pages, takes the partitions that it is given, and tells the
@@ -34,6 +37,27 @@ public final class StreamShard implements ShardService {
 
   public StreamQueue queue() {
     return queue;
+  }
+
+  /** For streams from another site, whose link must not hold up those within this cluster. */
+  public StreamQueue newWideAreaQueue() {
+    return new StreamQueue(ports, true);
+  }
+
+  public StreamMeter meter() {
+    return ports.meter();
+  }
+
+  /**
+   * Answers a node of another site, which may have all rows of the partition.
+   *
+   * @param isServed whether this node answers for the partition; asked again if the page has to
+   *     wait
+   * @param onPage sees the page as it is sent
+   */
+  public void serveSite(
+      NodeName from, FetchPage asked, BooleanSupplier isServed, Consumer<FetchedPage> onPage) {
+    server.onSiteFetch(from, asked, isServed, onPage);
   }
 
   @Override
@@ -73,7 +97,7 @@ public final class StreamShard implements ShardService {
       Owners owners = shard.ring().owners(partition);
       boolean isComing = owners.ownPlace() < 0 && owners.wanted().contains(shard.self());
       double share = isComing ? moves.shareToFetch(partition) : refills.shareToFetch(partition);
-      partitions += isComing || share > 0 ? 1 : 0;
+      partitions += share > 0 ? 1 : 0;
       shares += share;
     }
     ports.meter().onLeft(shard.index(), partitions, shares);

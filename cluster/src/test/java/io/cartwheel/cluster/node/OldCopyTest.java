@@ -150,7 +150,12 @@ class OldCopyTest {
 
     cluster.time.advanceMillis(60_000);
 
-    assertEquals(3 * 2, told.stream().filter(Control.TellCounter.class::isInstance).count());
+    assertEquals(
+        3 * 2,
+        told.stream()
+            .filter(one -> one instanceof Control.Heartbeat beat && beat.counter() != null)
+            .count());
+    assertEquals(0, told.stream().filter(Control.TellCounter.class::isInstance).count());
   }
 
   @Test

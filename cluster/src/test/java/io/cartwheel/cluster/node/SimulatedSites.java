@@ -50,6 +50,13 @@ final class SimulatedSites implements AutoCloseable {
   long graceMillis = 1_000;
   int antiEntropyMillis = 60_000;
   long oneWayMillis = 40;
+
+  /** 0 for the default. */
+  int pageBytes;
+
+  /** Sees each machine before its first start. */
+  Consumer<Machine> onNew = machine -> {};
+
   VersionRange build = DataFormat.SUPPORTED;
 
   /** Which messages between sites are lost, and which arrive again much later. */
@@ -96,6 +103,7 @@ final class SimulatedSites implements AutoCloseable {
         new NodeSettings.Limits(1 << 20, 10, 100, graceMillis, 1_000, 1 << 20, 0, waitingBytes)
             .withPacking(packing);
     site.repair = new NodeSettings.Repair(1 << 20, 3_600_000, antiEntropyMillis, FLOOR_MILLIS);
+    site.repair = pageBytes == 0 ? site.repair : site.repair.withPageBytes(pageBytes);
     site.decoder =
         bytes ->
             bytes[0] == 0
@@ -104,6 +112,7 @@ final class SimulatedSites implements AutoCloseable {
     all.add(site);
     site.network.setWeather(this::passage);
     machines(site).forEach(node -> node.build = build);
+    machines(site).forEach(onNew);
     site.startAll();
     site.awaitLasting(
         () ->

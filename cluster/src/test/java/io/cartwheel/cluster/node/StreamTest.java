@@ -35,10 +35,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,7 +50,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Joins, replacements and refills send each row once, through kills, pauses and power losses. */
 class StreamTest {
   /** Every fourth is a tombstone, which only a stream brings: hash trees leave them out. */
-  private static final int ROWS = 2_000;
+  static final int ROWS = 2_000;
 
   private static final int PARTITIONS = 4;
   private static final int PAGE_BYTES = 4 << 10;
@@ -60,16 +63,17 @@ class StreamTest {
 
   private SimulatedCluster cluster;
   private final List<FetchPage> fetches = new ArrayList<>();
+  private int partitions = PARTITIONS;
   private int pagedRows;
   private int singleRows;
 
   private void start(VersionRange build) {
     cluster = new SimulatedCluster(directory, 1, 3, 1);
-    cluster.partitions = PARTITIONS;
+    cluster.partitions = partitions;
     cluster.repair = cluster.repair.withPageBytes(PAGE_BYTES);
     for (int i = 0; i < 3; i++) {
       cluster.machine(i).build = build;
-      load(cluster.machine(i));
+      load(cluster.machine(i), cluster.time.wallMillis());
     }
     cluster.startAll();
     awaitSync();
@@ -86,8 +90,8 @@ class StreamTest {
     cluster.close();
   }
 
-  private void load(Machine machine) {
-    long time = HybridClock.ofMillis(cluster.time.wallMillis());
+  static void load(Machine machine, long nowMillis) {
+    long time = HybridClock.ofMillis(nowMillis);
     try (WriteBatch batch = machine.disk.newBatch()) {
       for (int i = 0; i < ROWS; i++) {
         Row row =
@@ -326,6 +330,33 @@ class StreamTest {
     awaitSync();
 
     assertEquals(ROWS, emptied.storedKeys().size());
+  }
+
+  /**
+   * With a million rows of 200 bytes, 20 messages per MB are 16 for each of the default partitions.
+   * Half of them are left for further pages, a kill, and the messages that go by time.
+   */
+  @Tag("long")
+  @Tag("simulation")
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void smallPartitions_shareTheirMessages(boolean isJoin) {
+    partitions = 256;
+    start(DataFormat.SUPPORTED);
+    if (!isJoin) {
+      cluster.machine(2).kill();
+      cluster.time.advanceMillis(2_000);
+    }
+    Map<String, Integer> sent = new TreeMap<>();
+    cluster.onMessage = message -> sent.merge(message.getClass().getSimpleName(), 1, Integer::sum);
+
+    addNode(isJoin ? null : cluster.machine(2));
+    awaitSync();
+
+    sent.remove("Heartbeat");
+    int moved = isJoin ? partitions * 3 / 4 : partitions;
+    assertTrue(sent.get("FetchPage") >= moved, sent.toString());
+    assertTrue(sent.values().stream().mapToInt(n -> n).sum() <= 8 * moved, sent.toString());
   }
 
   @Test

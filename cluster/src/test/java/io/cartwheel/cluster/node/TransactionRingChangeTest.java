@@ -37,7 +37,12 @@ class TransactionRingChangeTest extends TransactionCluster {
     start(3);
     String[] keys = IntStream.range(0, 60).mapToObj(i -> "key" + i).toArray(String[]::new);
     Map<String, List<Machine>> lockedAt = new TreeMap<>();
-    Stream.of(keys).forEach(key -> lockedAt.put(key, cluster.preferenceList(key).subList(0, 2)));
+    for (String key : keys) {
+      // The executor's replica is locked, and that of the first other owner.
+      Stream<Machine> owners =
+          Stream.concat(Stream.of(cluster.machine(0)), cluster.preferenceList(key).stream());
+      lockedAt.put(key, owners.distinct().limit(2).toList());
+    }
     List<Result<List<String>>> answer =
         beginAndHold(0, runs, Stream.of(keys).map(key -> push(key, "t")).toArray(Step[]::new));
 

@@ -31,14 +31,7 @@ class LargeMoveTest {
   private static final long PATIENCE_MILLIS = 1_800_000;
   private static final int HEARTBEATS_PER_SECOND = 5;
 
-  /**
-   * Each change of an owner costs some dozens of messages, however small the partition is. A node
-   * of a hundred million keys has 400,000 in each.
-   */
-  private static final int LEAST_ROWS_PER_PARTITION = 60_000;
-
   private final List<TestNode> running = new ArrayList<>();
-  private String[] settings = {};
 
   /** What the killed processes had sent. */
   private Traffic ofKilled = new Traffic(0, 0);
@@ -52,13 +45,7 @@ class LargeMoveTest {
   @ParameterizedTest
   @MethodSource("io.cartwheel.conformance.load.LargeNodeTest#sizes")
   void joinAndReplacement_sendEachRowOnce_throughAKill(int rows) throws IOException {
-    int partitions = Math.max(8, Integer.highestOneBit(rows / LEAST_ROWS_PER_PARTITION));
-    settings =
-        Stream.concat(
-                Stream.of(KillTest.PATIENT),
-                Stream.of("cartwheel.cluster.partitions=" + partitions))
-            .toArray(String[]::new);
-    try (TestCluster cluster = TestCluster.start(1, settings)) {
+    try (TestCluster cluster = TestCluster.start(1, KillTest.PATIENT)) {
       // Streams fill the second and third copy for less than replicated writes would cost.
       TestNode first = cluster.node(0);
       running.add(first);
@@ -102,7 +89,7 @@ class LargeMoveTest {
   }
 
   private TestNode add(TestCluster cluster) {
-    TestNode node = cluster.add(settings).start();
+    TestNode node = cluster.add(KillTest.PATIENT).start();
     running.add(node);
     Await.until("it is known", 120_000, () -> nodes().anyMatch(line -> isOf(node, line)));
     return node;
@@ -116,6 +103,10 @@ class LargeMoveTest {
     long begunNanos = System.nanoTime();
     assertEquals("+OK", running.get(0).ask("RING", "COMMIT"));
     Await.until("a third", PATIENCE_MILLIS, () -> figure(receiver, "stream_rows") > moving / 3);
+    String transfers = running.get(0).ask("RING", "TRANSFERS");
+    String progress = transfers.substring(Math.max(0, transfers.indexOf("fetching=")));
+    System.out.println(progress);
+    assertTrue(progress.startsWith("fetching=" + name(receiver) + " "), progress);
     ofKilled = ofKilled.plus(trafficOf(victim));
     victim.kill();
     long killedNanos = System.nanoTime();

@@ -9,6 +9,8 @@ import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -27,8 +29,8 @@ public final class Hints implements RowStore.Listener {
 
   private Consumer<NodeName> onAdded = target -> {};
 
-  /** The partition that this shard is giving away now, or null. */
-  private @Nullable OutgoingMove move;
+  /** The partitions that this shard is giving away now. */
+  private final SortedMap<Integer, OutgoingMove> moves = new TreeMap<>();
 
   public Hints(Shard shard, int partitions, RowStore rows, Disk disk, HintBudget budget) {
     this.shard = shard;
@@ -44,7 +46,7 @@ public final class Hints implements RowStore.Listener {
 
   /** From now on each row of the partition that changes goes to the taker, too. */
   public OutgoingMove depart(int partition, NodeName taker) {
-    move =
+    OutgoingMove move =
         new OutgoingMove(
             partition,
             taker,
@@ -62,25 +64,37 @@ public final class Hints implements RowStore.Listener {
 
               @Override
               public void onEnded() {
-                move = null;
+                moves.remove(partition);
               }
             });
+    moves.put(partition, move);
     return move;
+  }
+
+  private @Nullable OutgoingMove moveOf(int partition) {
+    return moves.isEmpty() ? null : moves.get(partition);
+  }
+
+  private @Nullable OutgoingMove moveOf(EntryId id) {
+    return moves.isEmpty() ? null : moves.get(id.partition(partitions));
   }
 
   /** Whether nothing more is to be stamped in a partition. */
   public boolean isSealed(int partition) {
-    return move != null && move.isSealed() && move.partition() == partition;
+    OutgoingMove move = moveOf(partition);
+    return move != null && move.isSealed();
   }
 
   /** Whether the move of a partition from this node is about to end. */
   public boolean isClosing(int partition) {
-    return move != null && move.isClosing() && move.partition() == partition;
+    OutgoingMove move = moveOf(partition);
+    return move != null && move.isClosing();
   }
 
   /** Runs the task at once, or when the taker of a closing departure has these rows. */
   public void whenTaken(List<? extends EntryId> ids, Runnable task) {
-    if (move == null || !isDeparting(ids.get(0))) {
+    OutgoingMove move = moves.isEmpty() ? null : moveOf(ids.get(0));
+    if (move == null) {
       task.run();
     } else {
       move.whenTaken(ids, task);
@@ -89,17 +103,18 @@ public final class Hints implements RowStore.Listener {
 
   /** Whether this node is giving the entry's partition away. */
   public boolean isDeparting(EntryId id) {
-    return move != null && id.partition(partitions) == move.partition();
+    return moveOf(id) != null;
   }
 
   /** Whether this node is giving this partition to this taker. */
   public boolean isDeparting(int partition, NodeName taker) {
-    return move != null && move.partition() == partition && move.taker().equals(taker);
+    OutgoingMove move = moveOf(partition);
+    return move != null && move.taker().equals(taker);
   }
 
   /** Whether a partition is being given to this node. */
   public boolean isDepartingTo(NodeName target) {
-    return move != null && move.taker().equals(target);
+    return !moves.isEmpty() && moves.values().stream().anyMatch(one -> one.taker().equals(target));
   }
 
   /** Keeps a row that others own, and that nobody would hand on, for each of them. */
@@ -187,6 +202,7 @@ public final class Hints implements RowStore.Listener {
   }
 
   private void onTaken(NodeName target, EntryId id, long addition) {
+    OutgoingMove move = moveOf(id);
     if (move != null && move.taker().equals(target)) {
       move.onTaken(id, addition);
     }
@@ -224,7 +240,7 @@ public final class Hints implements RowStore.Listener {
    * @return what becomes of the row: absent if nobody is left to keep it for
    */
   public StoredRow giveUp(NodeName target, EntryId id, StoredRow row, @Nullable NodeName besides) {
-    if (!row.isAbsent() && isDepartingTo(target) && isDeparting(id)) {
+    if (!row.isAbsent() && isDeparting(id.partition(partitions), target)) {
       // This node is about to let go of the row, because the target has it.
       return row;
     }
@@ -237,7 +253,9 @@ public final class Hints implements RowStore.Listener {
 
   @Override
   public void onStaged(EntryId id, StoredRow before, StoredRow after) {
-    if (move != null && !after.isAbsent() && isDeparting(id)) {
+    OutgoingMove move = moveOf(id);
+    if (move != null && !after.isAbsent()) {
+      move.onChanged();
       addAnyway(move.taker(), id, after.row());
     }
     if (!after.isAbsent() && shard.ring().isForeign(id) && !table.isHeld(id)) {

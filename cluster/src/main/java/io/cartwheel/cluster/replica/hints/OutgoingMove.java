@@ -45,6 +45,7 @@ public final class OutgoingMove {
   private final EventLoop loop;
   private boolean closing;
   private boolean sealed;
+  private long changes;
 
   /** What came before it closed and is not at the taker yet. */
   private final Map<EntryId, Long> earlier = new LinkedHashMap<>();
@@ -64,6 +65,15 @@ public final class OutgoingMove {
 
   public NodeName taker() {
     return taker;
+  }
+
+  /** How many changes of rows have got a hint for the taker. */
+  public long changes() {
+    return changes;
+  }
+
+  void onChanged() {
+    changes++;
   }
 
   /** Whether acknowledgements wait for the taker. */

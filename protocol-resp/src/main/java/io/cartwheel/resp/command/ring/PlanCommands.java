@@ -334,16 +334,17 @@ public final class PlanCommands {
         Line line =
             new Line(text)
                 .pair("fetching", peer.member().name())
-                .pair("partitions-left", intake.partitionsLeft())
-                .pair("bytes", intake.bytes())
-                .pair("bytes-left", intake.bytesLeft())
-                .pair("bytes-per-second", intake.bytesPerSecond());
-        if (intake.secondsLeft() >= 0) {
-          line.pair("seconds-left", intake.secondsLeft());
-        }
-        line.end();
+                .pair("partitions-left", intake.partitionsLeft());
+        progress(line, intake).end();
       }
     }
+  }
+
+  static Line progress(Line line, Intake intake) {
+    line.pair("bytes", intake.bytes())
+        .pair("bytes-left", intake.bytesLeft())
+        .pair("bytes-per-second", intake.bytesPerSecond());
+    return intake.secondsLeft() < 0 ? line : line.pair("seconds-left", intake.secondsLeft());
   }
 
   private static Plan say(Call call, List<MemberState> words) throws ReplyException {

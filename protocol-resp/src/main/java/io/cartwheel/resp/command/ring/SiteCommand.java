@@ -1,8 +1,10 @@
 package io.cartwheel.resp.command.ring;
 
+import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.Database;
+import io.cartwheel.cluster.ring.Intake;
 import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.cluster.site.Site;
 import io.cartwheel.cluster.site.SiteAdmin;
@@ -56,7 +58,7 @@ final class SiteCommand {
     return switch (Args.text(call.arg(2)).toUpperCase(Locale.ROOT)) {
       case "STATUS" -> {
         require(call.argc() == 3);
-        yield new Plan.Local(() -> status(admin.status()));
+        yield new Plan.Local(() -> status(admin.status(), intake(call.services().ring())));
       }
       case "ADD" -> add(call, admin);
       case "JOIN" -> join(call, admin);
@@ -196,12 +198,24 @@ final class SiteCommand {
     return refusal -> done.accept(refusal == null ? success : Reply.err(refusal));
   }
 
-  private static Reply status(SiteAdmin.Status status) {
+  /** What the members of this site are fetching, together. */
+  private static Intake intake(RingView ring) {
+    return ring.members().stream()
+        .filter(RingView.Peer::reachable)
+        .map(peer -> ring.admin().intakeOf(peer.member().name()))
+        .reduce(Intake.NONE, Intake::plus);
+  }
+
+  private static Reply status(SiteAdmin.Status status, Intake intake) {
     StringBuilder text = new StringBuilder();
-    site(text, status.name(), status.id(), status.state())
-        .pair("local", "yes")
-        .pair("shared-version", status.sharedVersion())
-        .end();
+    Line own =
+        site(text, status.name(), status.id(), status.state())
+            .pair("local", "yes")
+            .pair("shared-version", status.sharedVersion());
+    if (status.state() == Site.State.JOINING && intake.partitionsLeft() > 0) {
+      PlanCommands.progress(own, intake);
+    }
+    own.end();
     for (SiteAdmin.Link link : status.links()) {
       site(text, link.site().name(), link.site().id(), link.site().state())
           .pair("nodes", link.nodes())
