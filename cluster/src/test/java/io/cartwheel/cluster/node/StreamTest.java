@@ -181,6 +181,12 @@ class StreamTest {
     return emptied;
   }
 
+  /** The stream from a second source would bring the rows that a wrong cursor has skipped. */
+  private Machine loseDiskBesideOneSource() {
+    cluster.machine(1).kill();
+    return loseDisk();
+  }
+
   private void awaitPagedRows(int rows) {
     cluster.await(() -> pagedRows >= rows, rows + " rows in pages");
   }
@@ -287,7 +293,7 @@ class StreamTest {
   @Test
   void storedCursor_isNeverAheadOfTheDisk() {
     start(DataFormat.SUPPORTED);
-    Machine emptied = loseDisk();
+    Machine emptied = loseDiskBesideOneSource();
     List<String> synced = new ArrayList<>();
     emptied.disk.onSync = () -> synced.addAll(emptied.storedKeys());
     awaitPagedRows(ROWS * 4 / 10);
@@ -315,7 +321,7 @@ class StreamTest {
   @Test
   void salvage_voidsTheCursors() {
     start(DataFormat.SUPPORTED);
-    Machine emptied = loseDisk();
+    Machine emptied = loseDiskBesideOneSource();
     awaitPagedRows(ROWS * 6 / 10);
     emptied.kill();
     try (WriteBatch batch = emptied.disk.newBatch()) {
