@@ -22,6 +22,7 @@ import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.membership.Restore;
 import io.cartwheel.cluster.message.SiteMessages;
+import io.cartwheel.cluster.message.StreamMessages;
 import io.cartwheel.cluster.message.SystemMessages;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
@@ -240,7 +241,7 @@ class SiteAdminTest extends TwoSites {
     awaitRefusal(north, "has not been added");
     assertEquals(List.of(), north.machine(0).storedKeys());
 
-    sites.isLost = message -> message instanceof SiteMessages.Ship;
+    sites.isLost = message -> message instanceof SiteMessages.Ship || message instanceof StreamMessages.FetchedPage;
     assertNull(sites.invite(north));
     awaitState(north, Site.State.JOINING);
     pass(2_000);
