@@ -241,7 +241,9 @@ class SiteAdminTest extends TwoSites {
     awaitRefusal(north, "has not been added");
     assertEquals(List.of(), north.machine(0).storedKeys());
 
-    sites.isLost = message -> message instanceof SiteMessages.Ship || message instanceof StreamMessages.FetchedPage;
+    sites.isLost =
+        message ->
+            message instanceof SiteMessages.Ship || message instanceof StreamMessages.FetchedPage;
     assertNull(sites.invite(north));
     awaitState(north, Site.State.JOINING);
     pass(2_000);

@@ -208,6 +208,7 @@ public final class Witness {
   private final class SecondOpinion extends Operation {
     private final NodeName owner;
     private final Inquire asked;
+    private final long begunNanos = Witness.this.shard.time().nanos();
 
     SecondOpinion(NodeName owner, Inquire asked) {
       super(Witness.this.shard);
@@ -234,6 +235,15 @@ public final class Witness {
 
     @Override
     protected void onTimer() {
+      long patienceNanos = PATIENCE * shard.settings().requestTimeoutNanos();
+      if (shard.time().isBusy(asked.attempt().executor())
+          && shard.time().nanos() - begunNanos < patienceNanos) {
+        // Its answer is only late. The owner must not take this wait for silence, and break the
+        // lock.
+        shard.send(owner, new Verdict(asked.id(), true));
+        setTimer(shard.settings().replicaTimeoutNanos());
+        return;
+      }
       end();
       // An executor that was only held up starts again, instead of sending its record to a fence.
       shard.calls().tell(asked.attempt().executor(), id -> new Wound(id, asked.attemptId()));
