@@ -23,13 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the steps by which the partitions of a shard get the owners that a plan wants: those in
- * which this node is the giver. It sends one partition at a time.
- *
- * <p>The giver names the taker as a future owner, and has it fetch all rows of the partition. Rows
- * that change meanwhile get hints. When few of these are left it {@linkplain OutgoingMove closes},
- * waits until the taker has all that was ever acknowledged here, and only then writes down that the
- * taker is the owner. A crash before that leaves the giver the owner, and it begins again.
- * Afterwards it drops the rows. On the shard's loop only.
+ * which this node is the giver. It names the taker as a future owner, and then sends one partition at a time in a {@link Handover}. On the shard's loop only.
  *
  * <p>Each change of the ring is told to all nodes, and has the owners compare their trees. So that
  * small partitions share these messages, they are named and handed over in groups.
@@ -37,12 +31,6 @@ import org.jspecify.annotations.Nullable;
 public final class OwnershipShard implements ShardService {
   private static final int IDLE_MILLIS = 200;
   private static final int BUSY_MILLIS = 10;
-
-  /** The departure closes once so few are left. */
-  private static final int FEW = 32;
-
-  /** Acknowledgements wait no longer than this for a taker that is silent. */
-  private static final long CLOSING_NANOS = 2_000_000_000L;
 
   /** The most partitions in a group. */
   private static final int GROUP_PARTITIONS = 16;
@@ -53,21 +41,13 @@ public final class OwnershipShard implements ShardService {
   /** A group ends after so many writes, whose hints cost more messages than it saves. */
   private static final int GROUP_CHANGES = 32;
 
-  /** How many rows are dropped in one step. */
-  private static final int ROWS_PER_COMMIT = 256;
-
-  /** About how much of the heap the list of the next rows to drop takes. */
-  private static final int DROP_LIST_BYTES = 512 << 10;
-
-  /** The search for rows of other owners pauses while a shard's hints take more than this. */
-  private static final long MAX_HINT_BYTES = 16 << 20;
-
   private final HandoffPorts ports;
   private final RowRanges ranges;
   private final Votes.Succession votes;
+  private final ForeignRows foreignRows;
 
   /** All but the last have been fetched by their takers. */
-  private final List<Giving> group = new ArrayList<>();
+  private final List<Handover> group = new ArrayList<>();
 
   private long groupNanos;
 
@@ -76,15 +56,6 @@ public final class OwnershipShard implements ShardService {
 
   private long moves;
 
-  /**
-   * Partitions in which there may be rows that others own, and for which there are no hints: those
-   * that this node has lost without giving them away, and all at the start, because an earlier
-   * process may have ended before it had dropped them.
-   */
-  private final Queue<Integer> unchecked = new ArrayDeque<>();
-
-  private boolean checking;
-
   private @Nullable PartitionTable table;
   private volatile boolean quiet;
 
@@ -92,6 +63,7 @@ public final class OwnershipShard implements ShardService {
     this.votes = votes;
     this.ports = ports;
     this.ranges = ranges;
+    this.foreignRows = new ForeignRows(ports, ranges);
   }
 
   @Override
@@ -118,11 +90,11 @@ public final class OwnershipShard implements ShardService {
           && table.entry(partition).isKeeper(self())
           && !now.entry(partition).isKeeper(self())
           && !isInGroup(partition)) {
-        unchecked.add(partition);
+        foreignRows.suspect(partition);
       }
     }
     if (table == null) {
-      checkAll(now);
+      foreignRows.suspectAll(now);
     }
     table = now;
     quiet = false;
@@ -131,30 +103,23 @@ public final class OwnershipShard implements ShardService {
   /** Rows that have fewer owners under the new keyspaces may have to be handed on. */
   public void onKeyspaces(Keyspaces before, Keyspaces after) {
     if (table != null && before.anyKey(after, (old, next) -> next.n() < old.n())) {
-      unchecked.clear();
-      checkAll(table);
+      foreignRows.suspectAll(table);
       quiet = false;
-    }
-  }
-
-  private void checkAll(PartitionTable now) {
-    for (int place = 0; place < ports.shard().share().size(now.partitions()); place++) {
-      unchecked.add(ports.shard().share().partitionAt(place));
     }
   }
 
   /** How many partitions may hold rows that others own, without hints. */
   public int unchecked() {
-    return unchecked.size() + (checking ? 1 : 0);
+    return foreignRows.unchecked();
   }
 
   /** Whether a partition is on its way to another owner. */
   public boolean isMoving() {
-    return group.stream().anyMatch(giving -> !giving.isGiven);
+    return group.stream().anyMatch(handover -> !handover.isGiven());
   }
 
   private boolean isInGroup(int partition) {
-    return group.stream().anyMatch(giving -> giving.partition == partition);
+    return group.stream().anyMatch(handover -> handover.partition() == partition);
   }
 
   /** Whether all rows here that others own have hints, and none is on its way; from any thread. */
@@ -174,19 +139,19 @@ public final class OwnershipShard implements ShardService {
     PartitionTable now = table;
     boolean isBusy = false;
     if (now != null && !ring().isSelfRemoved() && ports.hintTable().isLoaded()) {
-      checkRows(now);
+      foreignRows.search();
     }
     if (now != null && !ring().isGone(self()) && ports.hintTable().isLoaded()) {
       isBusy = !group.isEmpty() || begin(now);
       advanceGroup(now);
-      quiet = group.isEmpty() && !checking && unchecked.isEmpty();
+      quiet = group.isEmpty() && foreignRows.unchecked() == 0;
     }
     ports.loop().schedule(isBusy ? busyMillis() : IDLE_MILLIS, this::look);
   }
 
   private int busyMillis() {
     // Clients wait for the end of a departure that closes; a pause would only hold them up.
-    return group.stream().anyMatch(giving -> giving.departure.isClosing())
+    return group.stream().anyMatch(Handover::isClosing)
         ? 1
         : BUSY_MILLIS + ports.shard().admission().pauseMillis();
   }
@@ -228,7 +193,7 @@ public final class OwnershipShard implements ShardService {
         // Nobody needs anything, or who has it is gone: then the new owner gets it from all others.
         ring().change(due.partition, due.step.made(due.entry));
         made++;
-      } else if (isObsolete(due.entry, taker)) {
+      } else if (Handover.isObsolete(ring(), due.entry, taker)) {
         ring().announce(due.partition, due.step.cancelled(due.entry));
         made++;
       } else if (due.entry.isSettled() && ring().isReachable(taker)) {
@@ -256,234 +221,45 @@ public final class OwnershipShard implements ShardService {
       if (taker != null
           && due.step.giver().equals(self())
           && !due.entry.isSettled()
-          && !isObsolete(due.entry, taker)
+          && !Handover.isObsolete(ring(), due.entry, taker)
           && ring().isReachable(taker)
           && !isInGroup(due.partition)) {
-        group.add(new Giving(table, due.partition, due.step, taker, ring().keyspaceChange()));
+        Transfer transfer = newTransfer(table, due.partition, taker);
+        group.add(new Handover(ports, ranges, votes, table, due.partition, due.step, transfer, group::remove));
         return true;
       }
     }
     return false;
   }
 
+  private Transfer newTransfer(PartitionTable table, int partition, NodeName taker) {
+    return ring().clusterVersion() >= StreamMessages.SINCE
+        ? new StreamTransfer(ports.shard(), partition, taker, ports.shard().incarnation() + ++moves)
+        : new RowTransfer(ports, ranges, partition, table.partitions(), taker);
+  }
+
   private void advanceGroup(PartitionTable table) {
-    List.copyOf(group).forEach(giving -> giving.go(table));
+    List.copyOf(group).forEach(handover -> handover.advance(table, isGroupComplete));
     if (group.isEmpty()) {
       return;
     }
     if (!isGroupComplete) {
-      boolean isFetched = group.get(group.size() - 1).isTaken;
+      boolean isFetched = group.get(group.size() - 1).isTaken();
       isGroupComplete =
           isWaitingCostly()
               || (isFetched && (group.size() >= groupPartitions() || !addToGroup(table)));
-    } else if (group.stream().noneMatch(giving -> giving.dropping)) {
-      group.stream().filter(giving -> giving.isGiven).findFirst().ifPresent(Giving::drop);
+    } else if (group.stream().noneMatch(Handover::isDropping)) {
+      group.stream().filter(Handover::isGiven).findFirst().ifPresent(Handover::drop);
     }
   }
 
   private boolean isWaitingCostly() {
     return ports.shard().nanos() - groupNanos > GROUP_NANOS
-        || group.stream().mapToLong(giving -> giving.departure.changes()).sum() > GROUP_CHANGES;
-  }
-
-  /** Whether the taker has been named, and a later plan, or an administrator, does without it. */
-  private boolean isObsolete(PartitionTable.Entry entry, NodeName taker) {
-    return !entry.isSettled()
-        && (ring().isGone(taker) || !entry.placing().wanted().contains(taker));
+        || group.stream().mapToLong(Handover::changes).sum() > GROUP_CHANGES;
   }
 
   private boolean isKept(int copies) {
     return ring().keyspaces().all().stream().anyMatch(keyspace -> keyspace.n() == copies);
   }
 
-  /** One partition on its way to another owner. */
-  private final class Giving {
-    private final int partition;
-    private final PartitionTable.Entry entry;
-    private final OwnershipTransfer step;
-    private final NodeName taker;
-    private final long takerDirectory;
-    private final KeyspaceChange change;
-    private final OutgoingMove departure;
-    private final Transfer transfer;
-    private final StorageKey end;
-
-    /** Where the next page of rows begins that are to be dropped. */
-    private StorageKey next;
-
-    private boolean isTaken;
-    private boolean isGiven;
-    private boolean dropping;
-    private long closedNanos;
-    private boolean written;
-
-    Giving(
-        PartitionTable table,
-        int partition,
-        OwnershipTransfer step,
-        NodeName taker,
-        KeyspaceChange change) {
-      this.change = change;
-      this.step = step;
-      this.partition = partition;
-      this.entry = table.entry(partition);
-      this.taker = taker;
-      this.takerDirectory = ring().directoryOf(taker);
-      this.next = StorageKey.startOf(partition, table.partitions());
-      this.end = StorageKey.endOf(partition, table.partitions());
-      this.departure = ports.hints().depart(partition, taker);
-      this.transfer =
-          ring().clusterVersion() >= StreamMessages.SINCE
-              ? new StreamTransfer(
-                  ports.shard(), partition, taker, ports.shard().incarnation() + ++moves)
-              : new RowTransfer(ports, ranges, partition, table.partitions(), taker);
-    }
-
-    void go(PartitionTable table) {
-      if (isGiven) {
-        return;
-      }
-      if (written) {
-        // From now on there is no way back; once it is written down, the rows go.
-        boolean isMade = table.entry(partition).epoch() > entry.epoch();
-        if (isMade && (departure.isQuiet() || !ring().isReachable(taker))) {
-          departure.end();
-          isGiven = true;
-        }
-      } else if (!table.entry(partition).hasOwnersOf(entry)) {
-        // Another owner has made another step, perhaps of the same epoch: nodes may be apart.
-        end();
-      } else if (!ring().isReachable(taker) || isObsolete(table.entry(partition), taker)) {
-        // Others may go meanwhile.
-        end();
-      } else if (!ring().keyspaceChange().equals(change)) {
-        // The taker may need other rows than those that it was sent.
-        end();
-      } else if (departure.isClosing()) {
-        close();
-      } else {
-        send();
-      }
-    }
-
-    private void end() {
-      transfer.end();
-      departure.end();
-      group.remove(this);
-    }
-
-    private void send() {
-      isTaken = transfer.step();
-      if (isGroupComplete && isTaken && ports.hintTable().missed(taker, partition) <= FEW) {
-        closedNanos = ports.shard().clock().monotonicNanos();
-        departure.close();
-      }
-    }
-
-    private void close() {
-      if (departure.isThrough() && !departure.isSealed() && !holdsLocks()) {
-        departure.seal();
-      }
-      if (departure.isThrough() && departure.isSealed()) {
-        written = true;
-        PartitionTable.Entry made = step.made(entry);
-        votes.handOver(
-            partition, step, made.epoch(), takerDirectory, () -> ring().change(partition, made));
-      } else if (ports.shard().clock().monotonicNanos() - closedNanos > CLOSING_NANOS) {
-        departure.reopen();
-      }
-    }
-
-    /**
-     * The taker would not know these locks, and could form a quorum that misses their transactions.
-     */
-    private boolean holdsLocks() {
-      return ports
-          .shard()
-          .locks()
-          .partitionsLockedFor(0, ring().requireTable().partitions())
-          .get(partition);
-    }
-
-    /** The taker has all rows for which there is no hint. */
-    private void drop() {
-      dropping = true;
-      ranges.watch(next, end, DROP_LIST_BYTES, id -> true, range -> dropFrom(range, 0));
-    }
-
-    private void dropFrom(WatchedRange range, int from) {
-      if (from < range.rows().size()) {
-        int to = Math.min(range.rows().size(), from + ROWS_PER_COMMIT);
-        range.drop(
-            range.rows().subList(from, to),
-            id -> ring().isForeign(id) && !ports.hintTable().isHeld(id),
-            () -> ports.loop().schedule(1, () -> dropFrom(range, to)));
-        return;
-      }
-      range.close();
-      next = range.until();
-      if (next.equals(end)) {
-        group.remove(this);
-      } else {
-        drop();
-      }
-    }
-  }
-
-  /** Nobody knows whether the owners have such rows, so they are kept for them. */
-  private void checkRows(PartitionTable now) {
-    while (!checking && !unchecked.isEmpty()) {
-      int partition = unchecked.remove();
-      if (mayHaveForeignRows(partition)) {
-        checking = true;
-        check(
-            StorageKey.startOf(partition, now.partitions()),
-            StorageKey.endOf(partition, now.partitions()));
-      }
-    }
-  }
-
-  private boolean mayHaveForeignRows(int partition) {
-    return ring().keyspaces().all().stream()
-        .anyMatch(keyspace -> !ring().owners(partition, keyspace.n()).isSelfKeeper());
-  }
-
-  private void check(StorageKey from, StorageKey end) {
-    if (from.equals(end)) {
-      checking = false;
-      PartitionTable now = table;
-      if (now != null) {
-        checkRows(now);
-      }
-      return;
-    }
-    ranges.versions(
-        from,
-        end,
-        key -> true,
-        page -> {
-          boolean hasHinted = false;
-          for (KeyedRow row : page.rows()) {
-            if (ring().isForeign(row.entry()) && !ports.hintTable().isHeld(row.entry())) {
-              ports.hints().keepForOwners(row.entry(), row.row());
-              hasHinted = true;
-            }
-          }
-          if (hasHinted) {
-            whenHintsHaveRoom(() -> check(page.until(), end));
-          } else {
-            check(page.until(), end);
-          }
-        });
-  }
-
-  /** Hints are held in memory, and after n was lowered most rows may need them. */
-  private void whenHintsHaveRoom(Runnable task) {
-    if (ports.hintTable().targets().stream().mapToLong(ports.hintTable()::bytes).sum()
-        < MAX_HINT_BYTES) {
-      task.run();
-    } else {
-      ports.loop().schedule(BUSY_MILLIS, () -> whenHintsHaveRoom(task));
-    }
-  }
 }

@@ -9,7 +9,7 @@ import java.util.ArrayDeque;
 
 /**
  * Tells the taker to fetch a partition in pages, until it answers that it has all of them. To be
- * made once each change of the partition gets a hint, so that no row slips between page and hint.
+ * begun once each change of the partition gets a hint, so that no row slips between page and hint.
  */
 final class StreamTransfer implements Transfer {
   /** Covers a lost message, and restarts a stream that has failed. The pauses double. */
