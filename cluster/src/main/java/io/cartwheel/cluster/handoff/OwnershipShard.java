@@ -1,29 +1,23 @@
 package io.cartwheel.cluster.handoff;
 
-import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.StreamMessages;
 import io.cartwheel.cluster.replica.RowRanges;
-import io.cartwheel.cluster.replica.WatchedRange;
-import io.cartwheel.cluster.replica.hints.OutgoingMove;
-import io.cartwheel.cluster.ring.KeyspaceChange;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.OwnershipTransfer;
 import io.cartwheel.cluster.ring.PartitionTable;
-import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.ShardService;
 import io.cartwheel.cluster.shard.Votes;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the steps by which the partitions of a shard get the owners that a plan wants: those in
- * which this node is the giver. It names the taker as a future owner, and then sends one partition at a time in a {@link Handover}. On the shard's loop only.
+ * which this node is the giver. It names the taker as a future owner, and then sends one partition
+ * at a time in a {@link Handover}. On the shard's loop only.
  *
  * <p>Each change of the ring is told to all nodes, and has the owners compare their trees. So that
  * small partitions share these messages, they are named and handed over in groups.
@@ -225,7 +219,9 @@ public final class OwnershipShard implements ShardService {
           && ring().isReachable(taker)
           && !isInGroup(due.partition)) {
         Transfer transfer = newTransfer(table, due.partition, taker);
-        group.add(new Handover(ports, ranges, votes, table, due.partition, due.step, transfer, group::remove));
+        group.add(
+            new Handover(
+                ports, ranges, votes, table, due.partition, due.step, transfer, group::remove));
         return true;
       }
     }
@@ -261,5 +257,4 @@ public final class OwnershipShard implements ShardService {
   private boolean isKept(int copies) {
     return ring().keyspaces().all().stream().anyMatch(keyspace -> keyspace.n() == copies);
   }
-
 }

@@ -18,7 +18,8 @@
  * io.cartwheel.cluster.handoff.HintsView}).
  *
  * <p>The same way goes what is to have another owner. {@code OwnershipShard} takes one partition
- * after the other to the owners that a plan wants; a {@code Handover} has the steps for one, and a {@code Transfer} brings its rows.
+ * after the other to the owners that a plan wants; a {@code Handover} has the steps for one, and a
+ * {@code Transfer} brings its rows.
  *
  * <p>May import {@code replica}, {@code membership}, {@code shard} and the floors below. Start with
  * {@code HandoffShard}, then {@code HintDispatcher}.
