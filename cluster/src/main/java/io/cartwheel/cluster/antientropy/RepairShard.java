@@ -32,6 +32,9 @@ public final class RepairShard implements ShardService {
   /** The least time between two exchanges with a peer; every write may give a reason for one. */
   private static final int LEAST_GAP_MILLIS = 100;
 
+  /** During a scan, partitions become ready one by one; this gap lets them share an exchange. */
+  private static final int SCANNING_GAP_MILLIS = 1_000;
+
   private static final int MAX_BACKOFF_MILLIS = 5_000;
   private static final long NANOS_PER_MILLI = 1_000_000;
 
@@ -47,6 +50,9 @@ public final class RepairShard implements ShardService {
 
     /** No exchange begins before this time, whatever happens. */
     long notBeforeNanos;
+
+    /** As {@link #notBeforeNanos}, but only until the scan has ended. */
+    long notWhileScanningNanos;
 
     /** When all partitions are to be exchanged again. */
     long dueNanos;
@@ -148,6 +154,7 @@ public final class RepairShard implements ShardService {
           Peer fresh =
               new Peer(new HintsFirst(freshness, ports.replica().hints(ports.index()).table(), n));
           fresh.notBeforeNanos = now();
+          fresh.notWhileScanningNanos = now();
           makeDue(fresh);
           return fresh;
         });
@@ -183,7 +190,11 @@ public final class RepairShard implements ShardService {
     if (peer.running != null || now < peer.notBeforeNanos) {
       return;
     }
-    boolean all = now >= peer.dueNanos && ports.replica().trees(ports.index()).areReady();
+    boolean isScanned = ports.replica().trees(ports.index()).areReady();
+    if (!isScanned && now < peer.notWhileScanningNanos) {
+      return;
+    }
+    boolean all = now >= peer.dueNanos && isScanned;
     List<Integer> partitions = shared(name, peer.hints, table, all);
     if (all) {
       peer.dueNanos = now + jittered(settings.intervalMillis());
@@ -250,6 +261,7 @@ public final class RepairShard implements ShardService {
     if (complete) {
       metrics.exchanges.inc();
       peer.backoff.reset();
+      peer.notWhileScanningNanos = now() + SCANNING_GAP_MILLIS * NANOS_PER_MILLI;
       if (peer.isInRound && !peer.hints.isAnyPutOff()) {
         endRound(peer);
       }

@@ -82,6 +82,35 @@ class CrashScanTest extends ClusterWithRows {
   }
 
   @Test
+  void partitionsThatAreScannedWithinASecond_shareAnExchange() {
+    startInSync();
+    crashIntoALongScan();
+    long before = first.count("antientropy.exchanges");
+    long begunNanos = cluster.time.monotonicNanos();
+
+    while (unscanned() > SimulatedCluster.PARTITIONS / 2) {
+      long left = unscanned();
+      first.disk.refusesWalks = false;
+      while (unscanned() == left) {
+        cluster.time.advanceMillis(1);
+      }
+      first.disk.refusesWalks = true;
+      cluster.time.advanceMillis(200);
+    }
+
+    long seconds = 1 + (cluster.time.monotonicNanos() - begunNanos) / 1_000_000_000;
+    long exchanges = first.count("antientropy.exchanges") - before;
+    long peers = 2;
+    assertTrue(
+        exchanges > 0 && exchanges <= peers * first.loopCount * seconds,
+        exchanges + " exchanges in " + seconds + " s");
+  }
+
+  private long unscanned() {
+    return gauge(first, "ring.partitions.unscanned");
+  }
+
+  @Test
   void afterASecondAbsence_theScanningNodeMayHoldTheOnlyCopy() {
     startInSync();
     Machine second = cluster.machine(1);
