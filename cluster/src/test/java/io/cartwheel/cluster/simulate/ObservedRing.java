@@ -48,6 +48,13 @@ final class ObservedRing {
     this.latest = new Owners[plan.partitions()];
   }
 
+  /** The first question about a partition may come while no running node has a ring. */
+  void observeAll() {
+    for (int partition = 0; partition < latest.length; partition++) {
+      latestOwners(partition);
+    }
+  }
+
   /** As {@link Disks#ownersOf}, for a key with so many copies. */
   List<Integer> ownersOf(String key, int copies) {
     List<NodeName> committed = latestOwners(partitionOf(key)).committed();

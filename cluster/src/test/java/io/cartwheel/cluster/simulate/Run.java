@@ -236,6 +236,7 @@ final class Run implements Disks {
     faults.skewClocks();
     machines.subList(0, plan.nodes()).forEach(Machine::start);
     await(ring::allSeeEachOther, "formation");
+    ring.observeAll();
     CacheWorkload cache = new CacheWorkload(this, time);
     if (changes.contains(Change.CACHES)) {
       cache.begin();
