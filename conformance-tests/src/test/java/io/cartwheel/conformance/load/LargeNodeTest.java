@@ -10,7 +10,9 @@ import io.cartwheel.conformance.kit.TestCluster;
 import io.cartwheel.conformance.kit.TestNode;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -71,19 +73,33 @@ class LargeNodeTest {
     }
   }
 
-  /** A fifth each: plain strings, expiring ones, a cache, fields of hashes, and tombstones. */
+  /** A fifth each: fields of hashes, plain strings, expiring ones, a cache, and tombstones. */
   private static void load(TestNode node, int rows) throws IOException {
+    send(node, rows / 5, i -> List.of("HSET hash:" + i / FIELDS + " f" + i + " v"));
+    // The sweep that the hashes make due is slow, so let it end while their partitions are small.
+    awaitRest(node);
+    send(
+        node,
+        rows / 5,
+        i ->
+            List.of(
+                "SET plain:" + i + " v",
+                "SET session:" + i + " v EX 86400",
+                "SET cache:" + i + " v",
+                "SET deleted:" + i + " v",
+                "DEL deleted:" + i));
+  }
+
+  private static void send(TestNode node, int rounds, IntFunction<List<String>> commands)
+      throws IOException {
     try (RawClient client = node.connect(60_000)) {
       int unread = 0;
-      for (int i = 0; i < rows / 5; i++) {
-        client.send("SET", "plain:" + i, "v");
-        client.send("SET", "session:" + i, "v", "EX", "86400");
-        client.send("SET", "cache:" + i, "v");
-        client.send("HSET", "hash:" + i / FIELDS, "f" + i, "v");
-        client.send("SET", "deleted:" + i, "v");
-        client.send("DEL", "deleted:" + i);
-        unread += 6;
-        if (unread >= PIPELINE || i == rows / 5 - 1) {
+      for (int i = 0; i < rounds; i++) {
+        for (String command : commands.apply(i)) {
+          client.send(command.split(" ", -1));
+          unread++;
+        }
+        if (unread >= PIPELINE || i == rounds - 1) {
           for (; unread > 0; unread--) {
             String reply = client.read();
             assertFalse(reply.startsWith("-"), reply);
