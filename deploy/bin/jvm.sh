@@ -66,10 +66,7 @@ heap_mib() {
 choose_collector() {
   local heap option
   heap="$(heap_mib)"
-  if [[ $heap -ge 4096 && $(major_in "$java_version") -ge 25 ]] && ! user_sets '-XX:-UseZGC'; then
-    # Its heap is shared memory, for which most kernels have no large pages; the JVM would warn of that in the output.
-    collector=(-XX:+UseZGC -Xlog:pagesize=off)
-  elif [ "$heap" -ge 2048 ] && ! user_sets '-XX:-UseG1GC'; then
+  if [ "$heap" -ge 2048 ] && ! user_sets '-XX:-UseG1GC'; then
     collector=(-XX:+UseG1GC)
     # Large regions let values share them. What survives one collection is a page of a cache: copy it only once.
     for option in G1HeapRegionSize=$((heap < 4096 ? 16 : 32))m MaxGCPauseMillis=50 MaxTenuringThreshold=1; do

@@ -82,11 +82,11 @@ class LauncherScriptTest {
     "17, -XX:MaxRAM=8g -XX:MaxRAMPercentage=50, -XX:+UseG1GC",
     "17, @options, -XX:+UseG1GC",
     "17, -Xmx2g -XX:-UseG1GC, -XX:+UseParallelGC -XX:-UseG1GC",
-    "25, -Xmx4g -XX:-UseZGC, -XX:+UseG1GC -XX:-UseZGC",
     "25, -Xmx2g, -XX:+UseG1GC",
-    "25, -Xmx4g, -XX:+UseZGC"
+    "25, -Xmx4g, -XX:+UseG1GC",
+    "25, -Xmx4g -XX:+UseZGC, -XX:+UseZGC"
   })
-  void collectorOfAServer_dependsOnHeapAndJdk(int jdk, String options, String expected)
+  void collectorOfAServer_dependsOnTheHeap(int jdk, String options, String expected)
       throws Exception {
     Files.writeString(home.resolve("options"), "-Xmx3g # not -Xmx1g\n");
     javaThatKnowsItsHeap(jdk);

@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
@@ -51,17 +50,19 @@ class MixedLoadTest {
     void run(TestNode node, SplittableRandom random) throws IOException;
   }
 
-  /** The heap, the JDK that it needs, and the size of values on which it wastes the most. */
+  /** What the launcher must choose for a heap and a JDK, and a size of values that wastes much. */
   private enum Collector {
-    PARALLEL(512, 17, MIB),
-    G1(2_048, 17, 8 * MIB),
-    ZGC(4_096, 25, 4 * MIB);
+    PARALLEL("-XX:+UseParallelGC", 512, 17, MIB),
+    G1("-XX:G1HeapRegionSize=16m", 2_048, 17, 8 * MIB),
+    G1_WITH_LARGE_REGIONS("-XX:G1HeapRegionSize=32m", 4_096, 25, 11 * MIB);
 
+    final String option;
     final int heapMib;
     final int jdk;
     final int valueBytes;
 
-    Collector(int heapMib, int jdk, int valueBytes) {
+    Collector(String option, int heapMib, int jdk, int valueBytes) {
+      this.option = option;
       this.heapMib = heapMib;
       this.jdk = jdk;
       this.valueBytes = valueBytes;
@@ -144,7 +145,7 @@ class MixedLoadTest {
             "JAVA_HOME=$1 CARTWHEEL_JAVA_OPTS=$2; find_java; choose_collector; echo \"${collector[@]}\"",
             jdk,
             "-Xmx" + collector.heapMib + "m");
-    assertTrue(options.toUpperCase(Locale.ROOT).startsWith("-XX:+USE" + collector), options);
+    assertTrue(options.contains(collector.option), options);
     return List.of(options.split(" "));
   }
 
