@@ -64,6 +64,9 @@ public final class RecordSender extends Operation {
 
     private void onReply(int sent, Message.Reply reply) {
       closeCall(reply.id());
+      if (sent == index && reply instanceof Message.Overloaded && mayAwaitMemory()) {
+        deadline.restart();
+      }
       if (sent != index || !(reply instanceof Verdict stored)) {
         return;
       }
@@ -76,6 +79,7 @@ public final class RecordSender extends Operation {
         finish(true);
       } else {
         timesSent = 0;
+        progressNanos = shard.time().machineNanos();
         deadline.restart();
         send();
       }
@@ -89,6 +93,7 @@ public final class RecordSender extends Operation {
   private final Consumer<Boolean> done;
   private final List<Copy> copies = new ArrayList<>(2);
   private final Deadline deadline;
+  private long progressNanos;
   private int encodedIndex = -1;
   private byte[] encoded = {};
 
@@ -110,11 +115,22 @@ public final class RecordSender extends Operation {
     this.toDisk = toDisk;
     this.done = done;
     this.deadline = shard.time().deadlineIn(PATIENCE * shard.settings().requestTimeoutNanos());
+    this.progressNanos = shard.time().machineNanos();
     attempt.witnesses().forEach(witness -> copies.add(new Copy(witness)));
   }
 
   public void start() {
     copies.forEach(Copy::send);
+  }
+
+  /**
+   * A witness has room for one large record, until that is delivered. In a healthy cluster the next
+   * one waits for this as for a lock.
+   */
+  private boolean mayAwaitMemory() {
+    return record.chunkCount() > 1
+        && shard.ring().isHealthy()
+        && shard.time().mayAwaitLock(progressNanos);
   }
 
   /** The witnesses usually want the same chunk one after the other. */
