@@ -3,6 +3,7 @@ package io.cartwheel.resp.simulate;
 import io.cartwheel.cluster.node.NodeProbe;
 import io.cartwheel.cluster.node.RingAdmin;
 import io.cartwheel.cluster.node.RingView;
+import io.cartwheel.cluster.state.Condition;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.Database;
@@ -81,6 +82,7 @@ final class Operator {
   private static boolean hasCaughtUp(SimulatedNode node) {
     return node.isServing()
         && node.process().node().ring().members().stream().allMatch(RingView.Peer::reachable)
+        && !node.process().node().ring().state().has(Condition.SALVAGED)
         && node.gauge("ring.partitions.not-current") == 0
         && node.count("ring.partitions.without-vote") == 0;
   }
