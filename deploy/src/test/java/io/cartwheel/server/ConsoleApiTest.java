@@ -254,6 +254,12 @@ class ConsoleApiTest {
 
     assertEquals(List.of("0 team:a \"string\""), listed("/api/keys?text=team", reader));
     assertEquals(List.of("0 team:a null"), listed("/api/conflicts?", reader));
+    // After a busy test the node counts only samples, and lists only its busiest keys.
+    for (String key : List.of("team:a", "teamless")) {
+      for (int i = 0; i < 400; i++) {
+        assertEquals(":1", client.line("EXISTS " + key));
+      }
+    }
     String hotKeys = HttpCall.get(port, "/api/hotkeys", reader).body();
     assertTrue(
         hotKeys.contains(base64("team:a")) && !hotKeys.contains(base64("teamless")), hotKeys);
