@@ -155,9 +155,7 @@ final class Comparer {
     int copies = 0;
     if (refusal == null) {
       copies = ports.ring().owners(asked.partition()).leastCopiesWith(from);
-      if (copies == 0
-          || !ports.replica().roots().isReady(asked.partition())
-          || (ports.copies().isEmpty(asked.partition()) && ports.ring().isVersionBehind())) {
+      if (copies == 0 || !ports.replica().roots().isReady(asked.partition())) {
         copies = 0;
         refusal = new NotServing(asked.id(), asked.partition());
       } else if (ports.copies().isFillingFrom(asked.partition(), from)) {

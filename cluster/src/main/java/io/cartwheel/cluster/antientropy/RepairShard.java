@@ -166,8 +166,7 @@ public final class RepairShard implements ShardService {
     freshness.onTick();
     PartitionTable table = ports.table();
     boolean isDiskLow = ports.ring().isDiskLow(ports.shard().self());
-    // An empty node would begin to compare all rows, a moment before it may fetch them in pages.
-    if (table != null && !isDiskLow && !ports.ring().isVersionBehind()) {
+    if (table != null && !isDiskLow) {
       for (NodeName name : ports.ring().reachable()) {
         beginIfDue(name, peer(name), table, now);
       }

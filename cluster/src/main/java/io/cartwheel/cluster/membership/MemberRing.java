@@ -194,11 +194,6 @@ public final class MemberRing implements Ring {
   }
 
   @Override
-  public boolean isVersionBehind() {
-    return membership.versions().isBehind();
-  }
-
-  @Override
   public boolean holdsWrites() {
     return membership.heartbeats().holdsWrites();
   }

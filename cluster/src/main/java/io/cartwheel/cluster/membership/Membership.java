@@ -373,6 +373,9 @@ public final class Membership {
   }
 
   private void publishRing() {
+    if (views.current().table() == null && bootstrap.table() != null) {
+      versions.onFirstRing();
+    }
     gate.onRing(links.opened());
     closeRing();
     SortedSet<NodeName> before = views.current().reachable().inOrder();

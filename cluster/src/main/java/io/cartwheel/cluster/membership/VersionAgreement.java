@@ -60,7 +60,7 @@ public final class VersionAgreement {
   /** What is to be on the disk; handshakes are judged by it already. */
   private StoredVersion wanted;
 
-  private volatile int activeElsewhere;
+  private int activeElsewhere;
   private boolean isWriting;
 
   /** False if this process has founded the ring, or has met a peer before it had one. */
@@ -109,11 +109,6 @@ public final class VersionAgreement {
     return own.stored().active() < foundedAt && foundedAt <= newestOfAll();
   }
 
-  /** Whether a peer's active version is later, and so about to be this node's. From any thread. */
-  boolean isBehind() {
-    return activeElsewhere > own.stored().active();
-  }
-
   /** Whether this process has started without a ring. From any thread. */
   boolean isNewToRing() {
     return !isUpgrade;
@@ -135,6 +130,24 @@ public final class VersionAgreement {
       isUpgrade = false;
       foundedAt = newestOfAll();
       raise();
+    }
+  }
+
+  /**
+   * This node has stored its first ring, and is about to publish it. It activates its peers'
+   * version first, or it would serve by the rules of the oldest version for a moment. That waits
+   * for the disk, as the ring did.
+   */
+  void onFirstRing() {
+    int version = Math.min(own.stored().required(), activeElsewhere);
+    if (version <= wanted.active() || isWriting) {
+      return;
+    }
+    prepareToActivate(version);
+    if (store.tryWrite(wanted)) {
+      onWritten(wanted);
+    } else {
+      write();
     }
   }
 
@@ -180,8 +193,7 @@ public final class VersionAgreement {
     require(theirs.active());
     require(theirs.required());
     if (own.supported().contains(theirs.active())) {
-      int latest = Math.max(activeElsewhere, theirs.active());
-      activeElsewhere = latest;
+      activeElsewhere = Math.max(activeElsewhere, theirs.active());
     }
   }
 
@@ -203,6 +215,11 @@ public final class VersionAgreement {
     if (version <= wanted.active() || isAnyPeerAboutToStore(version)) {
       return;
     }
+    prepareToActivate(version);
+    write();
+  }
+
+  private void prepareToActivate(int version) {
     // Also those that are not connected yet: their handshakes may have been admitted.
     new TreeMap<>(peers)
         .forEach(
@@ -212,7 +229,6 @@ public final class VersionAgreement {
               }
             });
     wanted = new StoredVersion(version, wanted.required());
-    write();
   }
 
   /** Waiting for such a peer spares its link, and with it the requests that are under way. */

@@ -38,11 +38,6 @@ public interface Ring {
   /** The active cluster version, whose formats are to be sent and stored. It only rises. */
   int clusterVersion();
 
-  /** Whether that is about to rise to a peer's, as just after a start on an empty disk. */
-  default boolean isVersionBehind() {
-    return false;
-  }
-
   /**
    * The cluster version that is active here and at every linked site. It governs what crosses
    * between sites: the formats of rows, the rules that write them, and new types of messages. It

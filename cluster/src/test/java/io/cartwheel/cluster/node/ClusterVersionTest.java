@@ -130,6 +130,23 @@ class ClusterVersionTest {
   }
 
   @Test
+  void emptiedMember_hasTheActiveVersionAsSoonAsItServes() {
+    start(NEW, NEW, NEW);
+    awaitActive(2);
+    Machine emptied = cluster.machine(2);
+    emptied.kill();
+    emptied.loseDisk();
+    emptied.start();
+
+    int served =
+        cluster.call(
+            done -> emptied.node.whenReady(() -> done.accept(admin(2).active())), "the ring");
+
+    assertEquals(2, served);
+    assertEquals(StoredVersion.at(2), stored(2));
+  }
+
+  @Test
   void waitingNodeOfAnOldBuild_isCutOffByTheFinalization() {
     startUpgraded();
     Machine waiting = cluster.add();
