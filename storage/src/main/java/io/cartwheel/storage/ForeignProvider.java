@@ -3,6 +3,7 @@ package io.cartwheel.storage;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Watches the engines of a provider that somebody else has made; see {@link ForeignStore}. */
 record ForeignProvider(StorageEngineProvider provider) implements StorageEngineProvider {
@@ -35,6 +36,18 @@ record ForeignProvider(StorageEngineProvider provider) implements StorageEngineP
   @Override
   public StorageEngine open(Path directory, List<Table> tables, Map<String, String> settings) {
     return new ForeignEngine(name(), provider.open(directory, tables, settings));
+  }
+
+  @Override
+  public @Nullable StorageEngine openUnconverted(
+      Path directory, List<Table> tables, Map<String, String> settings) {
+    StorageEngine engine = provider.openUnconverted(directory, tables, settings);
+    return engine == null ? null : new ForeignEngine(name(), engine);
+  }
+
+  @Override
+  public void checkSettings(Map<String, String> settings) {
+    provider.checkSettings(settings);
   }
 
   @Override

@@ -41,6 +41,11 @@ class ForeignStore implements BackingStore {
   }
 
   @Override
+  public StorageIterator scan(Table table, byte @Nullable [] from, byte @Nullable [] to) {
+    return new Walk(required(call(() -> engine.scan(table, from, to)), "scan"), from, to);
+  }
+
+  @Override
   public void load(Table table, Iterable<WriteBatch.Operation> entries) {
     run(() -> engine.load(table, entries));
   }

@@ -8,12 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
+import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -68,6 +70,17 @@ class EnginePluginsTest {
           breach.getMessage().startsWith("the storage engine 'paper' breaks its contract: "),
           breach.getMessage());
     }
+  }
+
+  /** A default method that the wrapper inherits would silently hide the plugin's own. */
+  @Test
+  void everyMethod_reachesThePlugin() {
+    assertEquals(
+        List.of(),
+        Stream.of(ForeignProvider.class, ForeignStore.class, ForeignEngine.class)
+            .flatMap(wrapper -> Stream.of(wrapper.getMethods()))
+            .filter(Method::isDefault)
+            .toList());
   }
 
   @Test
