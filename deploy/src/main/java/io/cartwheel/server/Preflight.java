@@ -4,7 +4,12 @@ import io.cartwheel.cluster.membership.DirectoryOwner;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.transport.loop.Io;
-import io.cartwheel.cluster.transport.loop.NettyLoops;
+import io.cartwheel.resp.acl.AccessControl;
+import io.cartwheel.resp.acl.AclSettings;
+import io.cartwheel.resp.acl.Passwords;
+import io.cartwheel.resp.acl.RuleException;
+import io.cartwheel.resp.command.Rights;
+import io.cartwheel.resp.command.catalogue.Commands;
 import io.cartwheel.server.settings.SecuritySettings;
 import io.cartwheel.server.settings.Settings;
 import io.cartwheel.server.settings.SiteSettings;
@@ -17,10 +22,10 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -43,33 +48,7 @@ final class Preflight {
    */
   static void check(Settings settings, Path data) {
     checkSettings(settings);
-    List<InetSocketAddress> taken = new ArrayList<>();
-    for (String host : settings.hosts("peer")) {
-      probe("peers at", new InetSocketAddress(host, settings.peerPort()), "", taken);
-    }
-    for (String host : settings.hosts("resp")) {
-      for (ClientPorts.Port port : ClientPorts.of(settings)) {
-        // Nobody may have set a port for cluster clients, so an error says where it comes from.
-        String advice =
-            port.isForCluster() ? " with cartwheel." + port.setting() + ", 0 for none" : "";
-        probe("clients on", new InetSocketAddress(host, port.number()), advice, taken);
-      }
-      if (settings.number("sentinel.port") != 0) {
-        probe(
-            "clients on", new InetSocketAddress(host, settings.number("sentinel.port")), "", taken);
-      }
-    }
-    SiteSettings site = new SiteSettings(settings);
-    for (String host : site.port() == 0 ? List.<String>of() : settings.hosts("site")) {
-      probe("other sites at", new InetSocketAddress(host, site.port()), "", taken);
-    }
-    // If the default port for HTTP is taken, the node only warns.
-    for (String host : settings.hosts("http")) {
-      if (settings.isSet("http.port") && settings.httpPort() != 0) {
-        String advice = " with cartwheel.http.port, 0 for none";
-        probe("HTTP on", new InetSocketAddress(host, settings.httpPort()), advice, taken);
-      }
-    }
+    ListenAddresses.of(settings).probe();
     checkSecret(settings, data);
   }
 
@@ -83,6 +62,33 @@ final class Preflight {
     SentinelPort.check(settings);
     ClientPorts.check(settings);
     new SiteSettings(settings).check();
+    ListenAddresses.of(settings).checkDistinct();
+    checkAclFile(settings);
+    if (Files.isRegularFile(Path.of(settings.text("node.data-dir")))) {
+      throw settings.wrong("node.data-dir", "a directory; this is a file");
+    }
+  }
+
+  private static void checkAclFile(Settings settings) {
+    String file = settings.text("aclfile");
+    if (file.isEmpty()) {
+      return;
+    }
+    // Only these two settings can make a rule invalid.
+    byte[] password = settings.text("requirepass").getBytes(StandardCharsets.UTF_8);
+    boolean allChannels = settings.text("acl-pubsub-default").equals("allchannels");
+    AclSettings acl =
+        new AclSettings(
+            password.length == 0 ? Passwords.ANY : Passwords.of(password),
+            Passwords.NONE,
+            allChannels,
+            0,
+            null);
+    try {
+      AccessControl.checkFile(Path.of(file), Rights.catalogOf(Commands.table()), acl);
+    } catch (RuleException e) {
+      throw UserError.usage("cannot use aclfile: " + e.getMessage());
+    }
   }
 
   /** The warning for a secret that anybody can know; null if it is another, or does no harm. */
@@ -146,32 +152,5 @@ final class Preflight {
     } catch (IOException e) {
       return false;
     }
-  }
-
-  /** Binds without listening, so that nobody can connect to a socket that is about to close. */
-  private static void probe(
-      String whom, InetSocketAddress address, String advice, List<InetSocketAddress> taken) {
-    String obstacle = "the bind setting has this address twice, or beside a wildcard";
-    try (Socket socket = new Socket()) {
-      socket.setReuseAddress(true);
-      socket.bind(address);
-      if (taken.stream().noneMatch(other -> overlap(address, other))) {
-        taken.add(address);
-        return;
-      }
-    } catch (IOException e) {
-      obstacle = NettyLoops.whyNotBound(e) + advice;
-    }
-    throw new UserError(
-        UserError.OTHER,
-        "cannot listen for %s %s, port %d: %s"
-            .formatted(whom, address.getHostString(), address.getPort(), obstacle));
-  }
-
-  private static boolean overlap(InetSocketAddress one, InetSocketAddress other) {
-    return one.getPort() == other.getPort()
-        && (one.equals(other)
-            || one.getAddress().isAnyLocalAddress()
-            || other.getAddress().isAnyLocalAddress());
   }
 }

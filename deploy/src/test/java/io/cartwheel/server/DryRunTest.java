@@ -38,12 +38,25 @@ class DryRunTest {
     assertFalse(Files.exists(directory.resolve("data")));
   }
 
+  @Test
+  void aclFile_isReadAsAtAStart() throws IOException {
+    Path file = Files.writeString(directory.resolve("users.acl"), "user a on >secret ~* +get\n");
+    check("aclfile=" + file);
+
+    Files.writeString(file, "user a on >secret ~* +gte\n");
+    settingThatWouldFailAStart_isNamed("aclfile=" + file, "users.acl:1");
+  }
+
   @ParameterizedTest
   @CsvSource({
     "storage.rocksdb.block-cach=1, block-cach",
     "storage.engine=mvstore storage.mvstore.frob=1, frob",
     "storage.engine=memory storage.memory.frob=1, frob",
     "storage.engine=none, none",
+    "http.port=6379, http.port and cartwheel.resp.port",
+    "site.name=east site.port=6379, site.port and cartwheel.resp.port",
+    "aclfile=absent.acl, absent.acl",
+    "node.data-dir=pom.xml, node.data-dir",
     "sentinel.port=6379, sentinel.port",
     "tls-port=6380 tls-auth-clients=no tls-cert-file=absent.crt tls-key-file=absent.key, absent",
     "version-cache-size=100GiB, version-cache-size"

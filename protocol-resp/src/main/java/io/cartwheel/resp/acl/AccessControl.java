@@ -74,6 +74,16 @@ public final class AccessControl {
     }
   }
 
+  /**
+   * Reads an ACL file as {@link #start} does, without using it.
+   *
+   * @throws RuleException if the file is wrong
+   */
+  public static void checkFile(Path file, CommandCatalog catalog, AclSettings settings)
+      throws RuleException {
+    AclFile.read(file, new RuleContext(catalog, settings));
+  }
+
   private RuleContext context() {
     return new RuleContext(catalog, settings());
   }
