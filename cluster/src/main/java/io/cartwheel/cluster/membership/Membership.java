@@ -353,7 +353,6 @@ public final class Membership {
   private void formIfPossible() {
     if (gossip.change(this::form)) {
       log.onFormed(bootstrap.identity(), settings.partitions(), bootstrap.members());
-      versions.onFounded();
     } else if (bootstrap.table() == null) {
       views.publish();
     }

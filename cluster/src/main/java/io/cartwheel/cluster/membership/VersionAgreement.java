@@ -8,6 +8,7 @@ import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import java.util.Collections;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
@@ -66,8 +67,8 @@ public final class VersionAgreement {
   /** False if this process has founded the ring, or has met a peer before it had one. */
   private volatile boolean isUpgrade = true;
 
-  /** The version at which this process has founded the ring; 0 if it has not. */
-  private volatile int foundedAt;
+  /** The version that was required when this process got its first ring; 0 if it had one. */
+  private volatile int firstVersion;
 
   VersionAgreement(
       NodeName self,
@@ -102,11 +103,11 @@ public final class VersionAgreement {
   }
 
   /**
-   * Whether this node has founded the ring, and can still expect to activate its version. From any
+   * Whether this node is in a new ring, and can still expect to activate its version. From any
    * thread.
    */
   public boolean isFounding() {
-    return own.stored().active() < foundedAt && foundedAt <= newestOfAll();
+    return own.stored().active() < firstVersion && firstVersion <= newestOfAll();
   }
 
   /** Whether this process has started without a ring. From any thread. */
@@ -114,41 +115,39 @@ public final class VersionAgreement {
     return !isUpgrade;
   }
 
-  /** Before the new ring is published, or the node would be ready for a moment. */
-  void onFounding() {
-    foundedAt = bootstrap.identity().restoredFrom() == 0 ? own.supported().newest() : 0;
-  }
-
   /** Begins to raise the cluster to the newest version that all members support. */
   public void raise() {
     require(newestOfAll());
   }
 
-  /** This node has founded the ring. Only a restored cluster has an earlier build to go back to. */
-  void onFounded() {
+  /** This node founds the ring. Only a restored cluster has an earlier build to go back to. */
+  void onFounding() {
     if (bootstrap.identity().restoredFrom() == 0) {
       isUpgrade = false;
-      foundedAt = newestOfAll();
-      raise();
+      firstVersion = lowestAmong(bootstrap.members(), versions -> versions.supported().newest());
     }
   }
 
   /**
-   * This node has stored its first ring, and is about to publish it. It activates its peers'
-   * version first, or it would serve by the rules of the oldest version for a moment. That waits
-   * for the disk, as the ring did.
+   * This node has stored its first ring, and is about to publish it. The version is stored first,
+   * which waits for the disk as the ring did. So a node that joins never serves by the rules of the
+   * oldest version, and a founder's peers hear of the version before they get the ring.
    */
   void onFirstRing() {
-    int version = Math.min(own.stored().required(), activeElsewhere);
-    if (version <= wanted.active() || isWriting) {
-      return;
+    int required = Math.max(firstVersion, wanted.required());
+    firstVersion = required;
+    wanted = new StoredVersion(wanted.active(), required);
+    int active = Math.min(own.stored().required(), activeElsewhere);
+    if (active > wanted.active()) {
+      prepareToActivate(active);
     }
-    prepareToActivate(version);
-    if (store.tryWrite(wanted)) {
+    if (!isWriting && !wanted.equals(own.stored()) && store.tryWrite(wanted)) {
       onWritten(wanted);
     } else {
       write();
     }
+    // A single node has no peer whose answer would prompt this.
+    loop.execute(this::activateIfAgreed);
   }
 
   /** As {@link io.cartwheel.cluster.transport.Network.Gate#admit}. */
@@ -243,8 +242,12 @@ public final class VersionAgreement {
   }
 
   private int lowestAmongMembers(ToIntFunction<NodeVersions> number) {
+    return lowestAmong(host.view().members(), number);
+  }
+
+  private int lowestAmong(List<Member> members, ToIntFunction<NodeVersions> number) {
     int lowest = number.applyAsInt(own);
-    for (Member member : host.view().members()) {
+    for (Member member : members) {
       NodeVersions known = of(member.name());
       lowest = Math.min(lowest, known == null ? 0 : number.applyAsInt(known));
     }

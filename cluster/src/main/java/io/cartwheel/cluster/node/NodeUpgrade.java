@@ -47,9 +47,12 @@ final class NodeUpgrade implements UpgradeAdmin {
     this.sites = sites;
     this.linked = linked;
     metrics.register(NodeMetrics.CLUSTER_VERSION, (Gauge<Integer>) this::active);
-    metrics.register(
-        NodeMetrics.UPGRADE_PENDING,
-        (Gauge<Integer>) () -> status().state() == State.FINALIZED ? 0 : 1);
+    metrics.register(NodeMetrics.UPGRADE_PENDING, (Gauge<Integer>) () -> isPending() ? 1 : 0);
+  }
+
+  /** A node without a ring has no version to finalize. */
+  private boolean isPending() {
+    return membership.view().table() != null && status().state() != State.FINALIZED;
   }
 
   @Override

@@ -15,7 +15,9 @@ import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.node.SimulatedCluster.Machine;
 import io.cartwheel.cluster.node.UpgradeAdmin.State;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
+import io.cartwheel.cluster.state.Condition;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -41,6 +43,36 @@ class ClusterVersionTest {
     awaitActive(2);
     assertEquals(State.FINALIZED, admin(0).status().state());
     assertNull(finalizeAt(0), "there is nothing to do");
+  }
+
+  @Test
+  void seedOfANewCluster_isNotReadyBeforeItHasTheVersion() {
+    cluster = new SimulatedCluster(directory, 1, 3, 1);
+    List<Boolean> wasReadyTooEarly = new ArrayList<>();
+    for (int i = 0; i < 3; i++) {
+      Machine seed = cluster.machine(i);
+      seed.build = NEW;
+      seed.start();
+      RingView ring = seed.node.ring();
+      seed.node.whenReady(
+          () ->
+              wasReadyTooEarly.add(
+                  ring.admin().upgrade().active() < 2 && !ring.state().has(Condition.FOUNDING)));
+    }
+
+    awaitActive(2);
+
+    assertEquals(List.of(false, false, false), wasReadyTooEarly);
+  }
+
+  @Test
+  void nodeThatWaitsForItsSeeds_reportsNoPendingUpgrade() {
+    cluster = new SimulatedCluster(directory, 1, 3, 1);
+    cluster.machine(0).start();
+    cluster.time.advanceMillis(1_000);
+
+    assertEquals(
+        0, cluster.machine(0).metrics.getGauges().get(NodeMetrics.UPGRADE_PENDING).getValue());
   }
 
   @Test
