@@ -152,7 +152,7 @@ public record CommandSpec(
     try {
       return handler.plan(call);
     } catch (ReplyException e) {
-      return new Plan.Local(e::reply);
+      return new Plan.Local(new Plan.Refusal(e.reply()));
     }
   }
 

@@ -62,6 +62,18 @@ class TransactionTest {
     client.expect("+OK\r\n".repeat(3) + QUEUED + "*-1\r\n:1\r\n");
   }
 
+  /** The fake coordinator serves throughout, like a node whose ring arrives before the commit. */
+  @Test
+  void commandThatFindsTheNodeStarting_failsItsWholeTransaction() throws Exception {
+    server.ring.notReady("waiting for b");
+    String transaction = "MULTI\r\nSET k v\r\nJSON.SET j $ 1\r\nEXEC\r\n";
+    String refusal = "-CLUSTERDOWN The cluster is down: this node is still starting\r\n";
+
+    client.send(transaction.repeat(3) + "GET k\r\n");
+
+    client.expect(("+OK\r\n" + QUEUED.repeat(2) + refusal).repeat(3) + "$-1\r\n");
+  }
+
   @Test
   void nothingIsExecuted_beforeExec() throws Exception {
     client.send("MULTI\r\nSET k v\r\nCLIENT SETNAME x\r\n").expect("+OK\r\n" + QUEUED.repeat(2));

@@ -3,7 +3,9 @@ package io.cartwheel.resp.command.json;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.cartwheel.cluster.format.DataFormat;
+import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.state.Condition;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.cluster.version.Token;
@@ -24,6 +26,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Turns calls of the commands into reads and updates. */
 public final class JsonPlans {
@@ -42,12 +45,27 @@ public final class JsonPlans {
    * @throws ReplyException if the cluster may still have nodes that do not know documents
    */
   public static void requireActive(Call call) throws ReplyException {
-    if (DataFormat.KEY_TYPES.at(call.clusterVersion()) < 2) {
-      // A node that is still starting does not know its cluster's version yet.
-      String starting = call.isInScript() ? null : call.services().ring().unavailableReason();
-      throw new ReplyException(
-          starting == null ? NOT_ACTIVE : new Reply.Error("CLUSTERDOWN " + starting));
+    if (isActive(call)) {
+      return;
     }
+    String starting = call.isInScript() ? null : startingReason(call.services().ring());
+    if (starting != null) {
+      throw new ReplyException(new Reply.Error("CLUSTERDOWN " + starting));
+    }
+    // The start may have ended just now.
+    if (!isActive(call)) {
+      throw new ReplyException(NOT_ACTIVE);
+    }
+  }
+
+  private static boolean isActive(Call call) {
+    return DataFormat.KEY_TYPES.at(call.clusterVersion()) >= 2;
+  }
+
+  /** Why this node does not have its cluster's version yet, or null. */
+  private static @Nullable String startingReason(RingView ring) {
+    String noRing = ring.state().reason(Condition.NO_RING);
+    return noRing != null ? noRing : ring.state().reason(Condition.FOUNDING);
   }
 
   static Handler reading(Invocation.Action action) {

@@ -245,6 +245,19 @@ public sealed interface Plan {
     Reply get() throws ReplyException;
   }
 
+  /** The error that a command got in place of a plan. */
+  record Refusal(Reply error) implements Answer {
+    @Override
+    public Reply get() {
+      return error;
+    }
+
+    /** Whether the reason is that the node did not serve at that moment. */
+    public boolean isClusterDown() {
+      return error instanceof Reply.Error refused && refused.text().startsWith("CLUSTERDOWN ");
+    }
+  }
+
   /** Shows the time: in a transaction its instant, and otherwise that of the clock. */
   record TimedAnswer(LongSupplier clock, LongFunction<Reply> at) implements Answer {
     @Override

@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  * connection's loop.
  */
 public class TransactionBuilder extends AtomicExecutor {
+  private static final Failure STARTING = new Failure.NotReady("this node is still starting");
   private static final Reply ALONE_ONLY =
       Reply.err(
           "not possible in a transaction: CONTEXT with a token, R, and what needs more steps");
@@ -61,6 +62,12 @@ public class TransactionBuilder extends AtomicExecutor {
 
   /** 0 until a reply needs it. */
   private long instantMillis;
+
+  /**
+   * Whether a command was refused because the node did not serve yet. It may serve by the time of
+   * the commit, but the other commands must not take effect without that one.
+   */
+  private boolean cameTooEarly;
 
   private boolean mayWrite;
   private boolean wasTooLarge;
@@ -103,6 +110,9 @@ public class TransactionBuilder extends AtomicExecutor {
               ? write(script.write())
               : addStep(new AtomicStep.Write(new int[1], script.write().update().inTransaction()));
       return new Plan.Task(done -> script.ending().apply(result.get()).begin().accept(done));
+    }
+    if (plan instanceof Plan.Local local && local.answer() instanceof Plan.Refusal refusal) {
+      cameTooEarly |= refusal.isClusterDown();
     }
     Supplier<Reply> reply = add(plan);
     return new Plan.Task(done -> done.accept(reply.get()));
@@ -161,6 +171,10 @@ public class TransactionBuilder extends AtomicExecutor {
     }
     if (indices.isEmpty()) {
       onCommitted.run();
+      return;
+    }
+    if (cameTooEarly) {
+      onFailed.accept(new UpdateResult.Failed(STARTING, Failures.reply(STARTING)));
       return;
     }
     if (showsTime && DataFormat.UPDATE_TIMES.at(call.clusterVersion()) > 1) {
