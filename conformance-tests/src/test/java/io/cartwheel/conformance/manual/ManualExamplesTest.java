@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.conformance.kit.Await;
 import io.cartwheel.conformance.kit.LocalCluster;
 import io.cartwheel.conformance.kit.TestCluster;
 import java.io.BufferedReader;
@@ -57,6 +58,7 @@ class ManualExamplesTest {
     try (LocalCluster local = new LocalCluster(options).awaitReady();
         Shell shell = new Shell()) {
       try {
+        awaitInSync(shell, port);
         for (Step step : steps) {
           String command = replaceNames(step.command, port);
           List<String> printed = shell.run(command);
@@ -70,6 +72,17 @@ class ManualExamplesTest {
       } finally {
         shell.run("kill $(jobs -p) 2> /dev/null; wait");
       }
+    }
+  }
+
+  /** New nodes first compare their partitions, and the doctor's examples would report that. */
+  private static void awaitInSync(Shell shell, int firstPort) {
+    for (int port = firstPort; port < firstPort + 3; port++) {
+      String info = "redis-cli -p " + port + " INFO ring";
+      Await.until(
+          "the new node is in sync",
+          120_000,
+          () -> shell.run(info).toString().contains("ring_partitions_not_current:0"));
     }
   }
 
