@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.simulate;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -7,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.platform.engine.discovery.DiscoverySelectors.selectMethod;
 
 import io.cartwheel.cluster.kit.Tier;
 import java.io.IOException;
@@ -35,6 +37,9 @@ class MutantTest {
   void everyMutant_appliesToTheSources(Mutant mutant) throws IOException {
     assertTrue(mutant.breaks().endsWith("."), mutant.breaks());
     assertTrue(Files.exists(new TestSources(ROOT).fileOf(mutant.catcher())), mutant.catcher());
+    if (mutant.test() != null) {
+      assertDoesNotThrow(selectMethod(TestRunner.fullName(mutant.test()))::getJavaMethod);
+    }
     var sources = mutant.applied(ROOT);
     assertTrue(!sources.isEmpty());
     for (String path : sources.keySet()) {

@@ -1,7 +1,9 @@
 package io.cartwheel.resp.simulate;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.platform.engine.discovery.DiscoverySelectors.selectMethod;
 
 import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.simulate.Mutant;
@@ -40,6 +42,7 @@ class CommandMutantTest {
   @MethodSource("mutants")
   void everyMutant_appliesToTheSources(Mutant mutant) {
     assertFalse(mutant.applied(ROOT).isEmpty());
+    assertDoesNotThrow(selectMethod(mutant.options().get(1))::getJavaMethod);
   }
 
   @Tag("long")
