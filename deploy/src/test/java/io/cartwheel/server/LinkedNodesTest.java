@@ -81,7 +81,9 @@ class LinkedNodesTest extends BackupFixture {
     assertFails("READONLY nothing was deleted, because " + reason, () -> run(west, "FLUSHALL"));
     assertFails(reason, () -> restore(west, Mode.REPLACE));
     assertFails(reason, () -> run(west, "RING IMPORT START redis://127.0.0.1:" + first.port()));
-    assertFails(reason, () -> checkImportOf("jobs:2", west));
+    RedisConnection importer = connect(second);
+    run(importer, "ACL SETUSER importer on >pw ~* +@read +@write", "AUTH importer pw");
+    assertFails(reason, () -> checkImportOf("jobs:2", importer));
     assertEquals("new", ask(west, "GET user:1"));
 
     checkImportOf("user:2", west);

@@ -11,9 +11,11 @@ import java.util.List;
 public final class TargetSite {
   private TargetSite() {}
 
-  /** None if the node has no site port, or does not tell this user; it still refuses each write. */
+  /**
+   * None if the node is of release 1.1.0, or does not tell this user; it still refuses each write.
+   */
   public static ReadOnlyKeys readOnlyKeys(RedisConnection node) throws IOException {
-    Reply reply = node.ask("RING", "SITE", "READONLY");
+    Reply reply = node.ask("RING", "READONLY");
     if (reply instanceof Reply.Error) {
       return ReadOnlyKeys.NONE;
     }

@@ -40,7 +40,8 @@ public final class RingCommands {
                     + " | EXPLAIN key [field] | CONFLICTS [cursor [COUNT count]]"
                     + " | HOTKEYS [COUNT count]"
                     + " | SYNC | REPAIR [node] | COMPACT | SCRUB | IMPORT action | KEYSPACE action"
-                    + " | DRAIN | UNDRAIN | OKTOSTOP [node] | UPGRADE action | SITE action | HELP")
+                    + " | DRAIN | UNDRAIN | OKTOSTOP [node] | UPGRADE action | SITE action"
+                    + " | READONLY | HELP")
             .subcommands(
                 List.of(
                     ring("nodes", 2)
@@ -147,6 +148,7 @@ public final class RingCommands {
                     KeyspaceCommand.spec(),
                     UpgradeCommand.spec(),
                     SiteCommand.spec(),
+                    SiteCommand.readOnlySpec(),
                     change("drain", 2)
                         .build(
                             "Has other nodes coordinate all writes, so that this one can stop.",
@@ -220,6 +222,8 @@ public final class RingCommands {
                                 "Answer OK if it is safe to stop this node, or that one; else say why not.",
                                 "SITE STATUS|ADD|JOIN|REMOVE|HOME|WAIT ...",
                                 "Link this cluster to others, which all take writes; RING SITE alone lists the arguments.",
+                                "READONLY",
+                                "Show which keys this site may not write.",
                                 "UPGRADE STATUS|FINALIZE",
                                 "Show the cluster versions of the members; or activate the newest one,"
                                     + " after which no node can be rolled back.",

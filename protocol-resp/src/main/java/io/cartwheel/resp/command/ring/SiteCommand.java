@@ -6,6 +6,7 @@ import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.Intake;
 import io.cartwheel.cluster.ring.PartitionSet;
+import io.cartwheel.cluster.site.ReadOnlyKeys;
 import io.cartwheel.cluster.site.Site;
 import io.cartwheel.cluster.site.SiteAdmin;
 import io.cartwheel.resp.command.Args;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class SiteCommand {
   private static final String SYNTAX =
       "STATUS | ADD name cluster-id seeds [SIBLINGS] | JOIN seeds [SIBLINGS] | REMOVE name [FORCE]"
-          + " | HOME prefix site [DB index] [FORCE] | WAIT count timeout | READONLY";
+          + " | HOME prefix site [DB index] [FORCE] | WAIT count timeout";
 
   private static final String FORCED_HOME =
       "OK, but the keyspace's guarantee is void: the old home's last writes may be missing here,"
@@ -46,6 +47,18 @@ final class SiteCommand {
         .arguments(SYNTAX)
         .complexity("O(N), N the number of nodes of all sites")
         .build("Links clusters as sites that all take writes.", SiteCommand::plan);
+  }
+
+  /** A subcommand of its own, so that an import needs no right that could remove a site. */
+  static CommandSpec readOnlySpec() {
+    return CommandSpec.subcommand("ring", "readonly", 2)
+        .flags("noscript", "stale", "no_multi")
+        .acl("keyspace", "read")
+        .group("ring")
+        .complexity("O(N), N the number of keyspaces")
+        .build(
+            "Shows which keys this site may not write.",
+            call -> new Plan.Local(() -> readOnlyKeys(call.services().ring().admin().sites())));
   }
 
   private static Plan plan(Call call) throws ReplyException {
@@ -69,10 +82,6 @@ final class SiteCommand {
       }
       case "HOME" -> home(call, admin);
       case "WAIT" -> await(call, admin);
-      case "READONLY" -> {
-        require(call.argc() == 3);
-        yield new Plan.Local(() -> readOnlyKeys(admin));
-      }
       default -> throw syntaxError();
     };
   }
@@ -273,9 +282,10 @@ final class SiteCommand {
     return String.format(Locale.ROOT, "%.3f", millis / 1000.0);
   }
 
-  private static Reply readOnlyKeys(SiteAdmin admin) {
+  private static Reply readOnlyKeys(@Nullable SiteAdmin admin) {
+    ReadOnlyKeys keys = admin == null ? ReadOnlyKeys.NONE : admin.readOnlyKeys();
     return new Reply.Array(
-        admin.readOnlyKeys().reasons().rules().stream()
+        keys.reasons().rules().stream()
             .<Reply>map(
                 rule ->
                     new Reply.Array(
