@@ -75,6 +75,9 @@ final class LocalData {
     metrics.register(NodeMetrics.NOT_CURRENT, (Gauge<Integer>) freshness::notCurrent);
     membership.heartbeats().reportSync(freshness::areAllCurrent);
     this.replica = replica(disk, shards, hints);
+    if (control.ring.table() == null && !control.store.isFilled() && control.lostRows == null) {
+      replica.scan().onNewNode();
+    }
     membership.heartbeats().reportScan(replica::unscanned);
     metrics.register(NodeMetrics.UNSCANNED, (Gauge<Integer>) replica.scan()::partitionsLeft);
     this.scrub =

@@ -30,6 +30,7 @@ public final class StartScan {
   private final AtomicInteger left = new AtomicInteger();
   private volatile int total;
   private volatile long begunNanos;
+  private volatile boolean isNewNode;
 
   StartScan(List<ShardSummaries> shards, int partitions, Clock clock) {
     this.shards = shards;
@@ -46,6 +47,11 @@ public final class StartScan {
     total = partitions - known.cardinality();
     left.set(total);
     begunNanos = clock.monotonicNanos();
+  }
+
+  /** The node has no rows, so its scan is not reported, however long a busy machine takes. */
+  public void onNewNode() {
+    isNewNode = true;
   }
 
   /** On the shard's loop. */
@@ -66,11 +72,15 @@ public final class StartScan {
   }
 
   private void onScanned(ShardSummaries shard, int next) {
-    if (left.decrementAndGet() == 0 && elapsedNanos() >= NOTABLE_NANOS) {
+    if (left.decrementAndGet() == 0 && isNotable()) {
       log.info(
           "scanned {} partitions in {} s", total, TimeUnit.NANOSECONDS.toSeconds(elapsedNanos()));
     }
     scanFrom(shard, next);
+  }
+
+  private boolean isNotable() {
+    return !isNewNode && elapsedNanos() >= NOTABLE_NANOS;
   }
 
   private long elapsedNanos() {
@@ -86,7 +96,7 @@ public final class StartScan {
     int toScan = left.get();
     int scanned = total - toScan;
     long nanos = elapsedNanos();
-    if (toScan == 0 || nanos < NOTABLE_NANOS) {
+    if (toScan == 0 || !isNotable()) {
       return null;
     }
     String done = "has scanned " + scanned + " of " + total + " partitions";

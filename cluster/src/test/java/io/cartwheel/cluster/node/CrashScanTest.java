@@ -146,6 +146,18 @@ class CrashScanTest extends ClusterWithRows {
   }
 
   @Test
+  void slowScanOfANewDirectory_isNoCondition() {
+    startInSync();
+    first.kill();
+    first.loseDisk();
+
+    restartIntoALongScan();
+
+    assertEquals(SimulatedCluster.PARTITIONS, gauge(first, NodeMetrics.UNSCANNED));
+    assertFalse(first.node.ring().state().has(Condition.SCANNING));
+  }
+
+  @Test
   void nodeWithMuchData_coordinatesNothingUntilItHasScanned_howeverLongThatTakes() {
     startInSync();
     for (int i = 0; i <= WarmUp.LEAST_BYTES >> 20; i++) {

@@ -90,6 +90,7 @@ public final class Walker {
     private long begunNanos;
     private long tookNanos;
     private long slowMillis;
+    private boolean wasEmpty;
 
     private Pass(Counter rowsRead) {
       this.rowsRead = rowsRead;
@@ -108,6 +109,7 @@ public final class Walker {
     /** The slice has been read. */
     public void onRead(int rows, long bytes) {
       rowsRead.inc(rows);
+      wasEmpty = rows == 0;
       tookNanos = disk.nanos() - begunNanos;
       slowMillis =
           Math.max(
@@ -122,7 +124,8 @@ public final class Walker {
       long millis =
           switch (pace) {
             case HURRIED -> 0;
-            case PROMPT -> throttle.pauseMillisAfter(tookNanos);
+            // An empty slice has only waited for its threads, which cost the clients nothing.
+            case PROMPT -> wasEmpty ? 0 : throttle.pauseMillisAfter(tookNanos);
             case STEADY -> throttle.pauseMillisAfter(tookNanos) + yieldMillis(STEADY_YIELD);
             case SLOW -> slowRestMillis(1);
             case IDLE -> slowRestMillis(IDLE_SLOWDOWN * shards);

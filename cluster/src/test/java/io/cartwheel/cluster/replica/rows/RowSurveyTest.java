@@ -7,6 +7,7 @@ import io.cartwheel.cluster.kit.FakeEngine;
 import io.cartwheel.cluster.kit.OneShard;
 import io.cartwheel.cluster.kit.SimulatedTime;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 class RowSurveyTest {
@@ -19,9 +20,25 @@ class RowSurveyTest {
 
   @Test
   void survey_slowsToAQuarter_onlyWhileTheLoopIsLate() {
+    storeRow();
+
     assertEquals(SLICE_MILLIS, surveyMillis(20_000), 5);
     assertEquals(4 * SLICE_MILLIS, surveyMillis(20_000_000), 5);
     assertEquals(SLICE_MILLIS, surveyMillis(20_000), 5);
+  }
+
+  @Test
+  void surveyOfAnEmptyPartition_doesNotRest() {
+    assertEquals(SLICE_MILLIS, surveyMillis(20_000_000), 5);
+  }
+
+  private void storeRow() {
+    AtomicBoolean isStored = new AtomicBoolean();
+    shard.loop.execute(
+        () ->
+            shard.tryUpdate(
+                OneShard.key("k"), row -> shard.overwritten(row, "v"), () -> isStored.set(true)));
+    assertTrue(time.runUntil(isStored::get, 10_000));
   }
 
   private double surveyMillis(long timersLateNanos) {
