@@ -57,8 +57,8 @@ class ReturnTest {
 
   /**
    * Returns how long after it serves again the node has all keys. While it knows itself to be
-   * behind it asks others for what it is asked, so that its answers prove nothing. So its counts
-   * are waited for, and then it is left alone and asked for every key.
+   * behind it asks others for what it is asked, so that its answers prove nothing. Once it is in
+   * sync, it is left alone and asked for every key.
    */
   private static long returnAndAwait(
       FaultyCluster faulty, TestNode victim, List<String> keys, long millis) throws IOException {
@@ -81,10 +81,9 @@ class ReturnTest {
   }
 
   private static boolean seemsComplete(FaultyCluster faulty, TestNode victim) throws IOException {
-    try (RawClient client = new RawClient(victim.port())) {
-      // Each partition is counted by its first owner, which for a third of them is this node.
-      return client.ask("DBSIZE").equals(":" + KEYS) && Replicas.hints(faulty.cluster()).isEmpty();
-    }
+    return FaultyCluster.isCurrent(victim)
+        && victim.ask("DBSIZE").equals(":" + KEYS)
+        && Replicas.hints(faulty.cluster()).isEmpty();
   }
 
   private static List<String> writeKeys(TestNode node) throws IOException {

@@ -157,7 +157,8 @@ public final class FaultyCluster implements AutoCloseable {
     awaitCurrent(cluster);
   }
 
-  private static boolean isCurrent(TestNode node) throws IOException {
+  /** Whether the node knows of no write that it has missed. */
+  public static boolean isCurrent(TestNode node) throws IOException {
     try (RawClient client = new RawClient(node.port())) {
       return client.call("INFO", "ring").contains("ring_partitions_not_current:0\r\n");
     }

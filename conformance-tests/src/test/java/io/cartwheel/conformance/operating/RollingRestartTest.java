@@ -54,7 +54,7 @@ class RollingRestartTest {
       assertEquals("+OK", drained.ask("RING", "DRAIN"));
       assertEquals(503, readiness(drained));
       assertEquals(200, readiness(other));
-      assertFalse(other.ask("CLUSTER", "SLOTS").contains(":" + drained.clusterPort()));
+      assertFalse(hasSlots(drained, other));
       assertTrue(other.ask("RING", "OKTOSTOP").startsWith("-UNSAFE"));
       Await.until("another is the master", WAIT_MILLIS, () -> isMaster(other, other));
       assertEquals(0, keysAtClusterPort(drained));
@@ -62,7 +62,7 @@ class RollingRestartTest {
 
       assertEquals("+OK", drained.ask("RING", "UNDRAIN"));
       assertEquals(200, readiness(drained));
-      assertTrue(other.ask("CLUSTER", "SLOTS").contains(":" + drained.clusterPort()));
+      assertTrue(hasSlots(drained, other));
       other.awaitSafeToStop();
     }
   }
@@ -71,6 +71,11 @@ class RollingRestartTest {
     try (TestCluster cluster = TestCluster.start(3, KillTest.PATIENT)) {
       RollingRestart.underStrictLoad(cluster.nodes(), stop);
     }
+  }
+
+  /** By its id, because a port can equal the number of a slot. */
+  private static boolean hasSlots(TestNode node, TestNode asked) {
+    return asked.ask("CLUSTER", "SLOTS").contains(node.ask("CLUSTER", "MYID"));
   }
 
   private static boolean isMaster(TestNode node, TestNode asked) throws IOException {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.conformance.injection.FaultyCluster;
 import io.cartwheel.conformance.injection.LinkProxy;
 import io.cartwheel.conformance.kit.Await;
 import io.cartwheel.conformance.kit.RawClient;
@@ -77,6 +78,7 @@ class SitesTest {
           30_000,
           () -> west.ask("RING", "SITE", "STATUS").contains("site.secret"));
       assertEquals(":0", east.ask("RING", "SITE", "WAIT", "1", "1000"));
+      FaultyCluster.awaitCurrent(west.cluster);
       assertEquals(":0", west.ask("DBSIZE"));
     }
   }
