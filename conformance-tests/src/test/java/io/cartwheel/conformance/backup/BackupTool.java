@@ -2,6 +2,8 @@ package io.cartwheel.conformance.backup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.cartwheel.server.Main;
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -17,7 +19,7 @@ public record BackupTool(int exitCode, String output) {
   /** The jars of this build. */
   public static final Path LIB = Path.of("..", "deploy", "target", "lib");
 
-  private static final Pattern HEAP_AFTER_GC = Pattern.compile("->(\\d+)M\\(");
+  private static final Pattern HEAP_AFTER_GC = Pattern.compile("Pause Full .*->(\\d+)M\\(");
 
   /** A run that may not have ended. Closing kills it. */
   public record Running(Process process, Path log) implements AutoCloseable {
@@ -45,10 +47,16 @@ public record BackupTool(int exitCode, String output) {
   /** The same with the jars of another build. */
   public static Running start(Path jars, Map<String, String> environment, Object... arguments)
       throws IOException {
+    return launch(jars + "/*", Main.class, environment, arguments);
+  }
+
+  private static Running launch(
+      String classPath, Class<?> main, Map<String, String> environment, Object... arguments)
+      throws IOException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of("-Xmx32m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xlog:gc"));
-    command.addAll(List.of("-cp", jars + "/*", "io.cartwheel.server.Main"));
+    command.addAll(List.of("-cp", classPath, main.getName()));
     Stream.of(arguments).forEach(argument -> command.add(argument.toString()));
     Path log = Files.createTempFile("backup-tool", ".log");
     ProcessBuilder builder =
@@ -76,6 +84,14 @@ public record BackupTool(int exitCode, String output) {
     return run(arguments).ok();
   }
 
+  /** As {@link #succeed}, for {@link #peakHeapMegabytes}. */
+  static BackupTool measure(Object... arguments) throws IOException, InterruptedException {
+    String classPath = LIB + "/*" + File.pathSeparator + Path.of("target", "test-classes");
+    try (Running running = launch(classPath, CollectingMain.class, Map.of(), arguments)) {
+      return running.await().ok();
+    }
+  }
+
   public BackupTool ok() {
     assertEquals(0, exitCode, text());
     return this;
@@ -91,7 +107,7 @@ public record BackupTool(int exitCode, String output) {
     return output.replaceAll("(?m)^\\[.*\\]\\[gc\\].*\\n", "");
   }
 
-  /** The most that any garbage collection has left on the heap. */
+  /** The most that any full collection has left on the heap. */
   int peakHeapMegabytes() {
     return HEAP_AFTER_GC
         .matcher(output)

@@ -336,11 +336,13 @@ class ClusterBackupTest {
         for (; written < size; written += 1_000) {
           writeThousand(client, written);
         }
-        BackupTool backup = create(cluster.node(0));
+        BackupTool backup =
+            BackupTool.measure(
+                "backup", "create", backups, "--port", cluster.node(0).port(), "--wait", 120);
         BackupTool restore;
         try (TestCluster target = TestCluster.start(1);
             RawClient restored = new RawClient(target.node(0).port())) {
-          restore = BackupTool.succeed("restore", backups, "--port", target.node(0).port());
+          restore = BackupTool.measure("restore", backups, "--port", target.node(0).port());
           assertEquals(client.ask("DBSIZE"), restored.ask("DBSIZE"));
           assertEquals(":" + size / 10, restored.ask("SCARD", "large"));
         }
