@@ -102,7 +102,9 @@ final class ElementWorkload {
               .filter(visit -> visit.isAcknowledged)
               .findAny()
               .orElseThrow(() -> new Violation(read + " fails, though all is well")));
-      if (run.plan().isUntroubled()) {
+      // A former owner misses writes until it hands its rows over, which can outlast a short grace.
+      if (run.plan().isUntroubled()
+          && !(run.plan().has(Fault.MOVED) && run.oracle().mayCutContexts())) {
         ElementSequence.check(oracle.history.visitsOf(key));
       }
     }
