@@ -83,7 +83,10 @@ final class Administrator {
       if (lasting.size() >= plan.partitions()) {
         return false;
       }
-      lasting.add(changed);
+      // The node that is asked may not have heard of an earlier join yet.
+      if (!lasting.contains(changed)) {
+        lasting.add(changed);
+      }
       counts.add(Fault.JOINED);
       admin.say(seat.plan(Status.MEMBER, weight), () -> {});
       replace(admin, asked);
