@@ -1,8 +1,10 @@
 package io.cartwheel.cluster.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.kit.TestLists;
 import io.cartwheel.cluster.kit.TestLists.Step;
 import io.cartwheel.cluster.kit.VirtualNetwork.Passage;
 import io.cartwheel.cluster.kit.VirtualNetwork.Weather;
@@ -46,12 +48,7 @@ class TransactionRingChangeTest extends TransactionCluster {
     List<Result<List<String>>> answer =
         beginAndHold(0, runs, Stream.of(keys).map(key -> push(key, "t")).toArray(Step[]::new));
 
-    List<Machine> newcomers = List.of(cluster.add(), cluster.add());
-    newcomers.forEach(Machine::start);
-    RingAdmin admin = cluster.machine(0).node.ring().admin();
-    cluster.awaitLasting(() -> admin.seats().size() == 5, "newcomers");
-    admin.seats().forEach(seat -> admin.say(seat.plan(MemberState.Status.MEMBER, 1), () -> {}));
-    admin.commit(() -> {});
+    joinTwoNodes();
     cluster.time.advanceMillis(6_000);
 
     lockedAt.forEach(
@@ -74,6 +71,38 @@ class TransactionRingChangeTest extends TransactionCluster {
             .anyMatch(
                 key -> !cluster.preferenceList(key).subList(0, 3).containsAll(lockedAt.get(key))));
     Stream.of(keys).forEach(key -> assertEquals("t", list(4, key)));
+  }
+
+  @Test
+  void attemptThatAHandoverRefuses_woundsTheYoungerHoldersOfThePartition() {
+    start(3);
+    List<TransactionRun<List<String>>> older = new ArrayList<>();
+    beginAndHold(1, older, push("first", "t"));
+    cluster.time.advanceMillis(10);
+    beginAndHold(0, runs, pushesInManySlots("younger"));
+    joinTwoNodes();
+    cluster.time.advanceMillis(6_000);
+    assertFalse(runs.get(0).isAborted());
+
+    TransactionRun<List<String>> run = older.get(0);
+    TestLists.execute(run, List.of(pushesInManySlots("older")), new ArrayList<>(), run::commit);
+
+    cluster.await(runs.get(0)::isAborted, "wound");
+  }
+
+  private Step[] pushesInManySlots(String name) {
+    return IntStream.range(0, 60)
+        .mapToObj(i -> push("{" + i + "}" + name, "t"))
+        .toArray(Step[]::new);
+  }
+
+  private void joinTwoNodes() {
+    List<Machine> newcomers = List.of(cluster.add(), cluster.add());
+    newcomers.forEach(Machine::start);
+    RingAdmin admin = cluster.machine(0).node.ring().admin();
+    cluster.awaitLasting(() -> admin.seats().size() == 5, "newcomers");
+    admin.seats().forEach(seat -> admin.say(seat.plan(MemberState.Status.MEMBER, 1), () -> {}));
+    admin.commit(() -> {});
   }
 
   @Test

@@ -200,6 +200,14 @@ final class Holders {
     return !heldIn(attempt, partition).isEmpty();
   }
 
+  /** The attempts that hold a lock in the partition. */
+  List<Attempt> attemptsIn(int partition) {
+    return holders.keySet().stream()
+        .flatMap(attempt -> heldIn(attempt, partition).values().stream().limit(1))
+        .map(held -> held.lock.holder())
+        .toList();
+  }
+
   /** Makes this node the coordinator of a key that the attempt holds. */
   Grant grant(RequestId attempt, int partition, Key key) {
     Held held = Objects.requireNonNull(heldIn(attempt, partition).get(key));

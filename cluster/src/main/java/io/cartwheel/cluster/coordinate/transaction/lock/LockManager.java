@@ -148,6 +148,10 @@ public final class LockManager {
     KeyLocks.Lock lock = shard.locks().get(asked.key());
     Attempt attempt = asked.attempt();
     if (refusal != null) {
+      if (awaitsHandover(asked) && !holders.hasEnded(attempt.id())) {
+        // The handover waits for these holders, so this attempt does too.
+        holders.attemptsIn(asked.partition()).forEach(holder -> woundIfYounger(holder, asked));
+      }
       request.refuse(refusal);
     } else if (lock != null && !lock.holder().id().equals(attempt.id())) {
       await(request, lock.holder());
@@ -172,8 +176,7 @@ public final class LockManager {
         || abstains(asked)
         || !KeyReplicas.areValid(shard.ring(), List.of(asked.key()), asked.partition())) {
       refusal = AttemptResult.NOT_SERVING;
-    } else if (storage.isHandingOver(asked.partition())
-        && !holders.holdsAny(attempt, asked.partition())) {
+    } else if (awaitsHandover(asked)) {
       refusal = AttemptResult.BUSY;
     } else if (shard.ring().isDeaf(from)) {
       // It would never learn of the lock, and nobody could ask it to give way.
@@ -186,6 +189,11 @@ public final class LockManager {
               shard, List.of(KeyReplicas.of(shard.ring(), asked.key())), asked.epoch());
     }
     return refusal == null ? null : refusal.toRefusal(asked.id());
+  }
+
+  private boolean awaitsHandover(Lock asked) {
+    return storage.isHandingOver(asked.partition())
+        && !holders.holdsAny(asked.attempt().id(), asked.partition());
   }
 
   /** A linearizable key is locked only for a strict attempt, and only by an owner with a vote. */
