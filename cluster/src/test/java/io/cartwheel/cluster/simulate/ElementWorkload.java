@@ -102,9 +102,7 @@ final class ElementWorkload {
               .filter(visit -> visit.isAcknowledged)
               .findAny()
               .orElseThrow(() -> new Violation(read + " fails, though all is well")));
-      // A former owner misses writes until it hands its rows over, which can outlast a short grace.
-      if (run.plan().isUntroubled()
-          && !(run.plan().has(Fault.MOVED) && run.oracle().mayCutContexts())) {
+      if (run.plan().isUntroubled()) {
         ElementSequence.check(oracle.history.visitsOf(key));
       }
     }
