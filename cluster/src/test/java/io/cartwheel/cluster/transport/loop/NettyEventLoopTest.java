@@ -87,6 +87,7 @@ class NettyEventLoopTest {
   void lateTimer_letsWhatHasArrivedRunFirst(Io io) throws Exception {
     NettyEventLoop loop = loop(io);
     List<String> order = Collections.synchronizedList(new ArrayList<>());
+    CountDownLatch greeted = new CountDownLatch(1);
     CountDownLatch begun = new CountDownLatch(1);
     CountDownLatch sent = new CountDownLatch(1);
     CompletableFuture<Void> timed = new CompletableFuture<>();
@@ -94,6 +95,7 @@ class NettyEventLoopTest {
         listen(
             text -> {
               order.add(text);
+              greeted.countDown();
               if (text.equals("first")) {
                 loop.schedule(
                     1,
@@ -114,6 +116,7 @@ class NettyEventLoopTest {
     try (Socket one = new Socket(address.getAddress(), address.getPort());
         Socket two = new Socket(address.getAddress(), address.getPort())) {
       two.getOutputStream().write("hello".getBytes(US_ASCII));
+      assertTrue(greeted.await(5, TimeUnit.SECONDS));
       await(loop, () -> {});
       one.getOutputStream().write("first".getBytes(US_ASCII));
       assertTrue(begun.await(5, TimeUnit.SECONDS));
@@ -213,12 +216,14 @@ class NettyEventLoopTest {
     NettyEventLoop loop = loop();
     CompletableFuture<Integer> turns = new CompletableFuture<>();
     int[] count = new int[1];
+    CountDownLatch begun = new CountDownLatch(1);
     boolean[] stop = new boolean[1];
     Runnable again =
         new Runnable() {
           @Override
           public void run() {
             count[0]++;
+            begun.countDown();
             if (stop[0]) {
               turns.complete(count[0]);
             } else {
@@ -227,6 +232,7 @@ class NettyEventLoopTest {
           }
         };
     loop.execute(() -> loop.atTurnEnd(Phase.COMMIT, again));
+    assertTrue(begun.await(5, TimeUnit.SECONDS));
     CountDownLatch later = new CountDownLatch(1);
     loop.schedule(
         20,
@@ -358,8 +364,12 @@ class NettyEventLoopTest {
     loop.execute(
         () -> {
           EventLoop.Timer cancelled = loop.schedule(5, () -> order.add("cancelled"));
-          loop.schedule(30, done::countDown);
-          loop.schedule(10, () -> order.add("ran"));
+          loop.schedule(
+              10,
+              () -> {
+                order.add("ran");
+                loop.schedule(20, done::countDown);
+              });
           cancelled.cancel();
         });
     assertTrue(done.await(5, TimeUnit.SECONDS));
