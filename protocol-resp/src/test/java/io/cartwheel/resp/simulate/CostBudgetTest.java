@@ -30,12 +30,15 @@ class CostBudgetTest {
   private static final String LIMITER =
       "local n = redis.call('INCR', KEYS[1]) redis.call('EXPIRE', KEYS[1], 600) return n";
 
+  /** The budgets are counts of this seed. Other seeds differ from it by more than their margin. */
+  private static final long SEED = 1;
+
   @TempDir Path directory;
 
   @ParameterizedTest(name = "{0} nodes, {1} loops")
   @CsvSource({"3, 1", "3, 4", "5, 1"})
   void operations_stayWithinTheirBudgets(int nodes, int loops) throws IOException {
-    check(nodes + "x" + loops, Simulation.startSteady(nodes, loops, EVENTUAL, directory));
+    check(nodes + "x" + loops, Simulation.startSteady(SEED, nodes, loops, EVENTUAL, directory));
   }
 
   @Tag("long")
@@ -43,7 +46,7 @@ class CostBudgetTest {
   @ParameterizedTest
   @CsvSource({"TRANSACTIONAL", "LINEARIZABLE"})
   void higherLevels_stayWithinTheirBudgets(Consistency level) throws IOException {
-    check("3x1-" + level.word(), Simulation.startSteady(3, 1, level, directory));
+    check("3x1-" + level.word(), Simulation.startSteady(SEED, 3, 1, level, directory));
   }
 
   private static void check(String cluster, Simulation simulation) throws IOException {

@@ -167,9 +167,13 @@ final class Simulation {
    * the caller closes them.
    */
   static Simulation startSteady(int nodes, int loops, Consistency level, Path directory) {
+    return startSteady(Tier.firstSeed(1), nodes, loops, level, directory);
+  }
+
+  static Simulation startSteady(
+      long seed, int nodes, int loops, Consistency level, Path directory) {
     Simulation simulation =
-        new Simulation(
-            new Setup(Tier.firstSeed(1), nodes, loops, Set.of(), true), directory, false);
+        new Simulation(new Setup(seed, nodes, loops, Set.of(), true), directory, false);
     simulation.level = level;
     simulation.startAtLevel();
     VirtualNetwork.Passage steady =
