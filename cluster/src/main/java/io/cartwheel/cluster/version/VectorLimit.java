@@ -39,9 +39,18 @@ public final class VectorLimit {
    * @param now the present hybrid time
    */
   public Cut cut(Row row, long now) {
+    return cutTo(entries, row, now);
+  }
+
+  /** Cuts only what exceeds {@link #HARD_FACTOR} times the limit, however old the rest is. */
+  public Cut cutToHardLimit(Row row, long now) {
+    return cutTo((long) entries * HARD_FACTOR, row, now);
+  }
+
+  private Cut cutTo(long size, Row row, long now) {
     VersionVector context = row.context();
     int young = 0;
-    while (context.size() > entries) {
+    while (context.size() > size) {
       int oldest = oldestWithoutSibling(context, row);
       if (oldest < 0) {
         break;

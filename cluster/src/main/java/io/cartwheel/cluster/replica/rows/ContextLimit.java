@@ -32,13 +32,10 @@ public final class ContextLimit implements BiFunction<Keyspace, Row, Row> {
 
   @Override
   public Row apply(Keyspace keyspace, Row row) {
-    // Age does not show that an overwritten value is gone: an absent member may hold it for any
-    // time.
-    if (!limit.isExceededBy(row) || (keyspace.isLinearizable() && !isConverged.getAsBoolean())) {
+    if (!limit.isExceededBy(row)) {
       return row;
     }
-    VectorLimit.Cut cut =
-        keyspace.isLinearizable() ? limit.cutSerial(row, clock.now()) : limit.cut(row, clock.now());
+    VectorLimit.Cut cut = cut(keyspace, row, clock.now());
     if (cut.entries() > 0) {
       metrics.cutEntries.inc(cut.entries());
     }
@@ -49,5 +46,16 @@ public final class ContextLimit implements BiFunction<Keyspace, Row, Row> {
               + " tombstone.grace were cut from its context; deleted values may come back");
     }
     return cut.row();
+  }
+
+  private VectorLimit.Cut cut(Keyspace keyspace, Row row, long now) {
+    // Age does not show that an overwritten value is gone: an absent member or a former owner may
+    // hold it for any time.
+    if (!isConverged.getAsBoolean()) {
+      return keyspace.isLinearizable()
+          ? new VectorLimit.Cut(row, 0, 0)
+          : limit.cutToHardLimit(row, now);
+    }
+    return keyspace.isLinearizable() ? limit.cutSerial(row, now) : limit.cut(row, now);
   }
 }
