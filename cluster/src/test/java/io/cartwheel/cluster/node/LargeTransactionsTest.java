@@ -6,6 +6,7 @@ import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Elements;
 import io.cartwheel.cluster.kit.TestLists.Step;
+import io.cartwheel.cluster.message.TransactionMessages.StoreRecord;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -33,6 +34,28 @@ class LargeTransactionsTest extends TransactionCluster {
     awaitQuiet();
     assertEquals(10_000, cluster.machine(2).storedKeys().size());
     assertEquals(0, count("transaction.broken-locks") + count("transaction.faults"));
+  }
+
+  @Test
+  void executorIsHeldUpInMidRecord_theTransactionRunsAgain_andTakesEffectOnce() {
+    Step[] steps =
+        IntStream.range(0, 8)
+            .mapToObj(i -> set("key" + i, "v".repeat(200_000)))
+            .toArray(Step[]::new);
+    steps[0] = push("list", "x");
+    var answer = begin(0, multi(steps));
+    lose((from, to, message) -> message instanceof StoreRecord chunk && chunk.index() > 0);
+    cluster.await(() -> hasRecord(cluster.machine(1)), "first chunk");
+
+    cluster.machine(0).pause();
+    cluster.await(() -> running().stream().noneMatch(TransactionCluster::hasRecord), "fences");
+    cluster.network.heal();
+    cluster.machine(0).resume();
+
+    valueOf(answer);
+    awaitQuiet();
+    assertEquals("x", list(1, "list"));
+    assertEquals(8, cluster.machine(2).storedKeys().size());
   }
 
   @Test

@@ -22,6 +22,14 @@ public final class RecordSender extends Operation {
   /** It gives up after so many request timeouts without progress, or later in a busy cluster. */
   private static final int PATIENCE = 2;
 
+  /** What the executor knows in the end. */
+  public enum Decision {
+    COMMITTED,
+    /** No witness has been sent all rows, so none can ever deliver them. */
+    NOT_COMMITTED,
+    IN_DOUBT
+  }
+
   private final class Copy {
     private final NodeName witness;
     private int index;
@@ -36,6 +44,7 @@ public final class RecordSender extends Operation {
     void send() {
       int sent = index;
       byte[] chunk = chunk(sent);
+      mayBeComplete |= record.hasRows() && sent == record.chunkCount() - 1;
       long id =
           call(
               witness,
@@ -73,10 +82,10 @@ public final class RecordSender extends Operation {
       if (!stored.yes()) {
         hasRefused = true;
         if (copies.stream().allMatch(copy -> copy.hasRefused)) {
-          finish(false);
+          giveUp();
         }
       } else if (++index >= record.chunkCount()) {
-        finish(true);
+        finish(Decision.COMMITTED);
       } else {
         timesSent = 0;
         progressNanos = shard.time().machineNanos();
@@ -90,16 +99,16 @@ public final class RecordSender extends Operation {
   private final CommitRecord record;
   private final WitnessMerges merges;
   private final boolean toDisk;
-  private final Consumer<Boolean> done;
+  private final Consumer<Decision> done;
   private final List<Copy> copies = new ArrayList<>(2);
   private final Deadline deadline;
   private long progressNanos;
+  private boolean mayBeComplete;
   private int encodedIndex = -1;
   private byte[] encoded = {};
 
   /**
    * @param toDisk whether the record must be on a witness's disk
-   * @param done told true if the attempt has committed, and false if that is not known
    */
   public RecordSender(
       RequestShard shard,
@@ -107,7 +116,7 @@ public final class RecordSender extends Operation {
       CommitRecord record,
       WitnessMerges merges,
       boolean toDisk,
-      Consumer<Boolean> done) {
+      Consumer<Decision> done) {
     super(shard);
     this.attempt = attempt;
     this.record = record;
@@ -146,7 +155,7 @@ public final class RecordSender extends Operation {
   protected void onTimer() {
     long now = shard.time().nanos();
     if (deadline.hasPassed()) {
-      finish(false);
+      giveUp();
       return;
     }
     setTimer(now, deadline.leftNanos());
@@ -162,8 +171,12 @@ public final class RecordSender extends Operation {
     }
   }
 
-  private void finish(boolean isCommitted) {
+  private void giveUp() {
+    finish(mayBeComplete ? Decision.IN_DOUBT : Decision.NOT_COMMITTED);
+  }
+
+  private void finish(Decision decision) {
     end();
-    done.accept(isCommitted);
+    done.accept(decision);
   }
 }

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One attempt at a batch: loads the declared keys, runs the members one after the other, locks and
  * validates what they have read, commits their changes as one record, and delivers it. Until the
- * record is sent it may abort, and unlock. From then on it may do neither, because a witness may
- * have stored the record. On its shard's loop only.
+ * record's last chunk is sent it may abort, and unlock. From then on it may do neither, because a
+ * witness may have stored the record. On its shard's loop only.
  */
 final class BatchAttempt implements Run.Host {
   /** The batch; exactly one of its methods is called. */
@@ -225,8 +225,7 @@ final class BatchAttempt implements Run.Host {
     isRecordSent = true;
     boolean toDisk = KeyReplicas.durability(replicas) == Durability.SYNCED;
     merges.plan(attempt, record);
-    new RecordSender(
-            shard, attempt, record, merges, toDisk, isCommitted -> onSent(record, isCommitted))
+    new RecordSender(shard, attempt, record, merges, toDisk, decision -> onSent(record, decision))
         .start();
   }
 
@@ -250,7 +249,8 @@ final class BatchAttempt implements Run.Host {
     return reachable < WitnessChoice.WITNESSES && reachable < WitnessChoice.of(shard.ring()).size();
   }
 
-  private void onSent(CommitRecord record, boolean isCommitted) {
+  private void onSent(CommitRecord record, RecordSender.Decision decision) {
+    boolean isCommitted = decision == RecordSender.Decision.COMMITTED;
     if (isCommitted && record.hasRows()) {
       workspace.publishEvents(shard.events());
       shard.metrics().transactions.batchSize.update(members.size());
@@ -259,7 +259,7 @@ final class BatchAttempt implements Run.Host {
     } else if (isCommitted) {
       shard.metrics().transactions.batchSize.update(members.size());
       onRead();
-    } else if (record.hasRows()) {
+    } else if (decision == RecordSender.Decision.IN_DOUBT) {
       // The locks are left to recovery, which knows whether a witness has the record.
       failInDoubt();
       close();
