@@ -102,8 +102,9 @@ class CachesTest {
       }
       assertEquals("+OK", events.ask("CONFIG", "SET", "notify-keyspace-events", "Keg"));
       events.ask("PSUBSCRIBE", "__keyspace@1__:types:cold*");
+      // By prefix, because a read is a use, which keeps the key through the scan below.
       for (String command :
-          List.of("HELLO 3", "SELECT 1", "CLIENT TRACKING on", "GET types:cold0")) {
+          List.of("HELLO 3", "SELECT 1", "CLIENT TRACKING on BCAST PREFIX types:cold0")) {
         tracker.ask(command.split(" "));
       }
 
