@@ -123,6 +123,8 @@ final class CacheReplay {
   List<String> run(int nodePort, int redisPort, int database) throws IOException {
     try (Side ours = new Side(nodePort, database);
         Side theirs = new Side(redisPort, database)) {
+      // Its histogram for each command counts as used memory, and together they fill a small cache.
+      Console.expectOk(redisPort, "CONFIG SET latency-tracking no");
       long emptyBytes = usedMemory(theirs);
       Console.expectOk(redisPort, "CONFIG SET maxmemory-policy allkeys-lru");
       setMaxMemory(theirs, emptyBytes + limitBytes());

@@ -76,7 +76,7 @@ public enum Application {
 
   RELIABLE_QUEUE(
       "a job in a list without a hash tag",
-      "in turn a script that adds a job, `BRPOPLPUSH`, and a script that finishes a job") {
+      "in turn a script that adds a job, `BLMOVE`, and a script that finishes a job") {
     @Override
     List<String[]> create(int item, SplittableRandom random) {
       return List.<String[]>of(words("LPUSH", "tasks:waiting", value(random)));
@@ -90,7 +90,7 @@ public enum Application {
       return (connection, number, out) -> {
         switch ((int) (number % 3)) {
           case 0 -> out.command("EVAL", add, "2", "tasks:added", "tasks:waiting", value(random));
-          case 1 -> out.command("BRPOPLPUSH", "tasks:waiting", "tasks:active", "1");
+          case 1 -> out.command("BLMOVE", "tasks:waiting", "tasks:active", "RIGHT", "LEFT", "1");
           default -> out.command("EVAL", finish, "2", "tasks:active", "tasks:finished");
         }
       };
