@@ -82,7 +82,7 @@ public final class RecordSender extends Operation {
       if (!stored.yes()) {
         hasRefused = true;
         if (copies.stream().allMatch(copy -> copy.hasRefused)) {
-          giveUp();
+          finish(mayBeComplete ? Decision.IN_DOUBT : Decision.NOT_COMMITTED);
         }
       } else if (++index >= record.chunkCount()) {
         finish(Decision.COMMITTED);
@@ -155,7 +155,8 @@ public final class RecordSender extends Operation {
   protected void onTimer() {
     long now = shard.time().nanos();
     if (deadline.hasPassed()) {
-      giveUp();
+      // Even if the record is incomplete: another attempt would double the client's wait.
+      finish(record.hasRows() ? Decision.IN_DOUBT : Decision.NOT_COMMITTED);
       return;
     }
     setTimer(now, deadline.leftNanos());
@@ -169,10 +170,6 @@ public final class RecordSender extends Operation {
         setTimer(now, copy.dueNanos - now);
       }
     }
-  }
-
-  private void giveUp() {
-    finish(mayBeComplete ? Decision.IN_DOUBT : Decision.NOT_COMMITTED);
   }
 
   private void finish(Decision decision) {
