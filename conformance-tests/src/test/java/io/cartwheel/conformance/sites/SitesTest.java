@@ -91,6 +91,7 @@ class SitesTest {
         () -> east.ask("RING", "SITE", "HOME", "queue:", "east").equals("+OK"));
     Await.until(
         "west knows the home", 60_000, () -> west.ask("LPOP", "queue:a").startsWith("-READONLY"));
+    Await.until("the home has moved", 60_000, () -> east.ask("LPOP", "queue:a").equals("$-1"));
     assertEquals(":1", east.ask("RPUSH", "queue:a", "job"));
     String script =
         east.ask("SCRIPT", "LOAD", "return redis.call(ARGV[1], KEYS[1])")
