@@ -10,54 +10,81 @@ import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A large commit record waits while undelivered ones fill its witnesses. */
 class RecordBackPressureTest extends TransactionCluster {
-  private static final int LIMIT_BYTES = 2 << 20;
-  private static final String VALUE = "v".repeat(100_000);
-
   /** Longer than a busy cluster tolerates silence, for a record or for its delivery. */
   private static final int WAIT_MILLIS = 20_000;
 
   private String prefix;
+  private String value;
   private List<Result<List<String>>> waiting;
 
-  @BeforeEach
-  void beginBehindUndeliveredRecords() {
+  private void beginBehindUndeliveredRecords(int values, int valueBytes, int waitMillis) {
+    value = "v".repeat(valueBytes);
+    long limitBytes = 5L * values * valueBytes / 2;
     SimulatedCluster unstarted = new SimulatedCluster(directory, 1, 3, 2);
     unstarted.limits =
         new NodeSettings.Limits(
-            1 << 20, 10, 100, 86_400_000L, 5_000, 16 << 20, 0, 128 << 20, LIMIT_BYTES);
+            16 << 20, 10, 100, 86_400_000L, 5_000, 16 << 20, 0, 128 << 20, limitBytes);
     start(unstarted);
     lose((from, to, message) -> message instanceof Apply || message instanceof ApplyAll);
     // The first ones take the shared budgets and the overdrafts, and fail in their delivery.
     int begun = 0;
     do {
       prefix = "p" + begun + ":";
-      waiting = beginLarge();
-      cluster.time.advanceMillis(WAIT_MILLIS);
+      waiting = beginLarge(values);
+      cluster.time.advanceMillis(waitMillis);
     } while (!waiting.isEmpty() && ++begun < 5);
     assertEquals(List.of(), waiting);
   }
 
-  private List<Result<List<String>>> beginLarge() {
+  private List<Result<List<String>>> beginLarge(int values) {
     return begin(
-        0, multi(IntStream.range(0, 8).mapToObj(i -> set(prefix + i, VALUE)).toArray(Step[]::new)));
+        0,
+        multi(
+            IntStream.range(0, values).mapToObj(i -> set(prefix + i, value)).toArray(Step[]::new)));
   }
 
   @Test
   void record_commitsOnceThereIsRoom() {
+    beginBehindUndeliveredRecords(8, 100_000, WAIT_MILLIS);
+    assertCommitsOnceDelivered(7);
+  }
+
+  /** The pauses between the retries of such a chunk grow longer than a witness may be silent. */
+  @Test
+  void recordWithHugeChunks_waitsToo() {
+    beginBehindUndeliveredRecords(2, 9_000_000, 55_000);
+    assertCommitsOnceDelivered(1);
+  }
+
+  @Test
+  void recordOfOneLargeValue_waitsToo() {
+    beginBehindUndeliveredRecords(8, 100_000, WAIT_MILLIS);
+    cluster.time.advanceMillis(75_000);
+    prefix = "single:";
+    value = value.repeat(8);
+
+    waiting = beginLarge(1);
+    cluster.time.advanceMillis(WAIT_MILLIS);
+
+    assertEquals(List.of(), waiting);
+    assertCommitsOnceDelivered(0);
+  }
+
+  private void assertCommitsOnceDelivered(int lastKey) {
     lose((from, to, message) -> false);
 
     valueOf(waiting);
-    assertEquals(List.of(VALUE), cluster.values(1, prefix + 7));
+    assertEquals(List.of(value), cluster.values(1, prefix + lastKey));
     awaitQuiet();
   }
 
   @Test
   void record_waitsNoLongerThanForALock() {
+    beginBehindUndeliveredRecords(8, 100_000, WAIT_MILLIS);
     cluster.time.advanceMillis(75_000 - WAIT_MILLIS);
 
     assertEquals(1, waiting.size());

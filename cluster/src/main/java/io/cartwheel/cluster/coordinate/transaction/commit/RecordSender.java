@@ -4,6 +4,7 @@ import io.cartwheel.cluster.coordinate.operation.CoordinatorSettings;
 import io.cartwheel.cluster.coordinate.operation.Deadline;
 import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.message.Attempt;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.TransactionMessages.StoreRecord;
@@ -37,6 +38,9 @@ public final class RecordSender extends Operation {
     private long dueNanos;
     private boolean hasRefused;
 
+    /** The witness had no room, and owes no answer until the chunk is sent again. */
+    private boolean isBackingOff;
+
     Copy(NodeName witness) {
       this.witness = witness;
     }
@@ -61,7 +65,8 @@ public final class RecordSender extends Operation {
                       merges.requestTo(witness)));
       long now = shard.time().nanos();
       long waitNanos = shard.settings().resendNanos(chunk.length, timesSent);
-      if (timesSent == 0 && id != 0) {
+      if (id != 0 && (timesSent == 0 || (isBackingOff && mayAwaitMemory()))) {
+        isBackingOff = false;
         deadline.allow(
             deadline.leftNanos()
                 + CoordinatorSettings.transferMillis(chunk.length) * NANOS_PER_MILLI);
@@ -73,8 +78,8 @@ public final class RecordSender extends Operation {
 
     private void onReply(int sent, Message.Reply reply) {
       closeCall(reply.id());
-      if (sent == index && reply instanceof Message.Overloaded && mayAwaitMemory()) {
-        deadline.restart();
+      if (sent == index) {
+        isBackingOff = reply instanceof Message.Overloaded;
       }
       if (sent != index || !(reply instanceof Verdict stored)) {
         return;
@@ -137,7 +142,7 @@ public final class RecordSender extends Operation {
    * one waits for this as for a lock.
    */
   private boolean mayAwaitMemory() {
-    return record.chunkCount() > 1
+    return (record.chunkCount() > 1 || encoded.length > ByteBudget.SMALL_BYTES)
         && shard.ring().isHealthy()
         && shard.time().mayAwaitLock(progressNanos);
   }
@@ -154,6 +159,10 @@ public final class RecordSender extends Operation {
   @Override
   protected void onTimer() {
     long now = shard.time().nanos();
+    if (copies.stream().anyMatch(copy -> copy.isBackingOff) && mayAwaitMemory()) {
+      // The pause before a large chunk is retried can outlast the deadline.
+      deadline.restart();
+    }
     if (deadline.hasPassed()) {
       // Even if the record is incomplete: another attempt would double the client's wait.
       finish(record.hasRows() ? Decision.IN_DOUBT : Decision.NOT_COMMITTED);
