@@ -159,6 +159,7 @@ class ShardSyncStateTest {
     assertFalse(emptied.isFilled(), "nobody knows yet what it is to hold");
     emptied.onRing();
     assertTrue(emptied.copies().isEmpty(SHARED));
+    assertFalse(emptied.isCurrent(SHARED));
     assertFalse(emptied.isFilled());
     emptied.onExchanged(SHARED, B, emptied.generation(SHARED));
     emptied.onExchanged(SHARED, C, emptied.generation(SHARED));

@@ -45,6 +45,20 @@ class CollectionExpiryTest extends OneCollection {
   }
 
   @Test
+  void persistBeyondACut_winsOverAnExpireThatWasWrittenLater() {
+    start(4, 3, 2);
+    write(0, key -> addExpiring(key, 2 * PASS_MILLIS));
+    cutBefore(2);
+    write(2, key -> key.expireAt(Sibling.NO_EXPIRY));
+    cluster.time.advanceMillis(100);
+    write(0, key -> key.expireAt(key.execution().nowMillis() + 3 * PASS_MILLIS));
+
+    heal();
+
+    assertEquals("[old] for ever", read(0));
+  }
+
+  @Test
   void writeAfterTheDeadline_deletesWhatItsSideKnew_andNothingElse() {
     persistBeyondACut();
 

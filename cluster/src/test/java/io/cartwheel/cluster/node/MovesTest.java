@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.node;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.TestUpdates;
@@ -45,6 +46,32 @@ class MovesTest {
   void nodesThatDieMeanwhile_loseNothing() {
     for (int seed = Tier.firstSeed(1); seed < Tier.firstSeed(1) + SEEDS; seed++) {
       run(seed, true);
+    }
+  }
+
+  /** Each plan gives partitions to the node that the other plan removes. */
+  @Test
+  void leavesThatAreCommittedOnBothSidesOfASplit_bothFinish() {
+    try (SimulatedCluster cluster = new SimulatedCluster(directory, 1, 6, 1)) {
+      cluster.startAll();
+      cluster.time.advanceMillis(2_000);
+      for (int left = 0; left < 3; left++) {
+        for (int right = 3; right < 6; right++) {
+          cluster.network.cut(cluster.machine(left).address(), cluster.machine(right).address());
+        }
+      }
+      for (int index : List.of(2, 5)) {
+        SimulatedCluster.Machine leaver = cluster.machine(index);
+        MemberState plan = seat(leaver, leaver).plan(MemberState.Status.LEAVING, 1);
+        leaver.node.ring().admin().say(plan, () -> {});
+        leaver.node.ring().admin().commit(() -> {});
+      }
+      cluster.time.advanceMillis(2_000);
+
+      cluster.network.heal();
+
+      cluster.awaitLasting(() -> isSettled(cluster), "end of the moves");
+      assertEquals(4, members(cluster).size());
     }
   }
 
