@@ -85,7 +85,7 @@ final class CombinedRun {
         .filter(refusal -> combination.features().containsAll(refusal.features))
         .forEach(refusal -> refusal.demandAt(last));
 
-    first.runWorkloads(workloads(), FAULTY_MILLIS);
+    WorkloadRun.runPhases(first, workloads(), FAULTY_MILLIS);
 
     if (combination.has(Feature.CACHES)) {
       first.await("cache within its limit", () -> nodes().allMatch(this::keepsTheLimit));
@@ -134,7 +134,7 @@ final class CombinedRun {
     for (String name : names) {
       // With two databases, the first workload uses the same key names in both.
       for (int database : name.equals(names.get(0)) ? databases : first.some(1, databases)) {
-        workloads.add(new InDatabase(database, Simulation.WORKLOADS.get(name)));
+        workloads.add(new InDatabase(database, WorkloadRun.WORKLOADS.get(name)));
       }
     }
     boolean expires = combination.has(Feature.EXPIRY);

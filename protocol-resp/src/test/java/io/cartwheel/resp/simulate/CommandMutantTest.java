@@ -96,7 +96,7 @@ class CommandMutantTest {
   private void run(String workload, Consistency level) throws IOException {
     for (int seed = 0; seed < SEEDS; seed++) {
       Setup setup = new Setup(seed, Setup.N, 1, Set.of(Fault.CUT), true);
-      Simulation.run(
+      WorkloadRun.run(
           setup, level, List.of(workload), Files.createTempDirectory(directory, "seed"), false);
     }
   }

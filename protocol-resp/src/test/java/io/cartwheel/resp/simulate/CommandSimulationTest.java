@@ -34,7 +34,7 @@ class CommandSimulationTest {
   private static final Seeds SEEDS = Seeds.chosenOr(Tier.size(2, 100, 500));
 
   private static final String WORKLOADS =
-      System.getProperty("cartwheel.workloads", String.join(",", Simulation.WORKLOADS.keySet()));
+      System.getProperty("cartwheel.workloads", String.join(",", WorkloadRun.WORKLOADS.keySet()));
 
   private static final Logger LOG = (Logger) LoggerFactory.getLogger("io.cartwheel");
   private static @Nullable Level levelBefore;
@@ -65,7 +65,7 @@ class CommandSimulationTest {
         "CommandSimulationTest#linearizable*",
         Setup::strict,
         seed ->
-            Simulation.runStrict(
+            WorkloadRun.runStrict(
                 Setup.strict(seed),
                 Files.createTempDirectory(directory, "seed"),
                 SEEDS.isSingle()));
@@ -95,7 +95,7 @@ class CommandSimulationTest {
       if (level == Consistency.LINEARIZABLE || !setup.hasSeveralFaults()) {
         Path own = Files.createTempDirectory(directory, "seed");
         assertDoesNotThrow(
-            () -> Simulation.run(setup, level, List.of(WORKLOADS.split(",")), own, false),
+            () -> WorkloadRun.run(setup, level, List.of(WORKLOADS.split(",")), own, false),
             setup.toString());
       }
     }
@@ -109,7 +109,7 @@ class CommandSimulationTest {
       Path own = Files.createTempDirectory(directory, "seed");
       assertDoesNotThrow(
           () ->
-              Simulation.run(
+              WorkloadRun.run(
                   setup, Consistency.TRANSACTIONAL, List.of("blpop", "blmove"), own, false),
           setup.toString());
     }
@@ -161,7 +161,7 @@ class CommandSimulationTest {
   }
 
   private Simulation.Report run(long seed, boolean verbose) throws IOException {
-    return Simulation.run(
+    return WorkloadRun.run(
         Setup.of(seed),
         List.of(WORKLOADS.split(",")),
         Files.createTempDirectory(directory, "seed"),

@@ -18,50 +18,19 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One seed from beginning to end: the workloads run under the seed's faults, the cluster recovers,
- * they run again without faults, and their oracles judge.
- */
+/** A simulated cluster with its clients and faults, for a {@link WorkloadRun} or a test. */
 final class Simulation {
-  /** By name, in a fixed order. */
-  static final Map<String, Function<Simulation, Workload>> WORKLOADS =
-      new TreeMap<>(
-          Map.ofEntries(
-              Map.entry("append", AppendWorkload::new),
-              Map.entry("serial", SerialWorkload::new),
-              Map.entry("transfer", TransferWorkload::new),
-              Map.entry("increment", IncrementWorkload::new),
-              Map.entry("import", ImportWorkload::new),
-              Map.entry("json", JsonWorkload::new),
-              Map.entry("blpop", QueueWorkload::popping),
-              Map.entry("blmove", QueueWorkload::moving),
-              Map.entry("undeclared", UndeclaredWorkload::new),
-              Map.entry("pipeline", PipelineWorkload::new),
-              Map.entry("handover", HandoverWorkload::new),
-              Map.entry("overwrite", OverwriteWorkload::new),
-              Map.entry("watch", WatchWorkload::new)));
-
   /** The errors that faults may cause. Workloads judge {@code -CONFLICT} themselves. */
   private static final List<String> FAULT_ERRORS = List.of("-NOQUORUM", "-BUSY", "-CLUSTERDOWN");
-
-  private static final long FAULTY_MILLIS = 5_000;
-  private static final long HEALTHY_MILLIS = 600;
-
-  /** Long enough for moves and changes of level to end amid faults. */
-  private static final long STRICT_FAULTY_MILLIS = 10_000;
 
   /** How long a command may wait for a node that was killed, and for one that is only silent. */
   private static final long KILLED_WAIT_MILLIS = 2_000;
 
   private static final long SILENT_WAIT_MILLIS = 4_000;
-
-  /** Longer than a node takes to poll for a wake-up that was lost. */
-  private static final long RECOVERY_MILLIS = 11_000;
 
   /** How long a node goes on with a command whose client has lost the connection. */
   private static final long IN_DOUBT_NANOS = 1_000_000_000;
@@ -100,7 +69,7 @@ final class Simulation {
    */
   record Report(long trace, Map<String, Long> counts) {}
 
-  private Simulation(Setup setup, Path directory, boolean verbose) {
+  Simulation(Setup setup, Path directory, boolean verbose) {
     this(setup, directory, verbose, null);
   }
 
@@ -124,29 +93,6 @@ final class Simulation {
     this.operator = new Operator(this);
     this.timeline = new FaultTimeline(time, this::hasRecovered);
     this.faults = new FaultInjector(this, network);
-  }
-
-  /**
-   * @param workloads names from {@link #WORKLOADS}
-   * @param directory an empty one, for the nodes
-   * @param verbose whether to print every fault and command
-   * @throws AssertionError if a guarantee is violated
-   */
-  static Report run(Setup setup, List<String> workloads, Path directory, boolean verbose) {
-    return run(setup, Consistency.EVENTUAL, workloads, directory, verbose);
-  }
-
-  /** The same with all keys at a consistency level, which takes excuses away. */
-  static Report run(
-      Setup setup, Consistency level, List<String> workloads, Path directory, boolean verbose) {
-    Simulation simulation = new Simulation(setup, directory, verbose);
-    simulation.level = level;
-    try {
-      simulation.runPhases(workloads);
-      return simulation.report();
-    } finally {
-      simulation.nodes.forEach(SimulatedNode::close);
-    }
   }
 
   /** For a test that starts the nodes itself, and closes them. */
@@ -174,8 +120,7 @@ final class Simulation {
       long seed, int nodes, int loops, Consistency level, Path directory) {
     Simulation simulation =
         new Simulation(new Setup(seed, nodes, loops, Set.of(), true), directory, false);
-    simulation.level = level;
-    simulation.startAtLevel();
+    simulation.startAt(level);
     VirtualNetwork.Passage steady =
         new VirtualNetwork.Passage(List.of(CostMeter.DELAY_NANOS), false);
     simulation.network.setWeather((from, to, message, drawnNanos) -> steady);
@@ -195,31 +140,9 @@ final class Simulation {
   }
 
   void startFallible(Consistency wanted) {
-    level = wanted;
     nodes.forEach(SimulatedNode::makeFallible);
-    startAtLevel();
+    startAt(wanted);
     operator.beginPeriod();
-  }
-
-  /** Runs a setup of {@link Setup#strict}, whose oracles accept no {@link Excuse}. */
-  static Report runStrict(Setup setup, Path directory, boolean verbose) {
-    Simulation simulation = startStrict(setup, directory, verbose);
-    try {
-      List<Workload> workloads =
-          new ArrayList<>(List.of(new VersionWorkload(simulation), new LeaseWorkload(simulation)));
-      if (!setup.hasAny(Fault.LEVEL)) {
-        workloads.add(new SerialWorkload(simulation));
-      }
-      if (setup.hasAny(Fault.LOST_DISK, Fault.MOVE)) {
-        simulation.operator.keepUnblocking();
-      }
-      simulation.runWorkloads(workloads, STRICT_FAULTY_MILLIS);
-      simulation.counts.put(
-          "purged rows", simulation.nodes.stream().mapToLong(node -> node.count("reaped")).sum());
-      return simulation.report();
-    } finally {
-      simulation.nodes.forEach(SimulatedNode::close);
-    }
   }
 
   Report report() {
@@ -243,13 +166,8 @@ final class Simulation {
     return level == Consistency.LINEARIZABLE;
   }
 
-  private void runPhases(List<String> names) {
-    startAtLevel();
-    runWorkloads(
-        names.stream().map(name -> WORKLOADS.get(name).apply(this)).toList(), FAULTY_MILLIS);
-  }
-
-  private void startAtLevel() {
+  void startAt(Consistency wanted) {
+    level = wanted;
     nodes.forEach(SimulatedNode::start);
     awaitConvergence();
     if (level.isTransactional()) {
@@ -257,28 +175,18 @@ final class Simulation {
     }
   }
 
-  void runWorkloads(List<Workload> workloads, long faultyMillis) {
-    for (Simulation site : sites) {
-      site.healthy = site.setup.faults().isEmpty();
-      site.faults.start();
-    }
-    runLoad(faultyMillis);
-    sites.forEach(site -> site.faults.stop());
-    sites.forEach(site -> await("end of the operator's changes", site.operator::isIdle));
-    awaitAllSites();
-    time.advanceMillis(healthy ? 0 : RECOVERY_MILLIS);
-    sites.forEach(site -> site.healthy = true);
-    workloads.forEach(Workload::checkRecovered);
+  void startFaults() {
+    healthy = setup.faults().isEmpty();
+    faults.start();
+  }
 
-    runLoad(HEALTHY_MILLIS);
-    awaitAllSites();
-    workloads.forEach(Workload::check);
-    await(
-        "end of all requests in the nodes",
-        () ->
-            sites.stream()
-                .flatMap(Simulation::servers)
-                .allMatch(node -> NodeProbe.leftovers(node) == null));
+  void stopFaults() {
+    faults.stop();
+  }
+
+  /** From now on, no error is excused. */
+  void declareHealthy() {
+    healthy = true;
   }
 
   /** Waits until each site has converged, and has the writes of the other. */
@@ -311,12 +219,6 @@ final class Simulation {
     await(
         "end of the change",
         () -> servers().noneMatch(node -> NodeProbe.keyspaceChange(node).isUnderWay()));
-  }
-
-  private void runLoad(long millis) {
-    sites.forEach(site -> site.clients.setLoad(true));
-    time.advanceMillis(millis);
-    sites.forEach(site -> site.clients.setLoad(false));
   }
 
   void awaitConvergence() {
@@ -464,7 +366,11 @@ final class Simulation {
   }
 
   void count(String name) {
-    counts.merge(name, 1L, Long::sum);
+    count(name, 1);
+  }
+
+  void count(String name, long times) {
+    counts.merge(name, times, Long::sum);
   }
 
   void log(Supplier<String> line) {
