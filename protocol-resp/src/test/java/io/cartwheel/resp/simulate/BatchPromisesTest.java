@@ -95,8 +95,12 @@ class BatchPromisesTest {
             .findFirst()
             .orElseThrow();
     List<Call> calls = new ArrayList<>();
-    calls.addAll(
-        send(0, 12, i -> i % 2 == 0 ? new Call("SADD", tag + i, i) : new Call("DEL", tag + i)));
+    IntStream.range(0, 12)
+        .forEach(
+            i -> calls.add(i % 2 == 0 ? new Call("SADD", tag + i, i) : new Call("DEL", tag + i)));
+    // If the batch ended in doubt, this would keep the DEL of its key from being retried.
+    calls.add(new Call("INCR", tag + 1));
+    send(0, calls.size(), calls::get);
     calls.addAll(
         send(2, 12, i -> i % 2 == 0 ? new Call("HSET", tag, i, i) : new Call("HLEN", tag)));
     simulation.time.advanceMillis(1);

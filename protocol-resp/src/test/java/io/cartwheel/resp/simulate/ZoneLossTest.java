@@ -3,6 +3,7 @@ package io.cartwheel.resp.simulate;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.ring.Consistency;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -80,6 +81,7 @@ class ZoneLossTest {
           simulation.nodes.stream().filter(node -> !lost.contains(node)).toList();
       List<SteadyClient> clients = startClients(zone);
       simulation.time.advanceMillis(50);
+      loseLastRecordsTo(lost);
       List<Runnable> repairs = lost.stream().map(fault).toList();
       simulation.time.advanceMillis(50);
       clients.forEach(SteadyClient::stop);
@@ -97,6 +99,18 @@ class ZoneLossTest {
       }
       repairs.forEach(Runnable::run);
     }
+  }
+
+  /** So that the zone fails while executors wait for its witnesses, whatever their timing. */
+  private void loseLastRecordsTo(List<SimulatedNode> zone) {
+    List<String> addresses = zone.stream().map(node -> node.address).toList();
+    simulation.network.setWeather(
+        (from, to, message, drawnNanos) -> {
+          boolean isLost = addresses.contains(to) && FaultInjector.isOfStep(message, "StoreRecord");
+          return new VirtualNetwork.Passage(isLost ? List.of() : List.of(drawnNanos), false);
+        });
+    simulation.time.advanceMillis(20);
+    simulation.network.setWeather(VirtualNetwork.Weather.FAIR);
   }
 
   private List<SteadyClient> startClients(int round) {
