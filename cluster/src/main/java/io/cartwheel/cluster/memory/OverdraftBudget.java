@@ -21,7 +21,7 @@ public final class OverdraftBudget<H> {
   private final AtomicLong sharedBytes = new AtomicLong();
   private final AtomicLong overdrawnBytes = new AtomicLong();
 
-  private final BiPredicate<H, H> precedes;
+  private final @Nullable BiPredicate<H, H> precedes;
 
   /** The holders that wait for the overdraft, with the number of their requests. */
   private final Map<H, Integer> waiting = new LinkedHashMap<>();
@@ -31,10 +31,11 @@ public final class OverdraftBudget<H> {
 
   /**
    * @param maxBytes of all holders without the overdraft; large ones leave half to small ones
-   * @param precedes whether a waiting holder is to get the overdraft before another holder
+   * @param precedes whether a waiting holder is to get the overdraft before another holder; null
+   *     for first come, first served
    */
   public OverdraftBudget(
-      NodeMemory memory, MemoryUse use, long maxBytes, BiPredicate<H, H> precedes) {
+      NodeMemory memory, MemoryUse use, long maxBytes, @Nullable BiPredicate<H, H> precedes) {
     this.precedes = precedes;
     this.memory = memory;
     this.use = use;
@@ -65,14 +66,19 @@ public final class OverdraftBudget<H> {
   }
 
   private synchronized boolean tryOverdraw(H holder) {
-    if (debtor == null
-        ? waiting.keySet().stream().anyMatch(other -> precedes.test(other, holder))
-        : !debtor.equals(holder)) {
+    if (debtor == null ? isPreceded(holder) : !debtor.equals(holder)) {
       return false;
     }
     debtor = holder;
     debtorAccounts++;
     return true;
+  }
+
+  private boolean isPreceded(H holder) {
+    BiPredicate<H, H> order = precedes;
+    return order == null
+        ? !waiting.isEmpty() && !waiting.keySet().iterator().next().equals(holder)
+        : waiting.keySet().stream().anyMatch(other -> order.test(other, holder));
   }
 
   private synchronized void onRepaid() {

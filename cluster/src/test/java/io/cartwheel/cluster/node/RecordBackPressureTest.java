@@ -2,13 +2,18 @@ package io.cartwheel.cluster.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.TestLists.Step;
 import io.cartwheel.cluster.message.BulkMessages.ApplyAll;
 import io.cartwheel.cluster.message.TransactionMessages.Apply;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.request.TransactionRequest;
+import io.cartwheel.cluster.version.RequestId;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -19,9 +24,10 @@ class RecordBackPressureTest extends TransactionCluster {
 
   private String prefix;
   private String value;
+  private int committedByPeers;
   private List<Result<List<String>>> waiting;
 
-  private void beginBehindUndeliveredRecords(int values, int valueBytes, int waitMillis) {
+  private void startWithRoomFor(int values, int valueBytes) {
     value = "v".repeat(valueBytes);
     long limitBytes = 5L * values * valueBytes / 2;
     SimulatedCluster unstarted = new SimulatedCluster(directory, 1, 3, 2);
@@ -29,6 +35,10 @@ class RecordBackPressureTest extends TransactionCluster {
         new NodeSettings.Limits(
             16 << 20, 10, 100, 86_400_000L, 5_000, 16 << 20, 0, 128 << 20, limitBytes);
     start(unstarted);
+  }
+
+  private void beginBehindUndeliveredRecords(int values, int valueBytes, int waitMillis) {
+    startWithRoomFor(values, valueBytes);
     lose((from, to, message) -> message instanceof Apply || message instanceof ApplyAll);
     // The first ones take the shared budgets and the overdrafts, and fail in their delivery.
     int begun = 0;
@@ -41,10 +51,56 @@ class RecordBackPressureTest extends TransactionCluster {
   }
 
   private List<Result<List<String>>> beginLarge(int values) {
-    return begin(
-        0,
-        multi(
-            IntStream.range(0, values).mapToObj(i -> set(prefix + i, value)).toArray(Step[]::new)));
+    return begin(0, large(prefix, values));
+  }
+
+  private TransactionRequest<List<String>> large(String keyPrefix, int values) {
+    return multi(
+        IntStream.range(0, values).mapToObj(i -> set(keyPrefix + i, value)).toArray(Step[]::new));
+  }
+
+  @Test
+  void record_doesNotStarveBehindPeersThatKeepSending() {
+    startWithRoomFor(8, 100_000);
+    Map<RequestId, Long> dueNanos = new HashMap<>();
+    // The first record fills its witnesses' shared budgets for good. Each other one takes a second.
+    lose(
+        (from, to, message) -> {
+          RequestId id =
+              message instanceof Apply one
+                  ? one.attemptId()
+                  : message instanceof ApplyAll all ? all.attemptId() : null;
+          long now = cluster.time.monotonicNanos();
+          long due = dueNanos.isEmpty() ? Long.MAX_VALUE : now + 1_000_000_000;
+          return id != null && now < dueNanos.computeIfAbsent(id, any -> due);
+        });
+    await(begin(0, large("undelivered:", 8)));
+    int clients = 6;
+    for (int client = 0; client < clients; client++) {
+      keepSending(1 + client % 2, "client" + client + ":");
+    }
+    cluster.await(() -> committedByPeers >= 2, "the peers' transactions");
+
+    for (int round = 0; round < 5; round++) {
+      committedByPeers = 0;
+      valueOf(begin(0, large(round + ":", 8)));
+      assertTrue(committedByPeers <= clients, committedByPeers + " have gone ahead");
+    }
+  }
+
+  private void keepSending(int at, String keyPrefix) {
+    cluster
+        .machine(at)
+        .node
+        .coordinator()
+        .transact(
+            large(keyPrefix, 8),
+            result -> {
+              if (result.failure() == null) {
+                committedByPeers++;
+                keepSending(at, keyPrefix + "+");
+              }
+            });
   }
 
   @Test
@@ -53,7 +109,7 @@ class RecordBackPressureTest extends TransactionCluster {
     assertCommitsOnceDelivered(7);
   }
 
-  /** The pauses between the retries of such a chunk grow longer than a witness may be silent. */
+  /** Exponential backoff for such a chunk would last longer than a witness may be silent. */
   @Test
   void recordWithHugeChunks_waitsToo() {
     beginBehindUndeliveredRecords(2, 9_000_000, 55_000);

@@ -81,7 +81,7 @@ public final class Transactions implements TransactionRoute {
         new OverdraftBudget<>(total, MemoryUse.LOCKS, limitBytes, Attempt::isOlderThan);
     // One witness is enough to commit, so the witnesses need not agree on an order.
     this.records =
-        new OverdraftBudget<>(total, MemoryUse.RECORDS, limitBytes, (one, other) -> false);
+        new OverdraftBudget<>(total, MemoryUse.RECORDS, limitBytes, /* precedes= */ null);
     OwnReplica replica =
         new OwnReplica(
             ports.stream()

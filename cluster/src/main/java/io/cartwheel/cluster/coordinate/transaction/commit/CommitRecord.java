@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.coordinate.transaction.commit;
 
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
+import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.message.BulkMessages;
 import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.message.TransactionFormats;
@@ -208,6 +209,11 @@ public final class CommitRecord {
   /** In how many pieces it travels and is stored; 0 if it has no rows. */
   int chunkCount() {
     return chunks.size();
+  }
+
+  /** Whether a record may have to wait for a witness's overdraft though the cluster is healthy. */
+  static boolean isLarge(int chunkCount, int chunkBytes) {
+    return chunkCount > 1 || chunkBytes > ByteBudget.SMALL_BYTES;
   }
 
   byte[] chunk(int index) {

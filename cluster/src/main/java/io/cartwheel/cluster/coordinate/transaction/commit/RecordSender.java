@@ -4,7 +4,6 @@ import io.cartwheel.cluster.coordinate.operation.CoordinatorSettings;
 import io.cartwheel.cluster.coordinate.operation.Deadline;
 import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
-import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.message.Attempt;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.TransactionMessages.StoreRecord;
@@ -65,7 +64,7 @@ public final class RecordSender extends Operation {
                       merges.requestTo(witness)));
       long now = shard.time().nanos();
       long waitNanos = shard.settings().resendNanos(chunk.length, timesSent);
-      if (id != 0 && (timesSent == 0 || (isBackingOff && mayAwaitMemory()))) {
+      if (timesSent == 0 && id != 0) {
         isBackingOff = false;
         deadline.allow(
             deadline.leftNanos()
@@ -79,7 +78,9 @@ public final class RecordSender extends Operation {
     private void onReply(int sent, Message.Reply reply) {
       closeCall(reply.id());
       if (sent == index) {
-        isBackingOff = reply instanceof Message.Overloaded;
+        isBackingOff = reply instanceof Message.Overloaded && mayAwaitMemory();
+        // The pauses must not grow, or the record would lose its place in the RecordQueue.
+        timesSent = isBackingOff ? 0 : timesSent;
       }
       if (sent != index || !(reply instanceof Verdict stored)) {
         return;
@@ -142,7 +143,7 @@ public final class RecordSender extends Operation {
    * one waits for this as for a lock.
    */
   private boolean mayAwaitMemory() {
-    return (record.chunkCount() > 1 || encoded.length > ByteBudget.SMALL_BYTES)
+    return CommitRecord.isLarge(record.chunkCount(), encoded.length)
         && shard.ring().isHealthy()
         && shard.time().mayAwaitLock(progressNanos);
   }

@@ -42,6 +42,7 @@ public final class Witness {
   private final AtomicInteger overdue;
   private final Map<RequestId, Kept> records = new LinkedHashMap<>();
   private final Fences fences;
+  private final RecordQueue queue;
 
   /**
    * @param budget for the records of all shards
@@ -58,6 +59,7 @@ public final class Witness {
     this.storage = storage;
     this.budget = budget;
     this.overdue = overdue;
+    this.queue = new RecordQueue(shard, budget);
   }
 
   /** Takes over a record from the disk, which has been counted as overdue. */
@@ -86,7 +88,7 @@ public final class Witness {
     } else if (asked.index() == have
         && (shard.rows().isStalled()
             || (kept == null && leavesToOthers(asked.attempt()))
-            || !memory.take(asked.chunk().length))) {
+            || !queue.tryAdmit(asked, memory))) {
       shard.send(from, new Message.Overloaded(asked.id()));
       refuseMerge(from, asked);
     } else {
@@ -152,6 +154,7 @@ public final class Witness {
 
   /** The executor has delivered the record. */
   public void onForget(RequestId attempt) {
+    queue.remove(attempt);
     Kept kept = records.get(attempt);
     if (kept != null) {
       kept.delete();
