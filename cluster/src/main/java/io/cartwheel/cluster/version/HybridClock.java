@@ -62,7 +62,7 @@ public final class HybridClock {
     boolean follow = observe(seen);
     // Past 65,536 steps in one millisecond the counter carries into the next: still later.
     long present = present();
-    long ticked = last.updateAndGet(before -> Math.max(before + 1, present));
+    long ticked = last.accumulateAndGet(present, (before, now) -> Math.max(before + 1, now));
     return follow ? ticked : Math.max(ticked, seen + 1);
   }
 
