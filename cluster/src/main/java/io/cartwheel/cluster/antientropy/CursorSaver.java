@@ -1,7 +1,7 @@
 package io.cartwheel.cluster.antientropy;
 
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.StreamMessages;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.ring.NodeName;
@@ -56,9 +56,7 @@ public final class CursorSaver implements ShardService {
   private void save() {
     Ring ring = shard.ring();
     boolean maySave =
-        ring.table() != null
-            && ring.clusterVersion() >= StreamMessages.SINCE
-            && !ring.isDiskLow(ring.self());
+        ring.table() != null && ring.isActive(Feature.PAGE_STREAMS) && !ring.isDiskLow(ring.self());
     SortedMap<Integer, StoredCursors.Entry> now = maySave ? copies.toStore() : saved;
     if (now.equals(saved)) {
       start();

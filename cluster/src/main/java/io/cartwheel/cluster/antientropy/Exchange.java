@@ -1,8 +1,8 @@
 package io.cartwheel.cluster.antientropy;
 
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.ExchangeMessages.CompareRoots;
 import io.cartwheel.cluster.message.ExchangeMessages.RootsCompared;
-import io.cartwheel.cluster.message.StreamMessages;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.stream.Cursor;
 import java.util.ArrayDeque;
@@ -112,7 +112,7 @@ final class Exchange {
   private Part partOf(int partition) {
     Owners owners = ports.ring().owners(partition);
     boolean needsAllRows = freshness.copies().needsAllRows(partition, conversation.peer());
-    boolean streams = needsAllRows && ports.ring().clusterVersion() >= StreamMessages.SINCE;
+    boolean streams = needsAllRows && ports.ring().isActive(Feature.PAGE_STREAMS);
     SharedRows rows =
         new SharedRows(
             partition,

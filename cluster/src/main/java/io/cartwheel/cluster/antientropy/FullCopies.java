@@ -2,7 +2,7 @@ package io.cartwheel.cluster.antientropy;
 
 import com.dynatrace.hash4j.hashing.HashStream64;
 import com.dynatrace.hash4j.hashing.Hashing;
-import io.cartwheel.cluster.message.StreamMessages;
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.PartitionSet;
@@ -201,7 +201,7 @@ public final class FullCopies implements Refills {
    */
   boolean isFillingFrom(int partition, NodeName peer) {
     return isEmpty(partition)
-        && ring.clusterVersion() >= StreamMessages.SINCE
+        && ring.isActive(Feature.PAGE_STREAMS)
         && !ring.isDiskLow(ring.self())
         && ring.owners(partition).leastCopiesWith(peer) > 0
         && needsAllRows(partition, peer)

@@ -1,11 +1,11 @@
 package io.cartwheel.cluster.antientropy;
 
 import com.codahale.metrics.Counter;
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.TransactionMessages.Verdict;
 import io.cartwheel.cluster.message.VoteMessages;
 import io.cartwheel.cluster.ring.Consistency;
-import io.cartwheel.cluster.ring.KeyspaceOptions;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.OwnershipTransfer;
@@ -108,7 +108,7 @@ public final class VoteKeeper implements ShardService, Votes.Succession {
   private void look() {
     isLookDue = false;
     // A new cluster has its keyspaces a moment before it may send the messages for votes.
-    if (ring.clusterVersion() >= KeyspaceOptions.SINCE) {
+    if (ring.isActive(Feature.KEYSPACE_OPTIONS)) {
       refills.values().forEach(Refill::advance);
     }
     onRing();

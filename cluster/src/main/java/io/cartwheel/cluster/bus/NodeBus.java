@@ -3,6 +3,7 @@ package io.cartwheel.cluster.bus;
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.collection.BlockingQueues;
 import io.cartwheel.cluster.environment.ByteBudget;
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.memory.MemoryUse;
 import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.cluster.message.ClusterEvent;
@@ -141,7 +142,7 @@ public final class NodeBus implements ClusterBus {
   private record RemotePlaces(Shard shard) implements Wave.Places {
     @Override
     public boolean canAdmit() {
-      return shard.ring().clusterVersion() >= EventMessages.Admit.SINCE;
+      return shard.ring().isActive(Feature.BULK_ADMISSION);
     }
 
     @Override

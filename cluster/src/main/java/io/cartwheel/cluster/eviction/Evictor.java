@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.eviction;
 
 import com.codahale.metrics.MetricRegistry;
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.CacheMessage;
 import io.cartwheel.cluster.message.CacheMessage.Evict;
 import io.cartwheel.cluster.message.CacheMessage.KeysRead;
@@ -13,7 +14,6 @@ import io.cartwheel.cluster.request.CacheTraffic;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
-import io.cartwheel.cluster.ring.KeyspaceOptions;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PrefixMap;
@@ -136,7 +136,7 @@ public final class Evictor implements ShardService, CacheTraffic {
 
   /** A node can hear of a cache just before it may send the messages for it. */
   private boolean isAllowed() {
-    return home.ring().clusterVersion() >= KeyspaceOptions.SINCE;
+    return home.ring().isActive(Feature.KEYSPACE_OPTIONS);
   }
 
   private void follow(Keyspaces latest, PrefixMap<Boolean> agreed) {

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.eviction;
 
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.CacheMessage.KeysRead;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Position;
@@ -24,9 +25,6 @@ final class ReadReports {
 
   /** Other sites hear of a hot key once in so many ticks. */
   private static final int TICKS_PER_SITE_REPORT = 5;
-
-  /** The shared cluster version from which sites take each other's reports. */
-  private static final int SITES_SINCE = 3;
 
   private final Shard home;
   private final int partitions;
@@ -76,7 +74,8 @@ final class ReadReports {
       }
     }
     tellOwners(read);
-    if (home.ring().sites().isLinked() && home.ring().sharedVersion() >= SITES_SINCE) {
+    if (home.ring().sites().isLinked()
+        && home.ring().isActiveAtAllSites(Feature.SITE_READ_REPORTS)) {
       tellSites(read);
     }
   }

@@ -1,7 +1,7 @@
 package io.cartwheel.cluster.handoff;
 
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.StreamMessages;
 import io.cartwheel.cluster.replica.RowRanges;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.NodeName;
@@ -152,7 +152,7 @@ public final class OwnershipShard implements ShardService {
 
   private int groupPartitions() {
     // Without a stream, a kill would have all rows of the group sent again.
-    return ring().clusterVersion() >= StreamMessages.SINCE ? GROUP_PARTITIONS : 1;
+    return ring().isActive(Feature.PAGE_STREAMS) ? GROUP_PARTITIONS : 1;
   }
 
   /** A step that this node is to make. */
@@ -229,7 +229,7 @@ public final class OwnershipShard implements ShardService {
   }
 
   private Transfer newTransfer(PartitionTable table, int partition, NodeName taker) {
-    return ring().clusterVersion() >= StreamMessages.SINCE
+    return ring().isActive(Feature.PAGE_STREAMS)
         ? new StreamTransfer(ports.shard(), partition, taker, ports.shard().incarnation() + ++moves)
         : new RowTransfer(ports, ranges, partition, table.partitions(), taker);
   }

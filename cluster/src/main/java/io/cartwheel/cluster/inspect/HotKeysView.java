@@ -7,9 +7,6 @@ import java.util.function.Consumer;
 
 /** The busiest keys of the cluster. Safe for use by all threads. */
 public interface HotKeysView {
-  /** The cluster version from which all nodes answer the question. */
-  int SINCE = 3;
-
   /**
    * @param keys of all databases, the busiest first
    * @param answered the nodes whose clients are counted

@@ -3,6 +3,7 @@ package io.cartwheel.cluster.membership;
 import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.environment.Memory;
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.message.Control.DiskCounter;
 import io.cartwheel.cluster.ring.NodeName;
@@ -102,7 +103,7 @@ public final class CopyDetector {
   }
 
   private boolean isActive() {
-    return membership.versions().own().stored().active() >= Control.OfDisk.SINCE;
+    return Feature.DISK_REPORTS.isActiveAt(membership.versions().own().stored().active());
   }
 
   public void onConnected(NodeName peer) {

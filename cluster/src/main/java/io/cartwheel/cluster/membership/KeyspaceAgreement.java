@@ -1,11 +1,11 @@
 package io.cartwheel.cluster.membership;
 
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.message.Control.KeyspaceReport;
 import io.cartwheel.cluster.ring.KeyspaceChange;
 import io.cartwheel.cluster.ring.KeyspaceChange.Step;
 import io.cartwheel.cluster.ring.KeyspaceCheck;
-import io.cartwheel.cluster.ring.KeyspaceOptions;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
@@ -126,7 +126,7 @@ public final class KeyspaceAgreement {
   }
 
   boolean hasToldEngineIfAble(NodeName node) {
-    return version() < SharedSettings.SINCE || peers.settings.of(node) != null;
+    return !Feature.SHARED_SETTINGS.isActiveAt(version()) || peers.settings.of(node) != null;
   }
 
   /**
@@ -160,15 +160,12 @@ public final class KeyspaceAgreement {
 
   /** This node has founded the ring, and has not stored or told it yet. */
   void onFounding() {
-    // An earlier release would ask for votes before its version allows that message.
-    int needed =
-        Math.max(
-            KeyspaceOptions.SINCE,
-            configured.hasLinearizable() ? peers.versions.own().supported().newest() : 0);
+    Feature needed =
+        configured.hasLinearizable() ? Feature.LINEARIZABLE_FOUNDING : Feature.KEYSPACE_OPTIONS;
     boolean allKnowOptions =
         bootstrap.members().stream()
             .map(member -> peers.versions.of(member.name()))
-            .allMatch(known -> known != null && known.supported().newest() >= needed);
+            .allMatch(known -> known != null && needed.isActiveAt(known.supported().newest()));
     if (allKnowOptions && bootstrap.identity().restoredFrom() == 0) {
       bootstrap.onKeyspaces(KeyspaceChange.founding(configured));
     }
@@ -189,7 +186,7 @@ public final class KeyspaceAgreement {
     } else if (change.epoch() > 0) {
       return change.epoch() == 1 && change.isUnderWay();
     }
-    return peers.versions.newestOfAll() >= KeyspaceOptions.SINCE
+    return Feature.KEYSPACE_OPTIONS.isActiveAt(peers.versions.newestOfAll())
         && host.view().members().stream()
             .map(member -> peers.reports.keyspacesOf(member.name()))
             .allMatch(
@@ -247,7 +244,7 @@ public final class KeyspaceAgreement {
   void onTick() {
     ticks++;
     if (bootstrap.table() != null) {
-      if (version() < KeyspaceOptions.SINCE && latest().isFounding()) {
+      if (!Feature.KEYSPACE_OPTIONS.isActiveAt(version()) && latest().isFounding()) {
         // The founder may have died between storing the ring and the version.
         peers.versions.raise();
       }

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.membership;
 
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.Control.TellSettings;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
@@ -50,8 +51,8 @@ public final class MemberSettings {
 
   /**
    * The settings of this node, a member, or a node that waits to join; for one that is down, the
-   * last that it told. Null until a peer has answered on its latest link, and so before cluster
-   * version {@link SharedSettings#SINCE}. From any thread.
+   * last that it told. Null until a peer has answered on its latest link, and so before {@link
+   * Feature#SHARED_SETTINGS} is active. From any thread.
    */
   public @Nullable SharedSettings of(NodeName node) {
     return node.equals(self) ? own : peers.get(node);
@@ -92,7 +93,8 @@ public final class MemberSettings {
   }
 
   private void askIfUnknown(NodeName peer) {
-    if (versions.own().stored().active() >= SharedSettings.SINCE && !peers.containsKey(peer)) {
+    if (Feature.SHARED_SETTINGS.isActiveAt(versions.own().stored().active())
+        && !peers.containsKey(peer)) {
       host.send(peer, new TellSettings(own, true));
     }
   }

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.message;
 
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.BulkMessages.AppliedAll;
 import io.cartwheel.cluster.message.BulkMessages.ApplyAll;
 import io.cartwheel.cluster.message.BulkMessages.Claim;
@@ -35,14 +36,14 @@ final class BulkFormats {
                           in.readLong(),
                           TransactionFormats.readAttempt(in),
                           in.readList(BulkFormats::readClaim)))
-              .since(BulkMessages.SINCE),
+              .since(Feature.BULK_MESSAGES),
           new Format<>(
                   44,
                   LockedAll.class,
                   (out, m) ->
                       out.writeLong(m.id()).writeList(m.results(), BulkFormats::writeResult),
                   in -> new LockedAll(in.readLong(), in.readList(BulkFormats::readResult)))
-              .since(BulkMessages.SINCE),
+              .since(Feature.BULK_MESSAGES),
           new Format<>(
                   45,
                   ApplyAll.class,
@@ -56,7 +57,7 @@ final class BulkFormats {
                           TransactionFormats.readId(in),
                           in.readLong(),
                           in.readList(BulkFormats::readPart)))
-              .since(BulkMessages.SINCE),
+              .since(Feature.BULK_MESSAGES),
           new Format<>(
                   46,
                   AppliedAll.class,
@@ -64,7 +65,7 @@ final class BulkFormats {
                       out.writeLong(m.id())
                           .writeList(m.refused(), (to, part) -> to.writeVarint(part)),
                   in -> new AppliedAll(in.readLong(), in.readList(TransactionFormats::count)))
-              .since(BulkMessages.SINCE));
+              .since(Feature.BULK_MESSAGES));
 
   private BulkFormats() {}
 

@@ -14,9 +14,6 @@ import org.jspecify.annotations.Nullable;
  * parts to their shards, and replies when all have answered.
  */
 public final class BulkMessages {
-  /** The first cluster version that has them, and optimistic transactions. */
-  public static final int SINCE = 2;
-
   /** With so many bytes, a message is full. */
   public static final int FULL_BYTES = 24 << 10;
 

@@ -1,11 +1,11 @@
 package io.cartwheel.cluster.message;
 
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.CacheMessage.Evict;
 import io.cartwheel.cluster.message.CacheMessage.EvictEnded;
 import io.cartwheel.cluster.message.CacheMessage.KeysRead;
 import io.cartwheel.cluster.message.CacheMessage.Overfull;
 import io.cartwheel.cluster.message.CacheMessage.Victim;
-import io.cartwheel.cluster.ring.KeyspaceOptions;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import java.util.List;
@@ -20,25 +20,25 @@ final class CacheFormats {
                   (out, m) ->
                       out.writeLong(m.id()).writeList(m.victims(), CacheFormats::writeVictim),
                   in -> new Evict(in.readLong(), in.readList(CacheFormats::readVictim)))
-              .since(KeyspaceOptions.SINCE),
+              .since(Feature.KEYSPACE_OPTIONS),
           new Format<>(
                   186,
                   EvictEnded.class,
                   (out, m) -> out.writeLong(m.id()).writeVarint(m.obsolete()),
                   in -> new EvictEnded(in.readLong(), in.readVarint(Integer.MAX_VALUE)))
-              .since(KeyspaceOptions.SINCE),
+              .since(Feature.KEYSPACE_OPTIONS),
           new Format<>(
                   187,
                   KeysRead.class,
                   (out, m) -> Fields.longs(out, m.positions()),
                   in -> new KeysRead(Fields.longs(in)))
-              .since(KeyspaceOptions.SINCE),
+              .since(Feature.KEYSPACE_OPTIONS),
           new Format<>(
                   188,
                   Overfull.class,
                   (out, m) -> out.writeString(m.keyspace()),
                   in -> new Overfull(in.readString()))
-              .since(KeyspaceOptions.SINCE));
+              .since(Feature.KEYSPACE_OPTIONS));
 
   private CacheFormats() {}
 

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.message;
 
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.EventMessages.Admit;
 import io.cartwheel.cluster.message.EventMessages.Admitted;
 import io.cartwheel.cluster.message.EventMessages.Notified;
@@ -80,14 +81,14 @@ final class ClusterEventFormats {
                           in.readLong(),
                           in.readLong(),
                           in.readVarint(Integer.MAX_VALUE)))
-              .since(Admit.SINCE),
+              .since(Feature.BULK_ADMISSION),
           new Format<>(
                   105,
                   Admitted.class,
                   (out, m) ->
                       out.writeLong(m.id()).writeList(m.arrivalsMicros(), ByteWriter::writeLong),
                   in -> new Admitted(in.readLong(), in.readList(ByteReader::readLong)))
-              .since(Admit.SINCE));
+              .since(Feature.BULK_ADMISSION));
 
   private ClusterEventFormats() {}
 

@@ -91,9 +91,7 @@ public sealed interface Control extends Message {
   record TellSettings(SharedSettings settings, boolean wantsAnswer) implements Control {}
 
   /** What nodes say about their data directories. */
-  sealed interface OfDisk extends Control {
-    int SINCE = 3;
-  }
+  sealed interface OfDisk extends Control {}
 
   /** Asks which rows the receiver has lost. */
   record AskLosses() implements OfDisk {}

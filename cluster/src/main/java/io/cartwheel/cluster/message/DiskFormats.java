@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.message;
 
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.Control.DiskCounter;
 import io.cartwheel.cluster.ring.RowRange;
 import io.cartwheel.cluster.version.ByteReader;
@@ -11,31 +12,31 @@ final class DiskFormats {
   static final List<Format<?>> ALL =
       List.of(
           new Format<>(230, Control.AskLosses.class, (out, m) -> {}, in -> new Control.AskLosses())
-              .since(Control.OfDisk.SINCE),
+              .since(Feature.DISK_REPORTS),
           new Format<>(
                   231,
                   Control.TellLosses.class,
                   (out, m) -> out.writeList(m.ranges(), DiskFormats::write),
                   in -> new Control.TellLosses(in.readList(DiskFormats::readRange)))
-              .since(Control.OfDisk.SINCE),
+              .since(Feature.DISK_REPORTS),
           new Format<>(
                   232,
                   Control.AskCounter.class,
                   (out, m) -> out.writeLong(m.directory()),
                   in -> new Control.AskCounter(in.readLong()))
-              .since(Control.OfDisk.SINCE),
+              .since(Feature.DISK_REPORTS),
           new Format<>(
                   233,
                   Control.SeenCounter.class,
                   (out, m) -> DiskCounter.write(out, m.counter()).writeBoolean(m.isReplaced()),
                   in -> new Control.SeenCounter(DiskCounter.read(in), in.readBoolean()))
-              .since(Control.OfDisk.SINCE),
+              .since(Feature.DISK_REPORTS),
           new Format<>(
                   234,
                   Control.TellCounter.class,
                   (out, m) -> DiskCounter.write(out, m.counter()),
                   in -> new Control.TellCounter(DiskCounter.read(in)))
-              .since(Control.OfDisk.SINCE));
+              .since(Feature.DISK_REPORTS));
 
   private DiskFormats() {}
 

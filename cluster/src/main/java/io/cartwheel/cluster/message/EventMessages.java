@@ -37,10 +37,7 @@ public final class EventMessages {
    * @param admittedMicros the latest arrival that is admitted; 0 admits nobody
    * @param count of the arrivals that the reply may list
    */
-  public record Admit(long id, long ticket, long admittedMicros, int count) implements Message {
-    /** The first cluster version that has it. */
-    public static final int SINCE = 3;
-  }
+  public record Admit(long id, long ticket, long admittedMicros, int count) implements Message {}
 
   /**
    * The admitted clients have had their turn. Lists the arrivals of the oldest that still wait,

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.message;
 
 import io.cartwheel.cluster.format.DataFormat;
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import java.util.function.BiConsumer;
@@ -22,9 +23,9 @@ record Format<M extends Message>(
     this(tag, type, write, read, DataFormat.FIRST_VERSION);
   }
 
-  /** The same layout, for a later cluster version and those after it. */
-  Format<M> since(int clusterVersion) {
-    return new Format<>(tag, type, write, read, clusterVersion);
+  /** The same layout, to be sent only once the feature is active. */
+  Format<M> since(Feature feature) {
+    return new Format<>(tag, type, write, read, feature.version());
   }
 
   void write(ByteWriter out, Message message) {

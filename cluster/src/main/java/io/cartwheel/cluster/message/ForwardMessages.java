@@ -33,9 +33,6 @@ public final class ForwardMessages {
       boolean relayed,
       long digest)
       implements Request {
-    /** The first cluster version in which a digest travels along. */
-    public static final int DIGEST_SINCE = 3;
-
     /** A key whose digest happens to be this merely gets the usual read-check. */
     public static final long NO_DIGEST = 0;
 

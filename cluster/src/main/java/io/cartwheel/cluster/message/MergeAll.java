@@ -11,9 +11,6 @@ import java.util.List;
  * @param parts at least one; their ids are distinct, and less than {@link #MAX_PARTS}
  */
 public record MergeAll(long id, List<Merge> parts) implements Message {
-  /** The first cluster version that has it. */
-  public static final int SINCE = 2;
-
   /** The reply has a bit for each. */
   public static final int MAX_PARTS = Long.SIZE;
 

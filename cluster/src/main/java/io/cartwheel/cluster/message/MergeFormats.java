@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.message;
 
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.MergeMessages.Merge;
 import io.cartwheel.cluster.message.MergeMessages.MergedAll;
 import io.cartwheel.cluster.version.ByteReader;
@@ -32,7 +33,7 @@ final class MergeFormats {
                   MergeAll.class,
                   (out, m) -> out.writeLong(m.id()).writeList(m.parts(), MergeFormats::writePart),
                   MergeFormats::readMergeAll)
-              .since(MergeAll.SINCE),
+              .since(Feature.MERGE_ALL),
           new Format<>(
                   42,
                   MergedAll.class,
@@ -47,7 +48,7 @@ final class MergeFormats {
                           in.readLong(),
                           in.readLong(),
                           in.readList(MergeFormats::readOther)))
-              .since(MergeAll.SINCE));
+              .since(Feature.MERGE_ALL));
 
   private MergeFormats() {}
 

@@ -157,10 +157,7 @@ public sealed interface Message
    *
    * @param mayBypass whether a majority of the other owners may serve the key
    */
-  record Blocked(long id, boolean mayBypass) implements Reply {
-    /** The first cluster version with this reply. */
-    public static final int SINCE = 3;
-  }
+  record Blocked(long id, boolean mayBypass) implements Reply {}
 
   /** A transaction's request to a partition's shard; see {@link TransactionMessages}. */
   sealed interface TransactionRequest extends Request

@@ -4,6 +4,7 @@ import static io.cartwheel.cluster.message.Fields.longs;
 import static io.cartwheel.cluster.message.Fields.partition;
 import static io.cartwheel.cluster.message.Fields.partitions;
 
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.AdminMessages.Checkpoint;
 import io.cartwheel.cluster.message.AdminMessages.CheckpointTold;
 import io.cartwheel.cluster.message.Control.AskEntry;
@@ -149,7 +150,7 @@ final class NodeFormats {
                     out.writeBoolean(m.wantsAnswer());
                   },
                   in -> new Control.TellSettings(readSettings(in), in.readBoolean()))
-              .since(SharedSettings.SINCE),
+              .since(Feature.SHARED_SETTINGS),
           new Format<>(
               18,
               Heartbeat.class,
@@ -160,7 +161,7 @@ final class NodeFormats {
                   Heartbeat.class,
                   (out, m) -> writeHeartbeat(out, m, true),
                   in -> readHeartbeat(in, IN_SYNC | SCANNING | FETCHING | COUNTED))
-              .since(3),
+              .since(Feature.HEARTBEAT_PROGRESS),
           new Format<>(
               31,
               AskEntry.class,

@@ -9,6 +9,7 @@ import static io.cartwheel.cluster.message.Fields.place;
 import static io.cartwheel.cluster.message.Fields.request;
 import static io.cartwheel.cluster.message.Fields.rows;
 
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.ForwardMessages.Forward;
 import io.cartwheel.cluster.message.ForwardMessages.Forwarded;
 import io.cartwheel.cluster.message.ForwardMessages.Forwarded.Outcome;
@@ -168,7 +169,7 @@ final class RowFormats {
                   Forward.class,
                   (out, m) -> forward(out, m, m.digest()),
                   in -> readForward(in, RELAYED | HAS_DIGEST))
-              .since(Forward.DIGEST_SINCE),
+              .since(Feature.FORWARDED_DIGEST),
           new Format<>(6, Forwarded.class, RowFormats::forwarded, RowFormats::readForwarded),
           new Format<>(7, Scan.class, RowFormats::scan, RowFormats::readScan),
           new Format<>(
@@ -179,13 +180,13 @@ final class RowFormats {
                     out.writeLong(m.nowMillis());
                   },
                   in -> new ScanIfLive(readScan(in), in.readLong()))
-              .since(ScanIfLive.SINCE),
+              .since(Feature.SCAN_IF_LIVE),
           new Format<>(
                   166,
                   NoLiveKeys.class,
                   (out, m) -> out.writeLong(m.id()).writeBoolean(m.current()),
                   in -> new NoLiveKeys(in.readLong(), in.readBoolean()))
-              .since(ScanIfLive.SINCE),
+              .since(Feature.SCAN_IF_LIVE),
           new Format<>(
                   167,
                   ScanLive.class,
@@ -194,7 +195,7 @@ final class RowFormats {
                     out.writeLong(m.nowMillis());
                   },
                   in -> new ScanLive(readScan(in), in.readLong()))
-              .since(ScanLive.SINCE),
+              .since(Feature.SCAN_LIVE),
           new Format<>(
               8,
               Scanned.class,

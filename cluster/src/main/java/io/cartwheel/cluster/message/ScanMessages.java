@@ -36,9 +36,6 @@ public final class ScanMessages {
    * @param nowMillis the sender's time, by which expiry is judged
    */
   public record ScanIfLive(Scan scan, long nowMillis) implements Request {
-    /** The first cluster version with this request and its reply. */
-    public static final int SINCE = 2;
-
     @Override
     public long id() {
       return scan.id();
@@ -61,9 +58,6 @@ public final class ScanMessages {
    * @param nowMillis the sender's time, by which expiry is judged
    */
   public record ScanLive(Scan scan, long nowMillis) implements Request {
-    /** The first cluster version with this request. */
-    public static final int SINCE = 3;
-
     @Override
     public long id() {
       return scan.id();

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.message;
 
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.SiteMessages.Done;
 import io.cartwheel.cluster.message.SiteMessages.Flush;
 import io.cartwheel.cluster.message.SiteMessages.ListVersions;
@@ -58,7 +59,7 @@ final class SiteFormats {
                   in ->
                       new SiteMessages.Publish(
                           in.readLong(), in.readBytes(), in.readBytes(), in.readBoolean())))
-          .<Format<?>>map(format -> format.since(SiteMessages.SINCE))
+          .<Format<?>>map(format -> format.since(Feature.SITES))
           .toList();
 
   static final List<Format<?>> OF_JOINS =
@@ -68,7 +69,7 @@ final class SiteFormats {
                   SiteMessages.CheckEmpty.class,
                   (out, m) -> out.writeLong(m.id()),
                   in -> new SiteMessages.CheckEmpty(in.readLong()))
-              .since(SiteMessages.CheckEmpty.SINCE),
+              .since(Feature.SITE_EMPTINESS_CHECK),
           new Format<>(
                   214,
                   SiteMessages.EmptyChecked.class,
@@ -77,7 +78,7 @@ final class SiteFormats {
                   in ->
                       new SiteMessages.EmptyChecked(
                           in.readLong(), in.readBoolean(), in.readBoolean()))
-              .since(SiteMessages.CheckEmpty.SINCE));
+              .since(Feature.SITE_EMPTINESS_CHECK));
 
   private SiteFormats() {}
 

@@ -5,9 +5,6 @@ import java.util.List;
 
 /** The messages of linked sites. Each site has its own ring, so their requests carry no epoch. */
 public final class SiteMessages {
-  /** The first cluster version with sites. */
-  public static final int SINCE = 2;
-
   private SiteMessages() {}
 
   /**
@@ -32,9 +29,7 @@ public final class SiteMessages {
       implements Message {}
 
   /** Asks a member of a joining cluster whether it stores any row after its present requests. */
-  public record CheckEmpty(long id) implements Message {
-    public static final int SINCE = 3;
-  }
+  public record CheckEmpty(long id) implements Message {}
 
   /**
    * @param isFenced whether the member refused writes already when it was asked

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.message;
 
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.StreamMessages.FetchPage;
 import io.cartwheel.cluster.message.StreamMessages.FetchedPage;
 import io.cartwheel.cluster.message.StreamMessages.Filling;
@@ -14,9 +15,9 @@ final class StreamFormats {
   static final List<Format<?>> ALL =
       List.of(
           new Format<>(220, FetchPage.class, StreamFormats::write, StreamFormats::readFetch)
-              .since(StreamMessages.SINCE),
+              .since(Feature.PAGE_STREAMS),
           new Format<>(221, FetchedPage.class, StreamFormats::write, StreamFormats::readPage)
-              .since(StreamMessages.SINCE),
+              .since(Feature.PAGE_STREAMS),
           new Format<>(
                   222,
                   TakePartition.class,
@@ -27,19 +28,19 @@ final class StreamFormats {
                   in ->
                       new TakePartition(
                           in.readLong(), Fields.partition(in), in.readVarint(), in.readLong()))
-              .since(StreamMessages.SINCE),
+              .since(Feature.PAGE_STREAMS),
           new Format<>(
                   223,
                   Taken.class,
                   (out, m) -> out.writeLong(m.id()),
                   in -> new Taken(in.readLong()))
-              .since(StreamMessages.SINCE),
+              .since(Feature.PAGE_STREAMS),
           new Format<>(
                   224,
                   Filling.class,
                   (out, m) -> Fields.partitions(out.writeLong(m.id()), m.partitions()),
                   in -> new Filling(in.readLong(), Fields.partitions(in)))
-              .since(StreamMessages.SINCE));
+              .since(Feature.PAGE_STREAMS));
 
   private StreamFormats() {}
 

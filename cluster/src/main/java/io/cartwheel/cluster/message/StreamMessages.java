@@ -9,9 +9,6 @@ import java.util.List;
 
 /** The messages by which a node fetches all rows of a partition, page by page. */
 public final class StreamMessages {
-  /** The first cluster version that has them. */
-  public static final int SINCE = 3;
-
   private StreamMessages() {}
 
   /**

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.message;
 
 import io.cartwheel.cluster.collection.Excerpt;
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.TransactionMessages.Apply;
 import io.cartwheel.cluster.message.TransactionMessages.Fetch;
 import io.cartwheel.cluster.message.TransactionMessages.Fetched;
@@ -46,7 +47,7 @@ public final class TransactionFormats {
                   Message.Blocked.class,
                   (out, m) -> out.writeLong(m.id()).writeBoolean(m.mayBypass()),
                   in -> new Message.Blocked(in.readLong(), in.readBoolean()))
-              .since(Message.Blocked.SINCE),
+              .since(Feature.BLOCKED_REPLY),
           new Format<>(141, Lock.class, TransactionFormats::lock, TransactionFormats::readLock),
           new Format<>(
                   151,
@@ -56,7 +57,7 @@ public final class TransactionFormats {
                           .writeBoolean(m.locksQuorum())
                           .writeVarint(m.maxValueBytes()),
                   in -> new LockWithoutValue(readLock(in), in.readBoolean(), count(in)))
-              .since(LockWithoutValue.SINCE),
+              .since(Feature.LOCK_WITHOUT_VALUE),
           new Format<>(
                   47,
                   TransactionMessages.Open.class,
@@ -72,7 +73,7 @@ public final class TransactionFormats {
                           Fields.key(in),
                           readAttempt(in),
                           count(in)))
-              .since(BulkMessages.SINCE),
+              .since(Feature.BULK_MESSAGES),
           new Format<>(
               142, Granted.class, TransactionFormats::granted, TransactionFormats::readGranted),
           new Format<>(143, Fetch.class, TransactionFormats::fetch, TransactionFormats::readFetch),
@@ -115,7 +116,7 @@ public final class TransactionFormats {
                   StoreRecord.class,
                   TransactionFormats::storeAndMerge,
                   in -> readStore(in, true))
-              .since(MergeRequest.SINCE),
+              .since(Feature.WITNESS_MERGE),
           new Format<>(
               149,
               ForgetRecord.class,

@@ -58,9 +58,6 @@ public final class TransactionMessages {
    */
   public record LockWithoutValue(Lock lock, boolean locksQuorum, int maxValueBytes)
       implements TransactionRequest {
-    /** The first cluster version that has it. */
-    public static final int SINCE = 3;
-
     @Override
     public long id() {
       return lock.id;
@@ -204,10 +201,7 @@ public final class TransactionMessages {
    * reply of its own, so that the commit does not wait for the merge: that to a {@link
    * BulkMessages.ApplyAll} of these shares, or a negative {@link Verdict} if the record is refused.
    */
-  public record MergeRequest(long id, List<OwnedShare> shares) {
-    /** The first cluster version that has it. */
-    public static final int SINCE = 3;
-  }
+  public record MergeRequest(long id, List<OwnedShare> shares) {}
 
   /**
    * @param index of the share in its commit record

@@ -1,9 +1,9 @@
 package io.cartwheel.cluster.message;
 
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.VoteMessages.Abstention;
 import io.cartwheel.cluster.message.VoteMessages.AskVote;
 import io.cartwheel.cluster.message.VoteMessages.PassVote;
-import io.cartwheel.cluster.ring.KeyspaceOptions;
 import java.util.List;
 
 /** The binary forms of the messages that only linearizable keys need. */
@@ -15,7 +15,7 @@ final class VoteFormats {
                   AskVote.class,
                   Fields::request,
                   in -> new AskVote(in.readLong(), Fields.partition(in), in.readVarint()))
-              .since(KeyspaceOptions.SINCE),
+              .since(Feature.KEYSPACE_OPTIONS),
           new Format<>(
                   211,
                   PassVote.class,
@@ -26,13 +26,13 @@ final class VoteFormats {
                   in ->
                       new PassVote(
                           in.readLong(), Fields.partition(in), in.readVarint(), in.readLong()))
-              .since(KeyspaceOptions.SINCE),
+              .since(Feature.KEYSPACE_OPTIONS),
           new Format<>(
                   212,
                   Abstention.class,
                   (out, m) -> out.writeLong(m.id()),
                   in -> new Abstention(in.readLong()))
-              .since(KeyspaceOptions.SINCE));
+              .since(Feature.KEYSPACE_OPTIONS));
 
   private VoteFormats() {}
 }

@@ -2,12 +2,12 @@ package io.cartwheel.cluster.node;
 
 import io.cartwheel.cluster.antientropy.ShardSyncState;
 import io.cartwheel.cluster.coordinate.CoordinatorShard;
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.handoff.OwnershipShard;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.replica.ReplicaService;
 import io.cartwheel.cluster.replica.hints.HintTable;
 import io.cartwheel.cluster.ring.KeyspaceChange;
-import io.cartwheel.cluster.ring.KeyspaceOptions;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.Ring;
@@ -123,7 +123,7 @@ final class KeyspaceWork implements ShardService {
       case COPY -> () -> copy(step);
       case RELEASE -> {
         if (step.isFounding()) {
-          yield () -> ring.clusterVersion() < KeyspaceOptions.SINCE ? all() : withoutVote();
+          yield () -> ring.isActive(Feature.KEYSPACE_OPTIONS) ? withoutVote() : all();
         }
         BitSet hinted = step.dropsCopies() ? ownPartitions() : new BitSet();
         yield () -> {

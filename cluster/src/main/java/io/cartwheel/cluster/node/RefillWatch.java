@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.node;
 
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.membership.StartRefusedException;
 import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.replica.salvage.LostRows;
@@ -118,7 +119,7 @@ final class RefillWatch {
   }
 
   private boolean canAsk() {
-    return ring.clusterVersion() >= Control.OfDisk.SINCE;
+    return ring.isActive(Feature.DISK_REPORTS);
   }
 
   private boolean hasAnswered(NodeName owner) {

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.replica;
 
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.Message.Overloaded;
 import io.cartwheel.cluster.message.ScanMessages.NoLiveKeys;
@@ -49,7 +50,7 @@ final class ReplicaScans {
   /** Answers from the counts if the partition has only dead rows, so that none is read. */
   void onScanIfLive(NodeName from, ScanIfLive asked) {
     // Nodes activate a version moments apart, so the reply may not be allowed here yet.
-    if (shard.ring().clusterVersion() >= ScanIfLive.SINCE
+    if (shard.ring().isActive(Feature.SCAN_IF_LIVE)
         && hasNoLiveKeys(asked.scan(), asked.nowMillis())) {
       sendWhenCommitted(
           from, new NoLiveKeys(asked.id(), known.inSync.isCurrent(asked.partition())));

@@ -5,6 +5,7 @@ import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.environment.Memory;
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.metric.Metric;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.ring.Share;
@@ -153,7 +154,7 @@ public final class Scrub {
     cursor = (isRequested ? cursor.hurried() : cursor).noLaterThan(home.clock().wallMillis());
     isRequested = false;
     long waitMillis = millisToNextStep();
-    if (!cursor.equals(stored) && home.ring().clusterVersion() >= Summaries.SINCE) {
+    if (!cursor.equals(stored) && home.ring().isActive(Feature.SCRUB_CURSOR)) {
       store(cursor);
     } else if (waitMillis > 0) {
       lookIn(Math.min(LOOK_MILLIS, waitMillis));

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.replica;
 
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.replica.rows.Saved;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.replica.rows.disk.SummaryStore;
@@ -25,9 +26,6 @@ import org.slf4j.LoggerFactory;
  * mark}. If the process ends before the mark, the next start scans.
  */
 public final class Summaries {
-  /** An older build would change rows, and leave the mark where it is. */
-  public static final int SINCE = 3;
-
   private static final int FORMAT = 1;
 
   /** About so much is on the heap at once. */
@@ -106,7 +104,7 @@ public final class Summaries {
    * @param done run on any thread; never if the disk fails or hangs
    */
   public void save(Runnable done) {
-    if (!isEnabled || ring.clusterVersion() < SINCE || ring.isDiskLow(ring.self())) {
+    if (!isEnabled || !ring.isActive(Feature.SUMMARIES) || ring.isDiskLow(ring.self())) {
       done.run();
       return;
     }

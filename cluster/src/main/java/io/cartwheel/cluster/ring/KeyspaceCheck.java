@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.ring;
 
+import io.cartwheel.cluster.format.Feature;
 import java.util.List;
 import java.util.Set;
 import java.util.function.UnaryOperator;
@@ -32,9 +33,9 @@ public final class KeyspaceCheck {
       KeyspaceChange latest, Keyspaces present, Keyspaces wanted, Cluster cluster) {
     for (Keyspace keyspace : wanted.all()) {
       Set<String> options = keyspace.options().nonDefaultTexts().keySet();
-      if (cluster.version < KeyspaceOptions.SINCE && !options.isEmpty()) {
+      if (!Feature.KEYSPACE_OPTIONS.isActiveAt(cluster.version) && !options.isEmpty()) {
         return "%s needs cluster version %d; upgrade all nodes, then run RING UPGRADE FINALIZE"
-            .formatted(options.iterator().next(), KeyspaceOptions.SINCE);
+            .formatted(options.iterator().next(), Feature.KEYSPACE_OPTIONS.version());
       }
       String contradiction = ofLevel(keyspace);
       if (contradiction != null) {

@@ -21,9 +21,6 @@ import java.util.regex.Pattern;
  * @param consistency what its keys promise while nodes fail
  */
 public record KeyspaceOptions(long maxSizeBytes, Consistency consistency) {
-  /** The first cluster version that allows other options than the defaults. */
-  public static final int SINCE = 2;
-
   public static final KeyspaceOptions DEFAULTS = new KeyspaceOptions(0, Consistency.EVENTUAL);
   public static final List<String> NAMES = List.copyOf(DEFAULTS.texts().keySet());
   public static final String MAX_SIZE = "max-size";

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.ring;
 
+import io.cartwheel.cluster.format.Feature;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -230,7 +231,7 @@ public final class Keyspaces {
     return new Keyspaces(all);
   }
 
-  /** Whether any of them needs cluster version {@link KeyspaceOptions#SINCE}. */
+  /** Whether any of them needs {@link Feature#KEYSPACE_OPTIONS}. */
   public boolean hasOptions() {
     return longestFirst.stream()
         .anyMatch(p -> !p.keyspace.options().equals(KeyspaceOptions.DEFAULTS));

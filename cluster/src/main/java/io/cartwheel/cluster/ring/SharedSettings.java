@@ -13,9 +13,6 @@ import java.util.TreeMap;
  */
 public record SharedSettings(
     String engine, boolean isDurable, SortedMap<String, String> clusterWide) {
-  /** The cluster version from which on nodes exchange them. */
-  public static final int SINCE = 3;
-
   /** Of a node whose host supplies a durable engine, and no settings to compare. */
   public static final SharedSettings UNSPECIFIED = new SharedSettings("", true, new TreeMap<>());
 

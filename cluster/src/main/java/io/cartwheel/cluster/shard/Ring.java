@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.shard;
 
 import io.cartwheel.cluster.collection.Completeness;
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.KeyspaceChange;
@@ -45,6 +46,16 @@ public interface Ring {
    */
   default int sharedVersion() {
     return Math.min(clusterVersion(), sites().version());
+  }
+
+  /** Whether this cluster may use the feature. Once true, it stays true. */
+  default boolean isActive(Feature feature) {
+    return feature.isActiveAt(clusterVersion());
+  }
+
+  /** The test for a feature whose rows or messages cross between sites. */
+  default boolean isActiveAtAllSites(Feature feature) {
+    return feature.isActiveAt(sharedVersion());
   }
 
   /** The other clusters that share this one's data. */

@@ -2,6 +2,7 @@ package io.cartwheel.cluster.site;
 
 import static io.cartwheel.cluster.site.RefusedException.require;
 
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.request.SystemDatabase;
 import io.cartwheel.cluster.request.SystemDatabase.Change;
 import io.cartwheel.cluster.ring.Consistency;
@@ -96,7 +97,7 @@ record DirectoryEdit(
    * too.
    */
   private List<Change> listing(Site site) {
-    return clusterVersion < SiteVersions.ANNOUNCING
+    return !Feature.SITE_ANNOUNCEMENTS.isActiveAt(clusterVersion)
         ? List.of(site.toChange())
         : List.of(
             site.toChange(),

@@ -1,6 +1,6 @@
 package io.cartwheel.cluster.site;
 
-import io.cartwheel.cluster.message.SiteMessages;
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.SiteMessages.Done;
 import io.cartwheel.cluster.message.SiteMessages.Flush;
 import io.cartwheel.cluster.ring.NodeName;
@@ -68,7 +68,7 @@ final class SiteBarriers {
           || shard.nanos() - deadlineNanos >= 0) {
         waiting.remove(this);
         done.accept(reached);
-      } else if (needsFlush && shard.ring().clusterVersion() >= SiteMessages.SINCE) {
+      } else if (needsFlush && shard.ring().isActive(Feature.SITES)) {
         flush();
       }
     }

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.site;
 
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.request.SystemDatabase;
 import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.version.ByteReader;
@@ -144,7 +145,7 @@ record SiteDirectory(
 
   /** Whether all sites announce their versions and profiles. */
   boolean isAnnouncing() {
-    return versions.shared() >= SiteVersions.ANNOUNCING;
+    return Feature.SITE_ANNOUNCEMENTS.isActiveAt(versions.shared());
   }
 
   /**

@@ -2,6 +2,7 @@ package io.cartwheel.cluster.site;
 
 import io.cartwheel.cluster.antientropy.LeafRanges;
 import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.ExchangeMessages.CompareChildren;
 import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.message.Message;
@@ -68,8 +69,8 @@ final class SiteFill implements ShardService {
   private boolean isFilledBy(long siteId) {
     SiteDirectory directory = view.directory();
     return directory.isIn(Site.State.JOINING)
-        && shard.ring().clusterVersion() >= StreamMessages.SINCE
-        && directory.versions().activeAt(siteId) >= StreamMessages.SINCE;
+        && shard.ring().isActive(Feature.PAGE_STREAMS)
+        && Feature.PAGE_STREAMS.isActiveAt(directory.versions().activeAt(siteId));
   }
 
   /** Has the question answered now, or after the partition's stream. */

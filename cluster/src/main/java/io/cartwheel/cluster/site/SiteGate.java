@@ -1,8 +1,8 @@
 package io.cartwheel.cluster.site;
 
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.format.NodeVersions;
 import io.cartwheel.cluster.format.VersionRange;
-import io.cartwheel.cluster.message.SiteMessages;
 import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
@@ -127,8 +127,9 @@ final class SiteGate implements Network.Gate {
 
   @Override
   public @Nullable String admit(NodeName peer, ClusterIdentity identity, NodeVersions theirs) {
-    if (Math.min(theirs.stored().active(), versions().stored().active()) < SiteMessages.SINCE) {
-      return "sites need cluster version " + SiteMessages.SINCE;
+    if (Math.min(theirs.stored().active(), versions().stored().active())
+        < Feature.SITES.version()) {
+      return "sites need cluster version " + Feature.SITES.version();
     }
     String conflict = versions().conflictOfBuilds("site " + port.siteName(), theirs, peer.value());
     if (conflict != null) {
@@ -139,7 +140,7 @@ final class SiteGate implements Network.Gate {
       return "the sites use cluster version %d; send RING UPGRADE FINALIZE to %s"
           .formatted(shared, peer);
     }
-    boolean tellsGroup = theirs.supported().newest() >= SiteVersions.ANNOUNCING;
+    boolean tellsGroup = Feature.SITE_ANNOUNCEMENTS.isActiveAt(theirs.supported().newest());
     long groupId = tellsGroup ? identity.restoredFrom() : 0;
     String refusal = tellsGroup ? refuseGroup(peer, identity.id(), groupId) : null;
     if (refusal != null) {

@@ -2,6 +2,7 @@ package io.cartwheel.cluster.site;
 
 import static io.cartwheel.cluster.site.RefusedException.require;
 
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.SiteMessages.CheckEmpty;
 import io.cartwheel.cluster.message.SiteMessages.EmptyChecked;
@@ -136,7 +137,7 @@ final class SiteJoin {
   private List<Change> opening(DirectoryEdit edit, List<String> seeds) {
     require(edit.directory().isCandidate(), "the JOIN has been undone meanwhile");
     List<Change> changes = new ArrayList<>(List.of(entryWith(seeds)));
-    if (edit.clusterVersion() >= SiteVersions.ANNOUNCING) {
+    if (Feature.SITE_ANNOUNCEMENTS.isActiveAt(edit.clusterVersion())) {
       changes.add(new Change.Put(unfilledName(), new byte[0]));
     }
     SortedSet<String> others = new TreeSet<>(edit.contents().entries().keySet());
@@ -172,7 +173,7 @@ final class SiteJoin {
       Ring ring = first.ring();
       if (!ring.isWhole()) {
         done.accept(NOT_WHOLE);
-      } else if (ring.clusterVersion() >= CheckEmpty.SINCE) {
+      } else if (ring.isActive(Feature.SITE_EMPTINESS_CHECK)) {
         askMembers(needsFence, done);
       } else if (ring.keyspaces().all().stream()
           .allMatch(keyspace -> keyspace.n() > ring.reachable().size())) {

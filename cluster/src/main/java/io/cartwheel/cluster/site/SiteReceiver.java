@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.site;
 
 import io.cartwheel.cluster.antientropy.LeafRanges;
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.ExchangeMessages;
 import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.message.Message;
@@ -111,7 +112,7 @@ final class SiteReceiver {
   }
 
   private boolean servesPages(int partition) {
-    return ports.leads(partition) && shard.ring().clusterVersion() >= StreamMessages.SINCE;
+    return ports.leads(partition) && shard.ring().isActive(Feature.PAGE_STREAMS);
   }
 
   private void count(StreamMessages.FetchedPage page) {

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.site;
 
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.request.SystemDatabase;
 import io.cartwheel.cluster.request.SystemDatabase.Change;
 import io.cartwheel.cluster.ring.Keyspace;
@@ -53,7 +54,7 @@ final class SiteTransitions {
     List<Change> changes =
         new ArrayList<>(
             directory.versions().due(own.id(), ring.clusterVersion(), directory.others()));
-    if (ring.clusterVersion() >= SiteVersions.ANNOUNCING) {
+    if (ring.isActive(Feature.SITE_ANNOUNCEMENTS)) {
       SiteProfile profile = profile(directory);
       if (!profile.equals(directory.ownProfile())) {
         changes.add(profile.toChange(own.id()));

@@ -1,6 +1,6 @@
 package io.cartwheel.cluster.site;
 
-import io.cartwheel.cluster.message.SiteMessages;
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.request.SystemDatabase;
 import io.cartwheel.cluster.request.SystemDatabase.Change;
 import io.cartwheel.cluster.ring.ClusterIdentity;
@@ -19,9 +19,6 @@ import java.util.TreeMap;
  * @param byEntry by the name of the entry
  */
 record SiteVersions(Map<String, Integer> byEntry) {
-  /** The first cluster version in which sites announce anything about themselves. */
-  static final int ANNOUNCING = 3;
-
   /** In place of a site's version. Any version that the site itself announces wins over it. */
   private static final int NEVER_MET = 0;
 
@@ -42,11 +39,11 @@ record SiteVersions(Map<String, Integer> byEntry) {
   }
 
   int shared() {
-    return byEntry.getOrDefault(SHARED, SiteMessages.SINCE);
+    return byEntry.getOrDefault(SHARED, Feature.SITES.version());
   }
 
   int activeAt(long siteId) {
-    return byEntry.getOrDefault(entryOf(siteId), SiteMessages.SINCE);
+    return byEntry.getOrDefault(entryOf(siteId), Feature.SITES.version());
   }
 
   /** Records that a site is being removed before any row was shipped to it. */

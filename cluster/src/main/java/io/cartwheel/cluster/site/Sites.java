@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.site;
 
 import com.codahale.metrics.MetricRegistry;
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.CacheMessage;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.SiteMessages;
@@ -120,7 +121,7 @@ public final class Sites implements ShardService {
     view.reports()
         .retain(node -> links.connected().contains(node) || first.ring().isReachable(node));
     links.maintain();
-    if (view.isLinked() && first.ring().clusterVersion() >= SiteMessages.SINCE) {
+    if (view.isLinked() && first.ring().isActive(Feature.SITES)) {
       Report report = report();
       view.reports().onReport(view.directory().ownId(), first.self(), report);
       first.ring().reachable().forEach(member -> first.send(member, report));
@@ -172,8 +173,7 @@ public final class Sites implements ShardService {
       view.reports().onReport(view.directory().ownId(), from, report);
     } else if (message instanceof SiteMessages.CheckEmpty asked) {
       join.onCheckEmpty(from, asked);
-    } else if (message instanceof Flush flush
-        && first.ring().clusterVersion() >= SiteMessages.SINCE) {
+    } else if (message instanceof Flush flush && first.ring().isActive(Feature.SITES)) {
       AtomicInteger left = new AtomicInteger(shards.size());
       for (ShardPorts ports : shards) {
         ports

@@ -1,6 +1,5 @@
 package io.cartwheel.cluster.version;
 
-import io.cartwheel.cluster.format.DataFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,11 +21,6 @@ public record Derivation(
   /** One without a source. */
   public Derivation(long bornTime, long valueTime, long expiryTime) {
     this(bornTime, valueTime, expiryTime, null);
-  }
-
-  /** Whether writers record a source while all sites have activated this cluster version. */
-  public static boolean hasSourceAt(int sharedVersion) {
-    return DataFormat.DERIVATION.at(sharedVersion) > 1;
   }
 
   int sizeBytes() {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.KeyspaceCodec;
 import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.Keyspace;
@@ -80,7 +81,7 @@ class KeyspaceOptionsTest {
     try (SimulatedCluster cluster = new SimulatedCluster(directory, 1, 3, 1, PLAIN.with(CACHE))) {
       cluster.startAll();
       RingAdmin admin = cluster.machine(0).node.ring().admin();
-      cluster.await(() -> admin.upgrade().active() >= KeyspaceOptions.SINCE, "version");
+      cluster.await(() -> Feature.KEYSPACE_OPTIONS.isActiveAt(admin.upgrade().active()), "version");
       assertTrue(admin.keyspaces().status().change().isFounding());
       Keyspace added = keyspace("jobs:", 3, 2, 2);
       assertNull(

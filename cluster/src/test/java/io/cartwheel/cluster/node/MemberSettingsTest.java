@@ -3,6 +3,7 @@ package io.cartwheel.cluster.node;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.format.VersionRange;
 import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.ring.SharedSettings;
@@ -52,7 +53,9 @@ class MemberSettingsTest {
     try (SimulatedCluster cluster = withDatabases("16", "16", "16")) {
       cluster.startAll();
       cluster.await(
-          () -> cluster.machine(0).node.ring().admin().upgrade().active() >= SharedSettings.SINCE,
+          () ->
+              Feature.SHARED_SETTINGS.isActiveAt(
+                  cluster.machine(0).node.ring().admin().upgrade().active()),
           "version");
       for (int i = 0; i < 3; i++) {
         cluster.machine(i).kill();
@@ -81,7 +84,7 @@ class MemberSettingsTest {
   @Test
   void settingsAreToldOnlyOnceTheirVersionIsActive() {
     try (SimulatedCluster cluster = withDatabases("16", "32", "16")) {
-      cluster.machine(2).build = new VersionRange(1, SharedSettings.SINCE - 1);
+      cluster.machine(2).build = new VersionRange(1, Feature.SHARED_SETTINGS.version() - 1);
       cluster.onMessage = message -> assertFalse(message instanceof Control.TellSettings);
       cluster.startAll();
       cluster.time.advanceMillis(2_000);

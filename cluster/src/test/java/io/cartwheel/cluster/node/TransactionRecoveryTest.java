@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.kit.TestLists;
 import io.cartwheel.cluster.kit.TestLists.Step;
 import io.cartwheel.cluster.kit.TestUpdates;
@@ -12,7 +13,6 @@ import io.cartwheel.cluster.message.BulkMessages;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.TransactionMessages.Apply;
 import io.cartwheel.cluster.message.TransactionMessages.Lock;
-import io.cartwheel.cluster.message.TransactionMessages.MergeRequest;
 import io.cartwheel.cluster.message.TransactionMessages.StoreRecord;
 import io.cartwheel.cluster.message.TransactionMessages.Verdict;
 import io.cartwheel.cluster.message.TransactionMessages.Wound;
@@ -38,7 +38,7 @@ class TransactionRecoveryTest extends TransactionCluster {
 
   /** Three owners that wait for the delivery, as they do for a large record or among more nodes. */
   private void startWithoutEarlyMerges() {
-    startAtVersion(3, MergeRequest.SINCE - 1);
+    startAtVersion(3, Feature.WITNESS_MERGE.version() - 1);
   }
 
   private static int partitionOf(String key) {

@@ -2,10 +2,10 @@ package io.cartwheel.server.backup;
 
 import io.cartwheel.cluster.environment.Backoff;
 import io.cartwheel.cluster.format.DataFormat;
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.node.SnapshotAdmin;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.version.MalformedException;
-import io.cartwheel.resp.command.backup.LatestBackup;
 import io.cartwheel.server.backup.store.Store;
 import io.cartwheel.server.client.Retries;
 import io.cartwheel.server.client.ServerUrl;
@@ -146,7 +146,7 @@ public final class BackupJob {
     }
     repository.commit(id, format);
     Manifest made = repository.manifest(id);
-    if (ring.clusterVersion() >= LatestBackup.CLUSTER_VERSION) {
+    if (Feature.LATEST_BACKUP.isActiveAt(ring.clusterVersion())) {
       recordCompletion(nodes, time);
     }
     return made;

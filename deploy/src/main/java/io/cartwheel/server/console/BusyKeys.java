@@ -1,5 +1,6 @@
 package io.cartwheel.server.console;
 
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.inspect.HotKey;
 import io.cartwheel.cluster.inspect.HotKeysView;
 import io.cartwheel.resp.command.Services;
@@ -19,7 +20,7 @@ record BusyKeys(List<BusyKey> keys, List<String> silentNodes) {
 
   static BusyKeys of(Services node, Request request) {
     request.visitor().require("RING", "HOTKEYS");
-    if (node.ring().admin().upgrade().active() < HotKeysView.SINCE) {
+    if (!Feature.HOT_KEYS.isActiveAt(node.ring().admin().upgrade().active())) {
       throw new HttpException(503, HotKeysCommand.NOT_ACTIVE);
     }
     HotKeysView.HotKeys found = Waiting.forResult(node.ring().hotKeys()::hotKeys);

@@ -2,7 +2,7 @@ package io.cartwheel.server.migration;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.cartwheel.cluster.format.DataFormat;
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.request.SystemDatabase;
 import io.cartwheel.cluster.request.SystemDatabase.Change;
@@ -71,9 +71,9 @@ record JobRecord(String id, Contents contents) {
     return latest;
   }
 
-  /** Whether the active cluster version allows format 2 of {@link DataFormat#IMPORT_JOB}. */
+  /** Whether the active cluster version allows {@link Feature#IMPORT_JOB_DETAILS}. */
   static boolean allowsFormat2(RingView ring) {
-    return DataFormat.IMPORT_JOB.at(ring.admin().upgrade().active()) >= 2;
+    return Feature.IMPORT_JOB_DETAILS.isActiveAt(ring.admin().upgrade().active());
   }
 
   /** The changes that replace all earlier jobs by a new one. */

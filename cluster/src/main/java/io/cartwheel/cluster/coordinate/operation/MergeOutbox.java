@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.coordinate.operation;
 
 import io.cartwheel.cluster.environment.EventLoop.Phase;
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.MergeAll;
 import io.cartwheel.cluster.message.MergeMessages;
 import io.cartwheel.cluster.message.MergeMessages.Merge;
@@ -109,7 +110,7 @@ public final class MergeOutbox {
       return of == operation
           && parts.size() < MergeAll.MAX_PARTS
           && bytes + moreBytes <= MAX_BYTES
-          && shard.ring().clusterVersion() >= MergeAll.SINCE;
+          && shard.ring().isActive(Feature.MERGE_ALL);
     }
 
     /** The id that the next write must have. */

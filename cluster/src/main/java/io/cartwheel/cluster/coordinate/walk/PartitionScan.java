@@ -2,6 +2,7 @@ package io.cartwheel.cluster.coordinate.walk;
 
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.read.QuorumRead;
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.ScanMessages;
 import io.cartwheel.cluster.message.ScanMessages.NoLiveKeys;
@@ -118,7 +119,7 @@ final class PartitionScan extends QuorumRead {
     if (range.omitsDead) {
       return new ScanLive(scan, nowMillis);
     }
-    return needsTombstones || shard.ring().clusterVersion() < ScanIfLive.SINCE
+    return needsTombstones || !shard.ring().isActive(Feature.SCAN_IF_LIVE)
         ? scan
         : new ScanIfLive(scan, nowMillis);
   }

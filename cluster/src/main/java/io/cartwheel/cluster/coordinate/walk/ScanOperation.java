@@ -2,7 +2,7 @@ package io.cartwheel.cluster.coordinate.walk;
 
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.read.QuorumRead;
-import io.cartwheel.cluster.message.ScanMessages.ScanLive;
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.request.Coordinator.ScanPage;
 import io.cartwheel.cluster.request.Coordinator.ScanRequest;
 import io.cartwheel.cluster.request.Failure;
@@ -138,7 +138,7 @@ public final class ScanOperation {
 
   private PartitionScan.Range rangeOf(StorageKey from, StorageKey end) {
     int disputedHere = from.equals(at) ? disputed : 0;
-    boolean omitsDead = disputedHere == 0 && shard.ring().clusterVersion() >= ScanLive.SINCE;
+    boolean omitsDead = disputedHere == 0 && shard.ring().isActive(Feature.SCAN_LIVE);
     // A single dispute is usually a write in flight; several mean that an owner is behind.
     int rows = disputedHere == 1 ? SPARE_ROWS : rowLimit;
     return new PartitionScan.Range(

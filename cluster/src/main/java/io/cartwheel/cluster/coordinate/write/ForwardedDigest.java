@@ -6,7 +6,7 @@ import io.cartwheel.cluster.collection.KeyDigest;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.PeerRequester;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
-import io.cartwheel.cluster.message.ForwardMessages.Forward;
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
@@ -31,7 +31,7 @@ public final class ForwardedDigest {
     boolean isOfUse =
         request.kind().reads()
             && request.entries().size() == 1
-            && shard.ring().clusterVersion() >= Forward.DIGEST_SINCE
+            && shard.ring().isActive(Feature.FORWARDED_DIGEST)
             && key.owners().ownPlace() > 0
             && !key.policy().read().isOne()
             && coordinator.equals(key.owners().committed().get(0))

@@ -1,6 +1,6 @@
 package io.cartwheel.resp.command.argument;
 
-import io.cartwheel.cluster.format.DataFormat;
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.HeldExpiry;
 import io.cartwheel.cluster.version.RelativeExpiry;
@@ -88,7 +88,7 @@ public final class Expiry {
   /** The updates of a script never travel, so they need no cluster version. */
   private static boolean countsFromExecution(Call call, long ttlMillis) {
     return ttlMillis <= RelativeExpiry.MAX_TTL_MILLIS
-        && (call.isInScript() || DataFormat.UPDATE_TIMES.at(call.clusterVersion()) > 1);
+        && (call.isInScript() || Feature.COORDINATOR_TIME.isActiveAt(call.clusterVersion()));
   }
 
   private static ReplyException invalid(Call call) {

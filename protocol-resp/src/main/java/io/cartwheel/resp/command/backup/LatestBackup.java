@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command.backup;
 
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.request.SystemDatabase;
 import io.cartwheel.cluster.request.SystemDatabase.Change;
 import io.cartwheel.cluster.version.ByteReader;
@@ -16,9 +17,6 @@ import java.util.OptionalLong;
 
 /** The time of the cluster's latest complete backup, as an entry of the system database. */
 public final class LatestBackup {
-  /** The first cluster version that stores it. */
-  public static final int CLUSTER_VERSION = 2;
-
   private static final String NAME = "backup/latest";
 
   private LatestBackup() {}
@@ -37,8 +35,9 @@ public final class LatestBackup {
     long millis = Math.min(Arguments.integer(call.arg(2)), node.coordinator().nowMillis());
     if (millis < 0) {
       throw new ReplyException(Reply.err("the time of a backup cannot be negative"));
-    } else if (node.ring().admin().upgrade().active() < CLUSTER_VERSION) {
-      throw new ReplyException(Reply.err("this needs cluster version " + CLUSTER_VERSION));
+    } else if (!Feature.LATEST_BACKUP.isActiveAt(node.ring().admin().upgrade().active())) {
+      throw new ReplyException(
+          Reply.err("this needs cluster version " + Feature.LATEST_BACKUP.version()));
     }
     List<Change> put = List.of(new Change.Put(NAME, new ByteWriter().writeLong(millis).finish()));
     SystemDatabase system = node.system();

@@ -2,6 +2,7 @@ package io.cartwheel.resp.command.collection;
 
 import io.cartwheel.cluster.collection.BlockingQueues;
 import io.cartwheel.cluster.collection.ElementKind;
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.request.Coordinator.QueryRequest;
 import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.Key;
@@ -93,7 +94,7 @@ final class KeySurvey {
     List<Integer> wanted = member.keysToPeek();
     return wanted.isEmpty()
             || Objects.equals(keys.get(wanted.get(0)), call.client().blocking().backlog())
-            || call.clusterVersion() < PeekUpdate.SINCE
+            || !Feature.PEEK.isActiveAt(call.clusterVersion())
         ? List.of()
         : wanted.subList(0, Math.min(wanted.size(), MAX_KEYS));
   }

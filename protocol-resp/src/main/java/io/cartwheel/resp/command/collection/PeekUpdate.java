@@ -17,9 +17,6 @@ import io.cartwheel.resp.protocol.Reply;
  * @param place as for a query; of no use to the node that executes it
  */
 record PeekUpdate(boolean isList, int place) implements CommandUpdate.OfElements {
-  /** The first cluster version that has it. */
-  static final int SINCE = 3;
-
   static final Opcode OPCODE =
       new Opcode(235, in -> new PeekUpdate(in.readBoolean(), QueryRequest.ANY_OWNER));
 

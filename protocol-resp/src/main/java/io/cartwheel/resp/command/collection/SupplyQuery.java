@@ -3,7 +3,7 @@ package io.cartwheel.resp.command.collection;
 import io.cartwheel.cluster.collection.BlockingQueues;
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.ElementKind;
-import io.cartwheel.cluster.format.DataFormat;
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.ByteWriter;
@@ -43,7 +43,7 @@ record SupplyQuery(ElementKind kind, BlockingQueues.Place asker)
             || (demand.mode() == Demand.Mode.POP
                 && keys.size() == 1
                 && !call.name().endsWith("mpop"));
-    if (!takesOne || call.isInScript() || DataFormat.SUPPLY_QUERY.at(call.clusterVersion()) == 0) {
+    if (!takesOne || call.isInScript() || !Feature.SUPPLY_QUERY.isActiveAt(call.clusterVersion())) {
       return null;
     }
     BlockingQueues.Place asker = new BlockingQueues.Place(call.services().ring().self(), 0);

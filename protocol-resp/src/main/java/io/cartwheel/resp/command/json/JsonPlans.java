@@ -2,7 +2,7 @@ package io.cartwheel.resp.command.json;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.cartwheel.cluster.format.DataFormat;
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.state.Condition;
@@ -59,7 +59,7 @@ public final class JsonPlans {
   }
 
   private static boolean isActive(Call call) {
-    return DataFormat.KEY_TYPES.at(call.clusterVersion()) >= 2;
+    return Feature.JSON.isActiveAt(call.clusterVersion());
   }
 
   /** Why this node does not have its cluster's version yet, or null. */

@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command.ring;
 
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.inspect.HotKey;
 import io.cartwheel.cluster.inspect.HotKeysView;
 import io.cartwheel.resp.acl.Needs;
@@ -20,7 +21,7 @@ import java.util.stream.Stream;
 public final class HotKeysCommand {
   public static final String NOT_ACTIVE =
       "RING HOTKEYS needs cluster version "
-          + HotKeysView.SINCE
+          + Feature.HOT_KEYS.version()
           + "; upgrade all nodes, then run RING UPGRADE FINALIZE";
 
   private static final int DEFAULT_COUNT = 10;
@@ -45,7 +46,7 @@ public final class HotKeysCommand {
   private static Plan hotKeys(Call call) throws ReplyException {
     long count = call.argc() == 2 ? DEFAULT_COUNT : count(call);
     call.services().ownership();
-    if (call.clusterVersion() < HotKeysView.SINCE) {
+    if (!Feature.HOT_KEYS.isActiveAt(call.clusterVersion())) {
       throw new ReplyException(Reply.err(NOT_ACTIVE));
     }
     HotKeysView view = call.services().ring().hotKeys();

@@ -6,7 +6,7 @@ import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Elements;
-import io.cartwheel.cluster.format.DataFormat;
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.resp.command.EncodingLimits;
 import io.cartwheel.resp.command.collection.ElementScan;
 import io.cartwheel.resp.protocol.RedisNumbers;
@@ -66,7 +66,7 @@ public final class Sets {
       boolean fits =
           size <= LISTPACK_ENTRIES
               && added.stream().allMatch(name -> name.length <= LISTPACK_VALUE_BYTES)
-              && DataFormat.SET_NOTE.at(key.execution().coordinator().clusterVersion()) > 1;
+              && Feature.SET_LISTPACK.isActiveAt(key.execution().coordinator().clusterVersion());
       key.note(fits ? LISTPACK : HASHTABLE);
     }
   }

@@ -1,6 +1,6 @@
 package io.cartwheel.resp.command.stream;
 
-import io.cartwheel.cluster.format.DataFormat;
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 
@@ -22,7 +22,7 @@ record ConsumerTimes(long seenMillis, long activeMillis) {
 
   byte[] bytes(int clusterVersion) {
     ByteWriter out = new ByteWriter().writeLong(seenMillis);
-    if (activeMillis != seenMillis && DataFormat.STREAM_CONSUMER.at(clusterVersion) > 1) {
+    if (activeMillis != seenMillis && Feature.CONSUMER_ACTIVE_TIME.isActiveAt(clusterVersion)) {
       out.writeLong(activeMillis);
     }
     return out.toByteArray();

@@ -1,6 +1,6 @@
 package io.cartwheel.resp.command.transaction;
 
-import io.cartwheel.cluster.format.DataFormat;
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.Call;
@@ -205,7 +205,7 @@ public final class BatchBuilder extends TransactionBuilder {
   /** Each command has an instant of its own, and the last steps may never be executed. */
   @Override
   protected LongSupplier instant() {
-    if (DataFormat.UPDATE_TIMES.at(first.clusterVersion()) == 1) {
+    if (!Feature.COORDINATOR_TIME.isActiveAt(first.clusterVersion())) {
       return first::nowMillis;
     }
     int[] latestKey = steps().get(stepCount() - 1).indices();

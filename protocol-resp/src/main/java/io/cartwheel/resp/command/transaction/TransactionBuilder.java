@@ -1,6 +1,6 @@
 package io.cartwheel.resp.command.transaction;
 
-import io.cartwheel.cluster.format.DataFormat;
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.SingleStep;
@@ -177,7 +177,7 @@ public class TransactionBuilder extends AtomicExecutor {
       onFailed.accept(new UpdateResult.Failed(STARTING, Failures.reply(STARTING)));
       return;
     }
-    if (showsTime && DataFormat.UPDATE_TIMES.at(call.clusterVersion()) > 1) {
+    if (showsTime && Feature.COORDINATOR_TIME.isActiveAt(call.clusterVersion())) {
       reportedInstant = addStep(new AtomicStep.Write(new int[1], new InstantQuery()));
     }
     send(result -> onResult(result, onCommitted, onFailed));

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.coordinate.transaction.commit;
 
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.BulkMessages;
 import io.cartwheel.cluster.message.BulkMessages.AppliedAll;
 import io.cartwheel.cluster.message.BulkMessages.ApplyAll;
@@ -54,7 +55,7 @@ final class ApplyOutbox {
     Envelope envelope = open.get(to);
     if (envelope == null
         || envelope.bytes + bytes > BulkMessages.FULL_BYTES
-        || shard.ring().clusterVersion() < BulkMessages.SINCE) {
+        || !shard.ring().isActive(Feature.BULK_MESSAGES)) {
       if (envelope != null) {
         envelope.send(to);
       }

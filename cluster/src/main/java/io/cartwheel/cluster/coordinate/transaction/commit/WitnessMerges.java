@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.coordinate.transaction.commit;
 
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.Attempt;
 import io.cartwheel.cluster.message.BulkMessages.AppliedAll;
 import io.cartwheel.cluster.message.BulkMessages.Part;
@@ -48,7 +49,7 @@ public final class WitnessMerges {
 
   /** Prepares the requests that {@link RecordSender} sends with the record. */
   public void plan(Attempt attempt, CommitRecord record) {
-    if (shard.ring().clusterVersion() < MergeRequest.SINCE
+    if (!shard.ring().isActive(Feature.WITNESS_MERGE)
         || !record.isSmall()
         || !savesRoundTrip(attempt.witnesses(), record)) {
       return;

@@ -5,6 +5,7 @@ import io.cartwheel.cluster.coordinate.operation.CoordinatorCall;
 import io.cartwheel.cluster.coordinate.operation.Deadline;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.ForwardMessages.Forwarded.Outcome;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.ReadMessages;
@@ -240,8 +241,7 @@ final class KeyRequests {
       long epoch = route.owners().epoch();
       int copies = route.keyspace().n();
       long maxValueBytes = workspace.maxValueBytes(entry);
-      if (maxValueBytes < Integer.MAX_VALUE
-          && shard.ring().clusterVersion() >= LockWithoutValue.SINCE) {
+      if (maxValueBytes < Integer.MAX_VALUE && shard.ring().isActive(Feature.LOCK_WITHOUT_VALUE)) {
         Lock lock = new Lock(id, route.partition(), epoch, key, scope.attempt(), copies, false);
         return new LockWithoutValue(lock, locksQuorum(), (int) maxValueBytes);
       }

@@ -4,8 +4,8 @@ import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.collection.SharedSnapshot;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.transaction.execute.WorkspaceKey.Source;
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.Attempt;
-import io.cartwheel.cluster.message.BulkMessages;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
@@ -36,7 +36,7 @@ record KeySources(
     Ring ring = executor.shard().ring();
     Owners owners = key.owners();
     if (!isOptimistic
-        || ring.clusterVersion() < BulkMessages.SINCE
+        || !ring.isActive(Feature.BULK_MESSAGES)
         || ring.keyspaceChange().isUnderWay()
         || key.keyspace().isLinearizable()
         || !owners.isSettled()

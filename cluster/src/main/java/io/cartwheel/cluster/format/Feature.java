@@ -1,0 +1,94 @@
+package io.cartwheel.cluster.format;
+
+/**
+ * The table of everything that needs a cluster version: messages, stored formats, operations and
+ * merge rules that an earlier release does not know. Other code names a feature, never a number.
+ * The entries of a released version never change; a new one takes the newest version in {@link
+ * DataFormat#SUPPORTED}.
+ */
+public enum Feature {
+  // Release 1.1.0.
+
+  /** Keyspaces with options: caches and consistency levels, with their messages and votes. */
+  KEYSPACE_OPTIONS(2),
+  /** Links to other clusters. */
+  SITES(2),
+  /** JSON documents, with their operation and events. */
+  JSON(2),
+  /** Messages about many keys of a transaction, and optimistic transactions. */
+  BULK_MESSAGES(2),
+  /** One message that replicates several writes. */
+  MERGE_ALL(2),
+  /** A scan that a replica skips if its partition has no live key. */
+  SCAN_IF_LIVE(2),
+  /** The active time in the value of a stream's consumer. */
+  CONSUMER_ACTIVE_TIME(2),
+  /** The encoding listpack in the head of a set. */
+  SET_LISTPACK(2),
+  /** A client certificate, COMPARE and the job's health in the record of an import. */
+  IMPORT_JOB_DETAILS(2),
+  /** Backups that store only differences. */
+  BACKUP_DELTAS(2),
+  /** The time of the latest backup in the system database. */
+  LATEST_BACKUP(2),
+
+  // Release 1.2.0.
+
+  /** Copying whole partitions in pages, and the stored cursors of refills. */
+  PAGE_STREAMS(3),
+  /** The summaries of a clean stop. An older build would change rows and leave them stale. */
+  SUMMARIES(3),
+  /** The stored position of the scrub. */
+  SCRUB_CURSOR(3),
+  /** Messages about data directories, by which peers recognize an old copy and lost rows. */
+  DISK_REPORTS(3),
+  /** Heartbeats that tell which partitions a node is scanning or fetching. */
+  HEARTBEAT_PROGRESS(3),
+  /** Members tell each other their engines and cluster-wide settings. */
+  SHARED_SETTINGS(3),
+  /** Founding a ring with linearizable keys. An older build would ask for votes too early. */
+  LINEARIZABLE_FOUNDING(3),
+  /** The query for a node's busiest keys. */
+  HOT_KEYS(3),
+  /** A scan that leaves dead rows out. */
+  SCAN_LIVE(3),
+  /** A forwarded write carries the sender's digest of the key. */
+  FORWARDED_DIGEST(3),
+  /** An owner refuses requests at once for a key whose lock is blocked. */
+  BLOCKED_REPLY(3),
+  /** A lock is granted with only the length of a large value. */
+  LOCK_WITHOUT_VALUE(3),
+  /** A witness merges its own shares of a commit record. */
+  WITNESS_MERGE(3),
+  /** Relative expiries in forwarded operations, and a step that reports its instant. */
+  COORDINATOR_TIME(3),
+  /** One message admits several blocked clients. */
+  BULK_ADMISSION(3),
+  /** The operation that asks how many blocking pops may share a batch. */
+  SUPPLY_QUERY(3),
+  /** The operation by which a pop surveys keys in several slots at once. */
+  PEEK(3),
+  /** Sites record their versions and profiles in the system database. */
+  SITE_ANNOUNCEMENTS(3),
+  /** A joining site asks each of its members whether it stores any row. */
+  SITE_EMPTINESS_CHECK(3),
+  /** Sites report reads of cached keys to each other. Must be active at all sites. */
+  SITE_READ_REPORTS(3),
+  /** A derivation names the write on which it builds. Must be active at all sites. */
+  DERIVATION_SOURCE(3);
+
+  private final int version;
+
+  Feature(int version) {
+    this.version = version;
+  }
+
+  /** The first cluster version that has this feature. */
+  public int version() {
+    return version;
+  }
+
+  public boolean isActiveAt(int clusterVersion) {
+    return clusterVersion >= version;
+  }
+}
