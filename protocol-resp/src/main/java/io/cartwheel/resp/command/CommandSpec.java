@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param flags Redis's words: write, readonly, fast, loading, stale, noscript, no_auth, admin...
  * @param isWrite whether write is among them
  * @param valueWords a call of at least so many words may be answered with the values of its keys
+ * @param hasUnboundedReply whether its reply can be far longer than those values
  * @param firstKey index of the first key, 0 for none
  * @param lastKey index of the last, negative counted from the end
  * @param keyStep from key to key
@@ -47,6 +48,7 @@ public record CommandSpec(
     Set<String> flags,
     boolean isWrite,
     int valueWords,
+    boolean hasUnboundedReply,
     int firstKey,
     int lastKey,
     int keyStep,
@@ -190,6 +192,7 @@ public record CommandSpec(
         flags,
         isWrite,
         valueWords,
+        hasUnboundedReply,
         firstKey,
         lastKey,
         keyStep,
@@ -261,6 +264,7 @@ public record CommandSpec(
     private final String name;
     private final int arity;
     private Set<String> flags = Set.of();
+    private boolean hasUnboundedReply;
     private int firstKey;
     private int lastKey;
     private int keyStep;
@@ -338,6 +342,11 @@ public record CommandSpec(
       return this;
     }
 
+    public Builder unboundedReply() {
+      hasUnboundedReply = true;
+      return this;
+    }
+
     /** Categories beyond those that follow from the flags. */
     public Builder acl(String... categories) {
       if (!CommandCatalog.CATEGORIES.containsAll(List.of(categories))) {
@@ -392,6 +401,7 @@ public record CommandSpec(
           flags,
           flags.contains("write"),
           valueWords(),
+          hasUnboundedReply,
           firstKey,
           lastKey,
           keyStep,

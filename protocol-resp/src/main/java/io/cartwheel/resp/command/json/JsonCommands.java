@@ -105,6 +105,7 @@ public final class JsonCommands {
                     .group(GROUP)
                     .since(SINCE)
                     .flags("readonly")
+                    .unboundedReply()
                     .keys(2, 2, 1, "RO", "access")
                     .complexity(COMPLEXITY)
                     .arguments("key [path]")
@@ -123,7 +124,7 @@ public final class JsonCommands {
   }
 
   private static CommandSpec.Builder read(String name, int arity, String arguments) {
-    return command(name, arity, arguments).flags("readonly").key("RO", "access");
+    return command(name, arity, arguments).flags("readonly").unboundedReply().key("RO", "access");
   }
 
   /** Every write needs the right to read, because a filter in its path can reveal any value. */

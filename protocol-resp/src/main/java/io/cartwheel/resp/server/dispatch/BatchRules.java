@@ -58,8 +58,8 @@ final class BatchRules {
   }
 
   private static boolean isStep(PendingCall call) {
-    if (call.isRead() && call.spec().docs().group().equals("json")) {
-      // Its reply can be far longer than the document, which is all that a batch counts.
+    if (call.spec().hasUnboundedReply()) {
+      // A batch budgets its replies by the sizes of the stored values.
       return false;
     }
     // A refusal is logged when the plan is made, which a batch may have to do again.
