@@ -46,7 +46,7 @@ public enum DataFormat {
   public static final int FIRST_VERSION = 1;
 
   /** The cluster versions that this build supports. */
-  public static final VersionRange SUPPORTED = new VersionRange(1, 3);
+  public static final VersionRange SUPPORTED = new VersionRange(1, 4);
 
   private final int first;
 

@@ -12,9 +12,12 @@ import io.cartwheel.cluster.format.VersionRange;
 import io.cartwheel.cluster.node.SimulatedCluster.Machine;
 import io.cartwheel.cluster.site.Site;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SiteUpgradeTest extends TwoSites {
   private static final VersionRange OLD = new VersionRange(1, 2);
+  private static final int NEWEST = DataFormat.SUPPORTED.newest();
 
   private void upgrade(Machine node) {
     if (node.isRunning()) {
@@ -39,9 +42,10 @@ class SiteUpgradeTest extends TwoSites {
     sites.all.forEach(site -> assertEverywhere(site.siteName, value));
   }
 
-  @Test
-  void sites_finalizeOneAfterTheOther_onceAllNodesAreUpgraded() {
-    sites.build = OLD;
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void sites_finalizeOneAfterTheOther_onceAllNodesAreUpgraded(int from) {
+    sites.build = new VersionRange(1, from);
     link(3);
     machines(east).forEach(this::upgrade);
     machines(west).limit(2).forEach(this::upgrade);
@@ -56,10 +60,11 @@ class SiteUpgradeTest extends TwoSites {
     SimulatedSites.cut(east, west);
     reunite();
     assertRowsCross("half");
-    assertEquals(2, sharedVersion(east));
+    assertEquals(from, sharedVersion(east));
 
     assertNull(finalizeAt(west));
-    east.awaitLasting(() -> sharedVersion(east) == 3 && sharedVersion(west) == 3, "version 3");
+    east.awaitLasting(
+        () -> sharedVersion(east) == NEWEST && sharedVersion(west) == NEWEST, "the newest version");
     assertRowsCross("done");
   }
 
@@ -82,7 +87,7 @@ class SiteUpgradeTest extends TwoSites {
   }
 
   @Test
-  void clusterOfVersion2_mustFinalizeToJoinSitesOfVersion3() {
+  void clusterOfVersion2_mustFinalizeToJoinSitesOfTheNewest() {
     east = sites.add(1, 1);
     sites.build = OLD;
     west = sites.start(1, 1);
@@ -91,7 +96,7 @@ class SiteUpgradeTest extends TwoSites {
     assertNull(sites.join(west));
     west.awaitLasting(
         () -> admin(west).status().refusals().toString().contains("FINALIZE"), "advice");
-    assertEquals(3, sharedVersion(east));
+    assertEquals(NEWEST, sharedVersion(east));
 
     assertNull(finalizeAt(west));
 
