@@ -188,6 +188,11 @@ public final class VirtualNetwork {
   /** No cut and nothing muted any more, and fair weather. */
   public void heal() {
     weather = Weather.FAIR;
+    restoreLinks();
+  }
+
+  /** Ends all cuts and muted directions, and keeps the weather. */
+  public void restoreLinks() {
     cut.clear();
     muted.clear();
   }
