@@ -48,13 +48,7 @@ public final class HandoffShard implements ShardService {
   @Override
   public void start() {
     ports.hints().listen(this::onAdded);
-    ports
-        .hintTable()
-        .load(
-            () -> {
-              onRing();
-              deliverAll();
-            });
+    ports.hintTable().load(this::onRing);
     ports.loop().schedule(agingMillis(), this::age);
   }
 
@@ -104,6 +98,10 @@ public final class HandoffShard implements ShardService {
           passOnFrom(target, partition, EntryId.before(partition, now.partitions()));
         }
       }
+    }
+    if (table == null) {
+      // Nothing is sent without a table, and a restored node meets its peers before it has one.
+      deliverAll();
     }
     table = now;
   }

@@ -39,6 +39,9 @@ class RestoredRowsTest {
 
       cluster.machine(2).start();
       cluster.awaitLasting(() -> cluster.machine(2).storedKeys().size() == 10, "handoff");
+      cluster.awaitLasting(
+          () -> SimulatedSites.machines(cluster).allMatch(node -> node.storedHints().isEmpty()),
+          "end of the hints");
       for (int i = 0; i < 10; i++) {
         assertEquals(List.of("v"), cluster.values(2, "key" + i));
       }
