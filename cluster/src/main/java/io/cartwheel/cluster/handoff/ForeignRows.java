@@ -2,6 +2,7 @@ package io.cartwheel.cluster.handoff;
 
 import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.replica.RowRanges;
+import io.cartwheel.cluster.replica.rows.Walker;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.shard.Ring;
@@ -22,6 +23,7 @@ final class ForeignRows {
   private final HandoffPorts ports;
   private final Ring ring;
   private final RowRanges ranges;
+  private final Walker.Pass pass;
   private final Queue<Integer> suspects = new ArrayDeque<>();
   private boolean isSearching;
 
@@ -29,6 +31,7 @@ final class ForeignRows {
     this.ports = ports;
     this.ring = ports.ring();
     this.ranges = ranges;
+    this.pass = ports.walker().newPass();
   }
 
   void suspect(int partition) {
@@ -70,10 +73,9 @@ final class ForeignRows {
       search();
       return;
     }
-    ranges.versions(
-        from,
-        end,
-        key -> true,
+    pass.<RowRanges.Page>read(
+        done -> ranges.versions(from, end, key -> true, done),
+        page -> page.rows().size(),
         page -> {
           boolean hasHinted = false;
           for (KeyedRow row : page.rows()) {
@@ -82,11 +84,8 @@ final class ForeignRows {
               hasHinted = true;
             }
           }
-          if (hasHinted) {
-            whenHintsHaveRoom(() -> search(page.until(), end));
-          } else {
-            search(page.until(), end);
-          }
+          Runnable next = () -> search(page.until(), end);
+          pass.rest(Walker.Pace.PROMPT, hasHinted ? () -> whenHintsHaveRoom(next) : next);
         });
   }
 

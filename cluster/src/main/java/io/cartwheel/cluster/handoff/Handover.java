@@ -3,6 +3,7 @@ package io.cartwheel.cluster.handoff;
 import io.cartwheel.cluster.replica.RowRanges;
 import io.cartwheel.cluster.replica.WatchedRange;
 import io.cartwheel.cluster.replica.hints.OutgoingMove;
+import io.cartwheel.cluster.replica.rows.Walker;
 import io.cartwheel.cluster.ring.KeyspaceChange;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.OwnershipTransfer;
@@ -38,6 +39,7 @@ final class Handover {
   private final HandoffPorts ports;
   private final Ring ring;
   private final RowRanges ranges;
+  private final Walker.Pass pass;
   private final Votes.Succession votes;
   private final Consumer<Handover> onEnded;
 
@@ -76,6 +78,7 @@ final class Handover {
     this.ports = ports;
     this.ring = ports.ring();
     this.ranges = ranges;
+    this.pass = ports.walker().newPass();
     this.votes = votes;
     this.onEnded = onEnded;
     this.partition = partition;
@@ -197,7 +200,10 @@ final class Handover {
   /** Drops the rows of a partition that has been given; the taker has all that have no hint. */
   void drop() {
     isDropping = true;
-    ranges.watch(next, end, DROP_LIST_BYTES, id -> true, range -> dropFrom(range, 0));
+    pass.<WatchedRange>read(
+        done -> ranges.watch(next, end, DROP_LIST_BYTES, id -> true, done),
+        range -> range.rows().size(),
+        range -> dropFrom(range, 0));
   }
 
   private void dropFrom(WatchedRange range, int from) {
@@ -206,7 +212,7 @@ final class Handover {
       range.drop(
           range.rows().subList(from, to),
           id -> ring.isForeign(id) && !ports.hintTable().isHeld(id),
-          () -> ports.loop().schedule(1, () -> dropFrom(range, to)));
+          () -> pass.restAfterDeleting(to - from, () -> dropFrom(range, to)));
       return;
     }
     range.close();

@@ -168,10 +168,13 @@ record ShardAssembly(
   List<HandoffShard> handoffs(HintBudget budget) {
     return each(
         shard ->
-            new HandoffShard(
-                new HandoffPorts(
-                    shard, replica.rows(shard.index()), replica.hints(shard.index()), budget),
-                settings.repair().hintsMaxAgeMillis()));
+            new HandoffShard(handoffPorts(shard, budget), settings.repair().hintsMaxAgeMillis()));
+  }
+
+  private HandoffPorts handoffPorts(Shard shard, HintBudget budget) {
+    int i = shard.index();
+    return new HandoffPorts(
+        shard, replica.rows(i), replica.survey(i).walker(), replica.hints(i), budget);
   }
 
   List<VoteKeeper> voteKeepers() {
@@ -188,8 +191,7 @@ record ShardAssembly(
     return each(
         shard ->
             new OwnershipShard(
-                new HandoffPorts(
-                    shard, replica.rows(shard.index()), replica.hints(shard.index()), budget),
+                handoffPorts(shard, budget),
                 replica.ranges(shard.index()),
                 votes.get(shard.index())));
   }

@@ -2,6 +2,7 @@ package io.cartwheel.cluster.reap;
 
 import io.cartwheel.cluster.replica.rows.RowWalk;
 import io.cartwheel.cluster.replica.rows.Saved;
+import io.cartwheel.cluster.replica.rows.Walker;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.shard.Shard;
@@ -65,6 +66,7 @@ final class CacheSweeper implements Saved {
   private final Shard shard;
   private final DeadRows rules;
   private final RowWalk walk;
+  private final Walker.Pass pass;
   private final Reaper reaper;
   private final Sweeper sweeper;
   private final long floorNanos;
@@ -85,6 +87,7 @@ final class CacheSweeper implements Saved {
     this.shard = ports.shard();
     this.rules = deadRows.inCache();
     this.walk = ports.walk();
+    this.pass = ports.walker().newPass();
     this.reaper = reaper;
     this.sweeper = sweeper;
     this.floorNanos = TimeUnit.MILLISECONDS.toNanos(deadRows.floorMillis());
@@ -165,16 +168,14 @@ final class CacheSweeper implements Saved {
   }
 
   private void readFrom(int partition, long[] positions) {
-    walk.seek(
-        positions,
-        stored -> ReapableRows.isBare(stored.row()),
+    pass.<RowWalk.Sought>read(
+        done -> walk.seek(positions, stored -> ReapableRows.isBare(stored.row()), done),
+        sought -> positions.length - sought.rest().length,
         sought -> {
           reap(partition, sought.found());
-          if (sought.rest().length > 0) {
-            readFrom(partition, sought.rest());
-          } else {
-            step();
-          }
+          long[] rest = sought.rest();
+          pass.rest(
+              Walker.Pace.HURRIED, rest.length > 0 ? () -> readFrom(partition, rest) : this::step);
         });
   }
 

@@ -153,6 +153,7 @@ public final class ReplicaService {
                   shard,
                   rows,
                   disk,
+                  walker,
                   indexes,
                   hints::whenTaken,
                   elementBudget,

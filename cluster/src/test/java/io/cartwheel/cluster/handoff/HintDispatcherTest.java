@@ -38,7 +38,7 @@ class HintDispatcherTest {
   private final HintBudget budget = new HintBudget(1L << 30, shard.time, new MetricRegistry());
   private final Hints hints = ReplicaPieces.hints(shard, part, budget);
   private final HandoffShard handoff =
-      new HandoffShard(new HandoffPorts(part, shard.rows, hints, budget), 60_000);
+      new HandoffShard(new HandoffPorts(part, shard.rows, shard.walker, hints, budget), 60_000);
 
   private boolean send(int index, NodeName to, Message message) {
     sent.put((Merge) message, to);

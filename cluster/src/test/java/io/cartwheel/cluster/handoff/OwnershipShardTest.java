@@ -52,7 +52,8 @@ class OwnershipShardTest {
   private final Shard shared = shard.in(ring, this::send);
   private final HintBudget budget = new HintBudget(1L << 30, shard.time, new MetricRegistry());
   private final Hints hints = ReplicaPieces.hints(shard, shared, budget);
-  private final HandoffPorts ports = new HandoffPorts(shared, shard.rows, hints, budget);
+  private final HandoffPorts ports =
+      new HandoffPorts(shared, shard.rows, shard.walker, hints, budget);
   private final List<ShardService> parts =
       List.of(
           new HandoffShard(ports, 60_000),
@@ -111,6 +112,34 @@ class OwnershipShardTest {
     start(B, C);
     shard.time.advanceMillis(2 * HintDispatcher.SOON_MILLIS);
     assertEquals(Set.of(B, C), sent.keySet());
+  }
+
+  @Test
+  void foreignRows_areSearchedInTheWalkersTurn() {
+    ring.table = FakeRing.table(1, List.of(SELF, B));
+    start(B, C);
+    shard.walker.hold();
+    ring.table = FakeRing.table(1, List.of(B, C));
+    onLoop(() -> parts.forEach(ShardService::onRing), 500);
+    shard.time.advanceMillis(2 * HintDispatcher.SOON_MILLIS);
+    assertEquals(Set.of(), sent.keySet());
+
+    onLoop(shard.walker::release, 500 + 2 * HintDispatcher.SOON_MILLIS);
+
+    assertEquals(Set.of(B, C), sent.keySet());
+  }
+
+  @Test
+  void rowsOfAGivenPartition_areDroppedInTheWalkersTurn() {
+    start(B, C, D);
+    shard.walker.hold();
+    acknowledge(C);
+    onLoop(() -> parts.forEach(ShardService::onRing), 500);
+    assertEquals("v", OneShard.text(shard.onDisk(KEY)));
+
+    onLoop(shard.walker::release, 500);
+
+    assertTrue(shard.onDisk(KEY).isAbsent());
   }
 
   /** C gets no writes under the rival's step, so as an owner it would lack them. */

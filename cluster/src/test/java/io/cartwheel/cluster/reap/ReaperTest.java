@@ -78,6 +78,7 @@ class ReaperTest {
                         part,
                         shard.rows,
                         shard.disk,
+                        shard.walker,
                         new StoredIndexes(
                             new Share(0, 1), 1, shard.disk, shard.loop, shard.walker, 0),
                         (ids, task) -> task.run(),

@@ -5,6 +5,7 @@ import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.replica.rows.StoredIndexes;
+import io.cartwheel.cluster.replica.rows.Walker;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.shard.Ring;
@@ -25,6 +26,7 @@ public record ElementPorts(
     Shard shard,
     RowStore rows,
     Disk disk,
+    Walker walker,
     StoredIndexes indexes,
     BiConsumer<List<EntryId>, Runnable> whenTaken,
     ByteBudget budget,

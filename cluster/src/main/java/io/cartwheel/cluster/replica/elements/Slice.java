@@ -19,7 +19,7 @@ import java.util.function.Predicate;
  *
  * @param until how far they have been looked at
  */
-record Slice(List<RowWalk.Found> found, byte[] until) {
+record Slice(List<RowWalk.Found> found, byte[] until, int rowsRead) {
   static final int MAX_ROWS = 1_024;
   private static final int MAX_BYTES = 512 << 10;
 
@@ -41,10 +41,11 @@ record Slice(List<RowWalk.Found> found, byte[] until) {
   private static Slice walk(StorageIterator range, byte[] to, Predicate<Row> wanted) {
     List<RowWalk.Found> found = new ArrayList<>();
     long bytes = 0;
-    for (int rows = 0; range.next(); rows++) {
+    int rows = 0;
+    for (; range.next(); rows++) {
       EntryId id = Disk.entryAt(range.key());
       if (rows == MAX_ROWS || bytes >= MAX_BYTES) {
-        return new Slice(found, id.element());
+        return new Slice(found, id.element(), rows);
       }
       StoredRow stored = Disk.decode(range.value());
       bytes += KeyedRow.sizeOf(id, stored.row());
@@ -52,6 +53,6 @@ record Slice(List<RowWalk.Found> found, byte[] until) {
         found.add(new RowWalk.Found(id, stored));
       }
     }
-    return new Slice(found, to);
+    return new Slice(found, to, rows);
   }
 }

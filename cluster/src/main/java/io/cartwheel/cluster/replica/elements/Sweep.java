@@ -3,8 +3,8 @@ package io.cartwheel.cluster.replica.elements;
 import io.cartwheel.cluster.collection.ElementIndex;
 import io.cartwheel.cluster.collection.Items;
 import io.cartwheel.cluster.replica.rows.RowWalk;
+import io.cartwheel.cluster.replica.rows.Walker;
 import io.cartwheel.cluster.ring.EntryId;
-import io.cartwheel.cluster.shard.BackgroundThrottle;
 import io.cartwheel.cluster.version.ElementContext;
 import io.cartwheel.storage.Durability;
 import io.cartwheel.storage.StorageIterator;
@@ -15,25 +15,29 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.ToIntFunction;
 
 /**
- * Gives back the space of a key's rows below its floor, and of the pages that its index has
- * abandoned. In slices, which yield to clients. Each replica does so by itself: the floor hides
- * what the rows did. On the shard's loop only.
+ * Deletes a key's rows below its floor, and the pages that its index has abandoned, as a pass of
+ * the {@link Walker}. Replicas sweep independently, because the floor already hides these rows. On
+ * the shard's loop only.
  */
 final class Sweep {
   private static final int SLICE_PAGES = 512;
 
-  /** It goes on so soon after a snapshot has gone. */
-  private static final int LOOK_MILLIS = 200;
+  /** How often a sweep that waits for a reader checks again. */
+  private static final int POLL_MILLIS = 200;
 
   /**
-   * A sweep of fewer rows costs about as much as the command that caused it, and does not yield.
+   * A sweep of fewer rows costs about as much as the command that caused it. Such sweeps must keep
+   * up with the commands, so they run side by side, outside the walker's turns.
    */
   private static final int SMALL_ROWS = 256;
 
   private final OpenKey open;
+  private final Walker.Pass pass;
   private final boolean isSmall;
   private final ElementContext context;
   private final long abandonedPages;
@@ -43,9 +47,9 @@ final class Sweep {
   private long deadLeft;
 
   /**
-   * @param mustWait whether somebody may still read what is to go
-   * @param isUrgent whether it is to go on without yielding
-   * @param onEnded gets about how many of the rows that are dead now have had to stay
+   * @param mustWait whether a snapshot still needs the dead rows
+   * @param isUrgent whether the sweep skips its rests
+   * @param onEnded gets the approximate number of dead rows that remain
    */
   Sweep(
       OpenKey open,
@@ -54,6 +58,7 @@ final class Sweep {
       BooleanSupplier isUrgent,
       LongConsumer onEnded) {
     this.open = open;
+    this.pass = open.ports.walker().newPass();
     this.isSmall = index.dead() + index.live() < SMALL_ROWS;
     this.context = index.context();
     this.abandonedPages = index.abandonedPages();
@@ -65,20 +70,30 @@ final class Sweep {
 
   void start() {
     // Pages that are not committed yet would not be found.
-    open.ports.rows().then(Durability.BUFFERED, () -> afterPause(() -> pagesFrom(1)));
+    open.ports.rows().then(Durability.BUFFERED, () -> afterReaders(() -> pagesFrom(1)));
   }
 
-  private void afterPause(Runnable next) {
-    BackgroundThrottle admission = open.ports.shard().admission();
-    if (!isSmall) {
-      admission.onWork();
-    }
-    if (mustWait.getAsBoolean() || open.pages.isFetchingBelow(abandonedPages)) {
-      open.ports.loop().schedule(LOOK_MILLIS, () -> afterPause(next));
-    } else if (isSmall || isUrgent.getAsBoolean() || admission.pauseMillis() == 0) {
-      next.run();
+  private <T> void read(Consumer<Consumer<T>> reader, ToIntFunction<T> rows, Consumer<T> then) {
+    if (isSmall) {
+      reader.accept(then);
     } else {
-      open.ports.loop().schedule(admission.pauseMillis(), next);
+      pass.read(reader, rows, then);
+    }
+  }
+
+  private void rest(int rows, Runnable next) {
+    if (isSmall || isUrgent.getAsBoolean()) {
+      afterReaders(next);
+    } else {
+      pass.restAfterDeleting(rows, () -> afterReaders(next));
+    }
+  }
+
+  private void afterReaders(Runnable next) {
+    if (mustWait.getAsBoolean() || open.pages.isFetchingBelow(abandonedPages)) {
+      open.ports.loop().schedule(POLL_MILLIS, () -> afterReaders(next));
+    } else {
+      next.run();
     }
   }
 
@@ -87,18 +102,17 @@ final class Sweep {
       rowsFrom(Items.FIRST);
       return;
     }
-    open.ports
-        .disk()
-        .onIo(
-            () -> storedPages(number),
-            open.ports.loop(),
-            found -> {
-              found.forEach(open.pages::remove);
-              open.onChanged();
-              long next =
-                  found.size() < SLICE_PAGES ? abandonedPages : found.get(SLICE_PAGES - 1) + 1;
-              open.ports.rows().then(Durability.BUFFERED, () -> afterPause(() -> pagesFrom(next)));
-            });
+    read(
+        done -> open.ports.disk().onIo(() -> storedPages(number), open.ports.loop(), done),
+        List::size,
+        this::deletePages);
+  }
+
+  private void deletePages(List<Long> found) {
+    found.forEach(open.pages::remove);
+    open.onChanged();
+    long next = found.size() < SLICE_PAGES ? abandonedPages : found.get(SLICE_PAGES - 1) + 1;
+    open.ports.rows().then(Durability.BUFFERED, () -> rest(found.size(), () -> pagesFrom(next)));
   }
 
   /** On an I/O thread. */
@@ -122,12 +136,12 @@ final class Sweep {
       return;
     }
     Set<EntryId> staged = new HashSet<>();
-    open.listen(staged::add);
-    Slice.read(
-        open,
-        from,
-        Items.END,
-        row -> !row.siftedBy(context).equals(row),
+    read(
+        done -> {
+          open.listen(staged::add);
+          Slice.read(open, from, Items.END, row -> !row.siftedBy(context).equals(row), done);
+        },
+        Slice::rowsRead,
         slice -> sift(slice, staged));
   }
 
@@ -143,7 +157,8 @@ final class Sweep {
         open.layout.sift(found.id(), found.row(), context);
       }
     }
-    IndexRevalidator.sift(open, changed, context, () -> afterPause(() -> rowsFrom(slice.until())));
+    IndexRevalidator.sift(
+        open, changed, context, () -> rest(slice.rowsRead(), () -> rowsFrom(slice.until())));
   }
 
   private void end(ElementIndex index) {

@@ -7,11 +7,14 @@ import io.cartwheel.cluster.shard.BackgroundThrottle;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.ToIntFunction;
 
 /**
- * Schedules and paces all passes over one shard's stored data: surveys, sweeps and the scrub. A
- * pass reads in slices. The passes take turns, so together they occupy one I/O thread, and each
- * rests between its slices as its {@link Pace} says. On the shard's loop only.
+ * Schedules and paces all passes over one shard's stored data: surveys, sweeps, the scrub, and the
+ * removal of rows that other nodes own. A pass reads in slices. The passes take turns, so together
+ * they occupy one I/O thread, and each rests between its slices as its {@link Pace} says. On the
+ * shard's loop only.
  */
 public final class Walker {
   /** How long a pass rests after a slice. All but the first rest longer while clients wait. */
@@ -38,6 +41,9 @@ public final class Walker {
   private static final int STEADY_YIELD = 4;
   private static final int SLOW_YIELD = 50;
   private static final long MAX_YIELD_MILLIS = 500;
+
+  /** A pass that deletes rows takes the throttle's whole pause once for this many. */
+  private static final int DELETED_ROWS_PER_PAUSE = 1_024;
 
   private final EventLoop loop;
   private final Disk disk;
@@ -106,6 +112,21 @@ public final class Walker {
       readNext();
     }
 
+    /**
+     * Reads a slice in this pass's turn, for a pace that does not depend on bytes.
+     *
+     * @param reader starts the read, and passes the slice to its argument on the loop
+     * @param rows counts the rows that were read for a slice
+     */
+    public <T> void read(Consumer<Consumer<T>> reader, ToIntFunction<T> rows, Consumer<T> then) {
+      Consumer<T> onSlice =
+          slice -> {
+            onRead(rows.applyAsInt(slice), 0);
+            then.accept(slice);
+          };
+      awaitTurn(() -> reader.accept(onSlice));
+    }
+
     /** The slice has been read. */
     public void onRead(int rows, long bytes) {
       rowsRead.inc(rows);
@@ -130,6 +151,16 @@ public final class Walker {
             case SLOW -> slowRestMillis(1);
             case IDLE -> slowRestMillis(IDLE_SLOWDOWN * shards);
           };
+      runAfter(millis, next);
+    }
+
+    /** The rest of a pass that deletes what it reads: its commits cost more than its reads. */
+    public void restAfterDeleting(int rows, Runnable next) {
+      throttle.onWork();
+      runAfter((long) throttle.pauseMillis() * rows / DELETED_ROWS_PER_PAUSE, next);
+    }
+
+    private void runAfter(long millis, Runnable next) {
       if (millis == 0) {
         loop.execute(next);
       } else {
