@@ -3,6 +3,7 @@ package io.cartwheel.cluster.antientropy;
 import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.membership.PeerReports;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.NodeNames;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.cluster.ring.PartitionTable;
@@ -86,6 +87,7 @@ public final class ShardSyncState {
   private final FullCopies copies;
 
   private @Nullable PartitionTable table;
+  private NodeNames stalledPeers = NodeNames.NONE;
   private boolean ticked;
   private long tableNanos;
   private long wokenNanos;
@@ -192,6 +194,7 @@ public final class ShardSyncState {
   void onTick() {
     wasPaused();
     ticked = true;
+    followStalledPeers();
     boolean isDiskLow = ring.isDiskLow(ring.self());
     for (int i = 0; i < replicas.length; i++) {
       int partition = share.partitionAt(i);
@@ -206,6 +209,16 @@ public final class ShardSyncState {
       }
     }
     lastTickNanos = clock.monotonicNanos();
+  }
+
+  private void followStalledPeers() {
+    NodeNames stalled = reports.stalled();
+    if (!stalled.equals(stalledPeers)) {
+      stalledPeers = stalled;
+      for (int i = 0; i < replicas.length; i++) {
+        look(i);
+      }
+    }
   }
 
   private boolean wasPaused() {
@@ -340,8 +353,14 @@ public final class ShardSyncState {
             ownership,
             partition,
             ring.keyspaces().all(),
-            owner -> ring.isReachable(owner) && !replicas[place].absence.excuses(owner),
+            owner -> ring.isReachable(owner) && !isExcused(replicas[place], owner),
             replicas[place].exchanged::isWith);
+  }
+
+  /** A stalled owner cannot compare its rows, because its snapshots wait for a commit. */
+  private boolean isExcused(Replica replica, NodeName owner) {
+    return replica.absence.excuses(owner)
+        || (stalledPeers.contains(owner) && replica.absence.mayDoWithout(owner));
   }
 
   // Only this loop writes it.

@@ -5,7 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether a replica may be current without an owner that is back, but cannot compare the
- * partition yet because it is scanning its rows.
+ * partition yet because it is scanning its rows. The same holds for an owner whose storage engine
+ * has stalled.
  *
  * <p>That owner counts as still absent if it is the only member that has been away since this
  * replica last had exchanged with all owners. The others have then kept every write that they have
@@ -45,6 +46,11 @@ final class SoleAbsence {
   /** The candidate is scanning. It stays excused until the exchange that follows its scan. */
   void excuse() {
     isExcused = true;
+  }
+
+  /** Whether no other member has been away. */
+  boolean mayDoWithout(NodeName owner) {
+    return wasComplete && (absent == null || absent.equals(owner));
   }
 
   boolean excuses(NodeName owner) {

@@ -75,7 +75,11 @@ public enum Feature {
   /** Sites report reads of cached keys to each other. Must be active at all sites. */
   SITE_READ_REPORTS(3),
   /** A derivation names the write on which it builds. Must be active at all sites. */
-  DERIVATION_SOURCE(3);
+  DERIVATION_SOURCE(3),
+
+  // Release 1.3.0.
+  /** Heartbeats that tell whether a node's storage engine has stalled. */
+  HEARTBEAT_STALL(4);
 
   private final int version;
 

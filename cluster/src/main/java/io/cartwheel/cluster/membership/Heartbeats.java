@@ -28,6 +28,7 @@ public final class Heartbeats {
   private volatile boolean isDrained;
   private volatile boolean holdsWrites;
   private BooleanSupplier isInSync = () -> false;
+  private BooleanSupplier isStalled = () -> false;
   private Supplier<byte[]> unscanned = () -> new byte[0];
   private Supplier<Intake> intake = () -> Intake.NONE;
   private volatile Load load = Load.NONE;
@@ -73,6 +74,16 @@ public final class Heartbeats {
   /** Whether a node, perhaps this one, has missed no write; from any thread. */
   public boolean isInSync(NodeName node) {
     return node.equals(self) ? isInSync.getAsBoolean() : reports.isInSync(node);
+  }
+
+  /** Sets who knows, on any thread, whether this node's engine has stalled; before the start. */
+  public void reportStall(BooleanSupplier hasStalled) {
+    isStalled = hasStalled;
+  }
+
+  /** As {@link io.cartwheel.cluster.shard.Ring#isStalled}; from any thread. */
+  boolean isStalled(NodeName node) {
+    return node.equals(self) ? isStalled.getAsBoolean() : reports.isStalled(node);
   }
 
   /** Sets who knows, on any thread, the bitmap of unscanned partitions; before the start. */
@@ -147,7 +158,8 @@ public final class Heartbeats {
         isInSync.getAsBoolean(),
         unscanned.get(),
         intake.get(),
-        takeCounter(peer));
+        takeCounter(peer),
+        isStalled.getAsBoolean());
   }
 
   /** Has the next heartbeat to a peer carry this counter. */

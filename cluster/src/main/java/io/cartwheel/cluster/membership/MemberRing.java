@@ -154,6 +154,11 @@ public final class MemberRing implements Ring {
   }
 
   @Override
+  public boolean isStalled(NodeName node) {
+    return membership.heartbeats().isStalled(node);
+  }
+
+  @Override
   public boolean isGone(NodeName node) {
     MemberState.Status status = statusOf(node);
     return status == MemberState.Status.GONE || status == MemberState.Status.WAITING;

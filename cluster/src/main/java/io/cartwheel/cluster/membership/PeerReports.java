@@ -29,6 +29,8 @@ public final class PeerReports {
   /** The peers whose disks are low on space: usually none. Every write looks at it. */
   private volatile NodeNames diskLow = NodeNames.NONE;
 
+  private volatile NodeNames stalled = NodeNames.NONE;
+
   /** The peers that have said that they are about to end, and have not come back since. */
   private volatile NodeNames stopping = NodeNames.NONE;
 
@@ -50,6 +52,7 @@ public final class PeerReports {
     changed.put(heartbeat.from(), heartbeat);
     remember(changed);
     diskLow = with(diskLow, heartbeat.from(), heartbeat.diskLow());
+    stalled = with(stalled, heartbeat.from(), heartbeat.isStalled());
     stopping = with(stopping, heartbeat.from(), heartbeat.stopping());
     drained = with(drained, heartbeat.from(), heartbeat.isDrained());
     inSync = with(inSync, heartbeat.from(), heartbeat.isInSync());
@@ -59,6 +62,7 @@ public final class PeerReports {
   /** A peer has connected: most likely it is not the process that has said that it stops. */
   void onConnected(NodeName peer) {
     stopping = with(stopping, peer, false);
+    stalled = with(stalled, peer, false);
     drained = with(drained, peer, false);
     inSync = with(inSync, peer, false);
   }
@@ -157,6 +161,15 @@ public final class PeerReports {
   /** Whether this peer accepts no more values because its disk is low on space. */
   boolean isDiskLow(NodeName peer) {
     return diskLow.contains(peer);
+  }
+
+  boolean isStalled(NodeName peer) {
+    return stalled.contains(peer);
+  }
+
+  /** The peers whose storage engines have stalled; the same object until they change. */
+  public NodeNames stalled() {
+    return stalled;
   }
 
   boolean isDrained(NodeName peer) {

@@ -191,6 +191,7 @@ public sealed interface Control extends Message {
    * @param unscanned the partitions that it cannot compare yet; from cluster version 3 on
    * @param intake what it is fetching; from cluster version 3 on
    * @param counter in place of a {@link TellCounter}; null if there is no new value
+   * @param isStalled whether its engine has stopped taking writes; from cluster version 4 on
    */
   record Heartbeat(
       NodeName from,
@@ -208,7 +209,8 @@ public sealed interface Control extends Message {
       boolean isInSync,
       byte[] unscanned,
       Intake intake,
-      @Nullable DiskCounter counter)
+      @Nullable DiskCounter counter,
+      boolean isStalled)
       implements Control {
     /** Of a node without a table. */
     public Heartbeat(
@@ -238,7 +240,8 @@ public sealed interface Control extends Message {
           false,
           new byte[0],
           Intake.NONE,
-          null);
+          null,
+          false);
     }
   }
 

@@ -44,6 +44,11 @@ final class NodeFormats {
   private static final int SCANNING = 2;
   private static final int FETCHING = 4;
   private static final int COUNTED = 8;
+  private static final int STALLED = 16;
+
+  // Those that each cluster version allows.
+  private static final int FLAGS_OF_3 = IN_SYNC | SCANNING | FETCHING | COUNTED;
+  private static final int FLAGS_OF_4 = FLAGS_OF_3 | STALLED;
 
   private static final byte[] NO_PARTITIONS = {};
 
@@ -154,14 +159,20 @@ final class NodeFormats {
           new Format<>(
               18,
               Heartbeat.class,
-              (out, m) -> writeHeartbeat(out, m, false),
+              (out, m) -> writeHeartbeat(out, m, IN_SYNC),
               in -> readHeartbeat(in, IN_SYNC)),
           new Format<>(
                   183,
                   Heartbeat.class,
-                  (out, m) -> writeHeartbeat(out, m, true),
-                  in -> readHeartbeat(in, IN_SYNC | SCANNING | FETCHING | COUNTED))
+                  (out, m) -> writeHeartbeat(out, m, FLAGS_OF_3),
+                  in -> readHeartbeat(in, FLAGS_OF_3))
               .since(Feature.HEARTBEAT_PROGRESS),
+          new Format<>(
+                  184,
+                  Heartbeat.class,
+                  (out, m) -> writeHeartbeat(out, m, FLAGS_OF_4),
+                  in -> readHeartbeat(in, FLAGS_OF_4))
+              .since(Feature.HEARTBEAT_STALL),
           new Format<>(
               31,
               AskEntry.class,
@@ -283,10 +294,10 @@ final class NodeFormats {
     return new SharedSettings(engine, isDurable, clusterWide);
   }
 
-  private static void writeHeartbeat(ByteWriter out, Heartbeat m, boolean isVersion3) {
-    boolean withUnscanned = isVersion3 && m.unscanned().length > 0;
-    boolean withIntake = isVersion3 && !m.intake().equals(Intake.NONE);
-    Control.DiskCounter counter = isVersion3 ? m.counter() : null;
+  private static void writeHeartbeat(ByteWriter out, Heartbeat m, int allowedFlags) {
+    boolean withUnscanned = (allowedFlags & SCANNING) != 0 && m.unscanned().length > 0;
+    boolean withIntake = (allowedFlags & FETCHING) != 0 && !m.intake().equals(Intake.NONE);
+    Control.DiskCounter counter = (allowedFlags & COUNTED) != 0 ? m.counter() : null;
     RingCodec.writeName(out, m.from());
     out.writeLong(m.losses()).writeBytes(m.hintsForYou()).writeBytes(m.handingOn());
     out.writeBoolean(m.diskLow()).writeBoolean(m.stopping()).writeLong(m.ring());
@@ -303,7 +314,8 @@ final class NodeFormats {
         (m.isInSync() ? IN_SYNC : 0)
             | (withUnscanned ? SCANNING : 0)
             | (withIntake ? FETCHING : 0)
-            | (counter != null ? COUNTED : 0));
+            | (counter != null ? COUNTED : 0)
+            | (m.isStalled() ? allowedFlags & STALLED : 0));
     if (withUnscanned) {
       out.writeBytes(m.unscanned());
     }
@@ -336,6 +348,7 @@ final class NodeFormats {
         (flags & FETCHING) != 0
             ? new Intake(in.readLong(), in.readLong(), in.readLong(), in.readLong())
             : Intake.NONE,
-        (flags & COUNTED) != 0 ? Control.DiskCounter.read(in) : null);
+        (flags & COUNTED) != 0 ? Control.DiskCounter.read(in) : null,
+        (flags & STALLED) != 0);
   }
 }

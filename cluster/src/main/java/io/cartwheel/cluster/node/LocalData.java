@@ -79,6 +79,7 @@ final class LocalData {
       replica.scan().onNewNode();
     }
     membership.heartbeats().reportScan(replica::unscanned);
+    membership.heartbeats().reportStall(this::isStalled);
     metrics.register(NodeMetrics.UNSCANNED, (Gauge<Integer>) replica.scan()::partitionsLeft);
     this.scrub =
         new Scrub(
@@ -86,6 +87,15 @@ final class LocalData {
             new Scrub.Storage(ports.engine(), disk, control.store),
             replica,
             metrics);
+  }
+
+  private boolean isStalled() {
+    for (int i = 0; i < shards.size(); i++) {
+      if (replica.rows(i).isStalledForLong()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private List<Shard> shards(Shard.Node common) {

@@ -58,6 +58,8 @@ final class StopCheck {
       return "is drained or stopping";
     } else if (ring.isDiskLow(member)) {
       return "is low on disk space";
+    } else if (ring.isStalled(member)) {
+      return "has a storage engine that accepts no writes";
     }
     return membership.heartbeats().isInSync(member) ? null : "is still catching up";
   }

@@ -129,6 +129,16 @@ public interface Ring {
   /** Whether a node last said that it takes no more values, because its disk is low on space. */
   boolean isDiskLow(NodeName node);
 
+  /** Whether a node last said that its storage engine has made no progress for seconds. */
+  default boolean isStalled(NodeName node) {
+    return false;
+  }
+
+  /** Whether a node misses writes although it may be reachable, because of its disk. */
+  default boolean isImpaired(NodeName node) {
+    return isDiskLow(node) || isStalled(node);
+  }
+
   /**
    * The id of the data directory with which a node, perhaps this one, last connected; 0 if unknown.
    */

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>If the engine takes no writes for a while, the batch stays staged and is tried again. If the
  * disk breaks, nobody is told anything any more. On the shard's loop only, except for {@link
- * #shown}.
+ * #shown} and {@link #isStalledForLong}.
  */
 public final class GroupCommit {
   private static final Logger log = LoggerFactory.getLogger(GroupCommit.class);

@@ -25,9 +25,9 @@ public final class WriteStall {
   private static final long QUEUED_RETRY_MILLIS = 5;
 
   private final Backoff backoff = new Backoff(FIRST_RETRY_MILLIS, MAX_RETRY_MILLIS);
-  private boolean waiting;
+  private volatile boolean waiting;
   private boolean refuses;
-  private long sinceNanos;
+  private volatile long sinceNanos;
 
   /**
    * The engine did not take the batch.
@@ -51,16 +51,19 @@ public final class WriteStall {
 
   private void begin(long nowNanos) {
     if (!waiting) {
-      waiting = true;
+      // In this order, for isLong on another thread.
       sinceNanos = nowNanos;
+      waiting = true;
       backoff.reset();
     }
   }
 
   /** The engine has taken the batch. */
   void onTaken() {
-    waiting = false;
-    refuses = false;
+    if (waiting) {
+      waiting = false;
+      refuses = false;
+    }
   }
 
   /**
@@ -80,7 +83,7 @@ public final class WriteStall {
   }
 
   /**
-   * Whether it has lasted for longer than anybody should wait for its end.
+   * Whether it has lasted for longer than anybody should wait for its end; from any thread.
    *
    * @param progressNanos when the engine last got on, with whatever shard's rows: while it does,
    *     this one's turn will come
