@@ -1,7 +1,9 @@
 package io.cartwheel.server;
 
 import com.codahale.metrics.Counter;
+import com.codahale.metrics.Gauge;
 import com.codahale.metrics.Histogram;
+import com.codahale.metrics.Metric;
 import com.codahale.metrics.MetricRegistry;
 import com.codahale.metrics.Reservoir;
 import com.codahale.metrics.Snapshot;
@@ -18,9 +20,16 @@ import org.HdrHistogram.HistogramIterationValue;
 
 /**
  * A registry whose histograms keep every value since the start, to two digits, instead of a sample.
- * Each loop counts for itself, see {@link PerLoop}.
+ * Each loop counts for itself, see {@link PerLoop}. Its gauges never throw.
  */
 final class HdrMetricRegistry extends MetricRegistry {
+  @Override
+  @SuppressWarnings("unchecked") // Callers know a gauge only by its interface.
+  public <T extends Metric> T register(String name, T metric) {
+    return super.register(
+        name, metric instanceof Gauge<?> gauge ? (T) new GuardedGauge(name, gauge) : metric);
+  }
+
   @Override
   public Histogram histogram(String name) {
     return histogram(name, () -> new HdrHistogram(new HdrReservoir()));

@@ -4,10 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
+import com.codahale.metrics.Gauge;
 import com.codahale.metrics.Histogram;
 import com.codahale.metrics.Snapshot;
 import io.cartwheel.server.monitoring.Distribution;
+import java.util.Iterator;
+import java.util.List;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class HdrMetricRegistryTest {
@@ -51,5 +55,16 @@ class HdrMetricRegistryTest {
     assertEquals(0, snapshot.getMin());
     assertEquals(0, snapshot.getMean());
     assertEquals(0, snapshot.get99thPercentile());
+  }
+
+  @Test
+  void failingGauge_keepsItsLastValue() {
+    HdrMetricRegistry registry = new HdrMetricRegistry();
+    Iterator<String> readings = List.of("0,5", "7", "7,5", "8").iterator();
+    Gauge<Long> gauge =
+        registry.register("size", (Gauge<Long>) () -> Long.valueOf(readings.next()));
+
+    assertSame(gauge, registry.getGauges().get("size"));
+    assertEquals(List.of(0L, 7L, 7L, 8L), Stream.generate(gauge::getValue).limit(4).toList());
   }
 }

@@ -184,6 +184,8 @@ public final class Inspector implements ConflictsView, HotKeysView, ShardService
       answer(new ByteReader(asked.question()), reply);
     } catch (MalformedException e) {
       log.warn("{} asked for an inspection with {}", from, e.getMessage());
+    } catch (RuntimeException defect) { // An inspection changes nothing, so the node can go on.
+      log.error("an inspection for {} has failed", from, defect);
     }
     return true;
   }

@@ -1,6 +1,7 @@
 package io.cartwheel.resp.command.ring;
 
 import io.cartwheel.cluster.inspect.ConflictsView;
+import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.ConflictPage;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.acl.Permissions;
@@ -11,6 +12,7 @@ import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
+import io.cartwheel.resp.command.plan.ReportPlans;
 import io.cartwheel.resp.protocol.RedisNumbers;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.List;
@@ -43,13 +45,9 @@ final class ConflictsCommand {
     ConflictsView conflicts = call.services().ring().conflicts();
     int database = call.database();
     Permissions permissions = call.account().permissions();
-    return new Plan.Task(
-        done ->
-            conflicts.list(
-                database,
-                cursor,
-                count,
-                page -> done.accept(Failures.orReply(page, found -> reply(found, permissions)))));
+    return ReportPlans.<Result<ConflictPage>>of(
+        to -> conflicts.list(database, cursor, count, to),
+        page -> Failures.orReply(page, found -> reply(found, permissions)));
   }
 
   private static int count(Call call) throws ReplyException {

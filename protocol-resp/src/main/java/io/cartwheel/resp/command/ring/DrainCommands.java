@@ -7,6 +7,7 @@ import io.cartwheel.resp.command.NodeProcess;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
+import io.cartwheel.resp.command.plan.ReportPlans;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,8 +44,8 @@ final class DrainCommands {
       return new Plan.Local(() -> verdict(ring, node, call.services().config().hasUnsavedSecret()));
     }
     NodeProcess.SecretProbe probe = call.services().process().secretProbe();
-    return new Plan.Task(
-        done -> probe.ask(node, isUnsaved -> done.accept(verdict(ring, node, isUnsaved))));
+    return ReportPlans.<Boolean>of(
+        to -> probe.ask(node, to), isUnsaved -> verdict(ring, node, isUnsaved));
   }
 
   private static Reply verdict(RingView ring, NodeName node, boolean hasUnsavedSecret) {

@@ -7,6 +7,7 @@ import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
+import io.cartwheel.resp.command.plan.ReportPlans;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.Map;
 import java.util.SortedMap;
@@ -18,9 +19,10 @@ final class HintsCommand {
   static Plan hints(Call call) throws ReplyException {
     HintsView hints = call.services().ring().hints();
     if (call.argc() == 2) {
-      return new Plan.Task(
-          done ->
-              hints.held(held -> done.accept(new Reply.Verbatim(lines(held, hints.isPaused())))));
+      return ReportPlans.of(
+          hints::held,
+          (SortedMap<NodeName, HintsView.Held> held) ->
+              new Reply.Verbatim(lines(held, hints.isPaused())));
     } else if (call.argc() == 3 && Args.is(call.arg(2), "PAUSE")) {
       return okAfter(hints::pause);
     } else if (call.argc() == 3 && Args.is(call.arg(2), "RESUME")) {

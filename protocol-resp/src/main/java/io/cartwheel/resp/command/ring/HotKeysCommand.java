@@ -11,6 +11,7 @@ import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
+import io.cartwheel.resp.command.plan.ReportPlans;
 import io.cartwheel.resp.protocol.Reply;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -51,16 +52,14 @@ public final class HotKeysCommand {
     }
     HotKeysView view = call.services().ring().hotKeys();
     Permissions permissions = call.account().permissions();
-    return new Plan.Task(
-        done ->
-            view.hotKeys(
-                found ->
-                    done.accept(
-                        new Reply.Array(
-                            visible(found.keys(), permissions)
-                                .limit(count)
-                                .map(HotKeysCommand::reply)
-                                .toList()))));
+    return ReportPlans.<HotKeysView.HotKeys>of(
+        view::hotKeys,
+        found ->
+            new Reply.Array(
+                visible(found.keys(), permissions)
+                    .limit(count)
+                    .map(HotKeysCommand::reply)
+                    .toList()));
   }
 
   private static long count(Call call) throws ReplyException {

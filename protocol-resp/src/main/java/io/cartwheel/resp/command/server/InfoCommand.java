@@ -4,6 +4,7 @@ import static io.cartwheel.resp.command.CommandSpec.command;
 
 import io.cartwheel.cluster.handoff.HintsView;
 import io.cartwheel.cluster.request.Coordinator;
+import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.KeyCount;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionSet;
@@ -11,6 +12,7 @@ import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.plan.Plan;
+import io.cartwheel.resp.command.plan.ReportPlans;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -19,6 +21,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.stream.Collectors;
 
 /** INFO: sections of {@code name:value} lines, Redis's and ours. */
@@ -79,15 +82,13 @@ final class InfoCommand {
     }
     Coordinator coordinator = call.services().coordinator();
     PartitionSet scope = call.services().scope();
-    return new Plan.Task(
-        done ->
-            coordinator.countKeys(
-                scope,
-                keys -> {
-                  boolean isKnown = keys.failure() == null;
-                  done.accept(
-                      render(call, wanted, isKnown ? Optional.of(keys.value()) : Optional.empty()));
-                }));
+    return ReportPlans.<Result<List<KeyCount>>>of(
+        to -> coordinator.countKeys(scope, to),
+        keys ->
+            render(
+                call,
+                wanted,
+                keys.failure() == null ? Optional.of(keys.value()) : Optional.empty()));
   }
 
   /**
@@ -95,8 +96,9 @@ final class InfoCommand {
    * only by itself.
    */
   private static Plan hints(HintsView hints) {
-    return new Plan.Task(
-        done -> hints.held(all -> done.accept(hintsSection(all, hints.isPaused()))));
+    return ReportPlans.of(
+        hints::held,
+        (SortedMap<NodeName, HintsView.Held> all) -> hintsSection(all, hints.isPaused()));
   }
 
   private static Reply hintsSection(Map<NodeName, HintsView.Held> all, boolean isPaused) {

@@ -152,8 +152,17 @@ public final class Reclaimer {
     boolean isForRequest = isRequested;
     onIo(
         // A flush that finds the disk full needs the compaction all the more.
-        () -> new Check(tryFlush(), engine.diskUsage()),
+        () -> new Check(tryFlush(), measure()),
         check -> onChecked(check, isForRequest, nowMillis() - begun));
+  }
+
+  /** An estimate that fails, however it does, must not stop the node. */
+  private DiskUsage measure() {
+    try {
+      return engine.diskUsage();
+    } catch (RuntimeException e) {
+      throw new StorageException("the disk usage is unknown: " + e.getMessage(), e);
+    }
   }
 
   private boolean tryFlush() {
@@ -219,7 +228,7 @@ public final class Reclaimer {
               // On a low disk, what clients wait for is the space.
               loop.schedule(space.isLow() ? 0 : nowMillis() - begun, () -> step(compaction));
             } else {
-              onIo(engine::diskUsage, this::end);
+              onIo(Reclaimer.this::measure, this::end);
             }
           });
     }
