@@ -8,6 +8,20 @@ die() { # code, message
   exit "$1"
 }
 
+# Native code formats numbers and translates the system's errors by the locale, and so do the tools that these scripts run.
+# Only a legacy encoding is kept, because the JVM decodes arguments and file names with it. ASCII would lose every accent.
+use_neutral_locale() {
+  local ctype="${LC_ALL:-${LC_CTYPE:-${LANG:-}}}" encoding
+  encoding="$(locale charmap 2>/dev/null)" || true
+  unset LANGUAGE "${!LC_@}"
+  if [[ $encoding = ANSI_X3.4-1968 || $encoding = "$(env LC_ALL=C.UTF-8 locale charmap 2>/dev/null)" ]]; then
+    export LC_ALL=C.UTF-8
+  else
+    export LANG=C LC_CTYPE="$ctype"
+  fi
+}
+use_neutral_locale
+
 major_in() { # what a java says of its version
   if [[ $1 =~ version\ \"([0-9]+) ]]; then echo "${BASH_REMATCH[1]}"; fi
 }
@@ -77,11 +91,6 @@ choose_collector() {
   fi
 }
 
-# The JVM decodes arguments, variables and file names by the locale; without one it replaces every accent.
-use_utf8() {
-  [ "$(locale charmap 2>/dev/null)" != ANSI_X3.4-1968 ] || export LC_ALL=C.UTF-8
-}
-
 # Where the kernel has them turned off, a JVM that asks for them prints a warning into the command's output.
 has_large_pages() { grep -Eqs '\[(always|madvise)]' /sys/kernel/mm/transparent_hugepage/enabled; }
 
@@ -135,7 +144,6 @@ launch() { # path of the launcher, directory for the class archive, default dire
   local launcher="$1" cache="$2" local_dir="$3" collector=(-XX:+UseSerialGC) user_flags
   shift 3
   set_java_flags
-  use_utf8
   use_class_archive "$cache" "${1:-}"
   read -r -d '' -a user_flags <<<"${CARTWHEEL_JAVA_OPTS:-}"
   if [ "${1:-}" = server ]; then

@@ -71,9 +71,10 @@ install_common_packages() {
   has shellcheck || missing+=(shellcheck)
   has npm || missing+=(npm)
   has git || missing+=(git)
-  # Without these the tests of wrong clocks and of redis-py are skipped.
+  # Without these the tests of wrong clocks, of other locales and of redis-py are skipped.
   if can_apt; then
     compgen -G '/usr/lib/*/faketime/libfaketimeMT.so.1' >/dev/null || missing+=(faketime)
+    [ -f /usr/share/i18n/locales/tr_TR ] || missing+=(locales)
     /usr/bin/python3 -c 'import redis' 2>/dev/null || missing+=(python3-redis)
   fi
   [ ${#missing[@]} = 0 ] || apt_install "tools for the tests are" "${missing[@]}"

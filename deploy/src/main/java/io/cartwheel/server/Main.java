@@ -20,6 +20,7 @@ public final class Main {
   private Main() {}
 
   public static void main(String[] args) throws Exception {
+    NeutralLocale.install();
     NameCache.keepShort();
     int code =
         new Cli(

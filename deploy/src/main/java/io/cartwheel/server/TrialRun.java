@@ -37,6 +37,7 @@ final class TrialRun {
   private TrialRun() {}
 
   public static void main(String[] args) throws Exception {
+    NeutralLocale.install();
     // A node's start begins with its command line.
     new Cli(
             TrialRun.class,

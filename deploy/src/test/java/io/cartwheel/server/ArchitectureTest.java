@@ -1,5 +1,7 @@
 package io.cartwheel.server;
 
+import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -57,6 +59,34 @@ class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .resideInAPackage("org.rocksdb..")
+        .check(HOUSE);
+  }
+
+  @Test
+  void everyEntryPointSetsTheLocaleAndTheTimeZone() {
+    classes()
+        .that()
+        .containAnyMethodsThat(
+            describe(
+                "are main", method -> method.getFullName().endsWith(".main([Ljava.lang.String;)")))
+        .should()
+        .callMethod(NeutralLocale.class, "install")
+        .check(HOUSE);
+  }
+
+  @Test
+  void nobodyElseTouchesTheDefaultLocaleOrTimeZone() {
+    noClasses()
+        .that()
+        .doNotBelongToAnyOf(NeutralLocale.class)
+        .should()
+        .callMethodWhere(
+            describe(
+                "it gets or sets a default",
+                call ->
+                    call.getTarget()
+                        .getFullName()
+                        .matches("java\\.(util|time)\\.\\w+\\.(get|set|system)Default.*")))
         .check(HOUSE);
   }
 

@@ -139,6 +139,22 @@ class LauncherScriptTest {
     assertTrue(launch("server", Map.of()).lines.contains("LC_ALL=C.UTF-8"));
   }
 
+  @ParameterizedTest
+  @CsvSource({"UTF-8, C.UTF-8 C.UTF-8 C.UTF-8", "ISO-8859-9, tr_TR C C"})
+  void ofTheUsersLocale_onlyTheEncodingIsKept(String encoding, String expected) throws Exception {
+    program("locale", "[ \"$LC_ALL\" = C.UTF-8 ] && echo UTF-8 || echo " + encoding);
+    program(
+        "java",
+        """
+        echo 'version "17"'
+        echo ${LC_ALL:-$LC_CTYPE} ${LC_ALL:-${LC_NUMERIC:-$LANG}} ${LANGUAGE:-${LC_ALL:-$LANG}}
+        """);
+
+    Ended ended = launch("ring", Map.of("LANG", "tr_TR", "LC_NUMERIC", "de_DE", "LANGUAGE", "ja"));
+
+    assertTrue(ended.lines.contains(expected), ended.toString());
+  }
+
   @Test
   void changedSourcesThatCannotBeBuilt_doNotRunTheOldBuild() throws Exception {
     Files.setLastModifiedTime(stamp, FileTime.fromMillis(0));

@@ -4,6 +4,8 @@ import io.cartwheel.storage.KeyRange;
 import io.cartwheel.storage.Table;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -25,6 +27,14 @@ record TableFile(Path path, Table table, int family, int level, long sizeBytes, 
 
   private static final long CHECK_CACHE_BYTES = 1 << 20;
 
+  /** Leaves out the two errors with which the kernel refuses a read before it asks the disk. */
+  private static final Pattern FAILED_READ =
+      Pattern.compile("While pread .*\\.sst: (?!Invalid argument|Cannot allocate memory)");
+
+  /** A failed call that needs an existing table file; the group is its path. */
+  private static final Pattern FAILED_ACCESS =
+      Pattern.compile("(?:random read|reading|for size|link file to .*?\\.sst): (.*?\\d\\.sst): ");
+
   /** What a check of all its blocks finds. */
   enum Health {
     /** Every checksum is right. */
@@ -35,15 +45,19 @@ record TableFile(Path path, Table table, int family, int level, long sizeBytes, 
     UNREADABLE
   }
 
-  /** Whether an error tells of a bad or missing file, rather than of a full disk or a limit. */
+  /**
+   * Whether an error tells of a bad or missing file, rather than of a full disk or a limit. Goes by
+   * the call that has failed, because systems report a bad sector with several error numbers.
+   */
   static boolean isDamage(RocksDBException e) {
     Status.Code code = e.getStatus() == null ? null : e.getStatus().getCode();
+    if (code != Status.Code.IOError) {
+      return code == Status.Code.Corruption;
+    }
     String text = String.valueOf(e.getMessage());
-    return code == Status.Code.Corruption
-        || (code == Status.Code.IOError
-            && text.contains(SUFFIX)
-            && (text.contains("No such file")
-                || (text.contains("pread") && text.contains("Input/output error"))));
+    Matcher access = FAILED_ACCESS.matcher(text);
+    return FAILED_READ.matcher(text).find()
+        || (access.find() && Files.notExists(Path.of(access.group(1))));
   }
 
   static long numberOf(Path file) {

@@ -53,7 +53,9 @@ final class WrittenBytes {
     compacted = Math.max(compacted, all - first);
   }
 
+  /** RocksDB formats these with the decimal separator of the process's locale. */
   private static long bytes(Map<String, String> statistics, String name) {
-    return (long) (Double.parseDouble(statistics.getOrDefault(name, "0")) * GIB);
+    String gibibytes = statistics.getOrDefault(name, "0").replaceFirst("\\D+", ".");
+    return (long) (Double.parseDouble(gibibytes) * GIB);
   }
 }

@@ -24,6 +24,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
 
 class FileChecksTest {
   private static final Table ROWS = new Table("rows");
@@ -83,6 +87,26 @@ class FileChecksTest {
         }
       }
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "While pread offset 0 len 9, 7.sst, Input/output error, true",
+    "While pread offset 0 len 9, 7.sst, Eingabe-/Ausgabefehler, true",
+    "While pread offset 0 len 9, 7.sst, No data available, true",
+    "While pread offset 0 len 9, 7.sst, Cannot allocate memory, false",
+    "While open a file for random read, 8.sst, Datei oder Verzeichnis nicht gefunden, true",
+    "While open a file for random read, 7.sst, Too many open files, false",
+    "While open a file for appending, 8.sst, No space left on device, false"
+  })
+  void damage_isToldByTheFailedCall(String call, String file, String error, boolean isDamage)
+      throws IOException {
+    Files.createFile(directory.resolve("7.sst"));
+    String text = call + ": " + directory.resolve(file) + ": " + error;
+
+    assertEquals(
+        isDamage,
+        TableFile.isDamage(new RocksDBException(new Status(Status.Code.IOError, null, text))));
   }
 
   private Path tableFile() throws IOException {
