@@ -3,7 +3,7 @@
 
 # In files, which all lanes append to. "classes" has a line for each test class: seconds, passed, failed, skipped, name.
 results="$(mktemp -d)"
-touch "$results"/{stages,classes}
+touch "$results"/{stages,classes,skips}
 
 run_stage() { # name, command...
   local started=$SECONDS outcome=ok
@@ -36,6 +36,7 @@ collect_reports() { # [one word to append to the names]
     return 1
   fi
   echo "$lines" >>"$results/classes"
+  list_skips ./*/target/"lane-$TEST_LANE-reports"/TEST-*.xml >>"$results/skips"
   awk '$3 > 0 { exit 1 }' <<<"$lines"
 }
 

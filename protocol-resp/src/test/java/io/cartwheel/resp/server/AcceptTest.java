@@ -22,7 +22,7 @@ class AcceptTest {
   @ParameterizedTest
   @EnumSource(Io.class)
   void crowdThatComesDuringOneTurn_isAcceptedInAFew(Io io) throws Exception {
-    Assumptions.assumeTrue(io.isAvailable());
+    Assumptions.assumeTrue(io.isAvailable(), io + " is not available");
     List<RawClient> clients = new ArrayList<>();
     try (TestServer server = new TestServer(io)) {
       server.config.maxClients = CLIENTS;
@@ -51,7 +51,7 @@ class AcceptTest {
   @ParameterizedTest
   @EnumSource(Io.class)
   void crowdBeyondMaxClients_waitsInTheBacklog_whileRefusalsAreUnderWay(Io io) throws Exception {
-    Assumptions.assumeTrue(io.isAvailable());
+    Assumptions.assumeTrue(io.isAvailable(), io + " is not available");
     List<RawClient> clients = new ArrayList<>();
     try (TestServer server = new TestServer(io)) {
       server.config.maxClients = 1;

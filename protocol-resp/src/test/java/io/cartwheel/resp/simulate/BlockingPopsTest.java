@@ -172,7 +172,8 @@ class BlockingPopsTest {
 
   @Test
   void nodeThatHasMissedAWrite_doesNotPassOverThatKey() {
-    Assumptions.assumeTrue(level == Consistency.LINEARIZABLE);
+    Assumptions.assumeTrue(
+        level == Consistency.LINEARIZABLE, "only linearizable keys promise this");
     ask(connect(0), "RPUSH", "d", "low");
     deafNode = "n2";
     ask(connect(0), "RPUSH", "a", "high");
