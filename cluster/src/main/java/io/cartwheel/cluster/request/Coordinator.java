@@ -104,13 +104,34 @@ public interface Coordinator {
    * @param past for {@link Write.Kind#CONTEXT}, else empty
    * @param w how many acknowledgements to wait for, 0 for the keyspace's w; the caller has checked
    *     1..N
+   * @param firstAttemptTime if it repeats an overwrite of a transaction in doubt, the {@link
+   *     Failure.NoQuorum#executedTime} of that transaction; otherwise 0
    */
   record WriteRequest<R>(
       List<? extends EntryId> entries,
       Write.Kind kind,
       Update<R> update,
       VersionVector past,
-      int w) {
+      int w,
+      long firstAttemptTime) {
+    /** A first attempt. */
+    public WriteRequest(
+        List<? extends EntryId> entries,
+        Write.Kind kind,
+        Update<R> update,
+        VersionVector past,
+        int w) {
+      this(entries, kind, update, past, w, 0);
+    }
+
+    public WriteRequest<R> asRetryOf(long hybridTime) {
+      return new WriteRequest<>(entries, kind, update, past, w, hybridTime);
+    }
+
+    public boolean isRetry() {
+      return firstAttemptTime != 0;
+    }
+
     /** Overwrites whatever the coordinator knows of the keys. */
     public static <R> WriteRequest<R> plain(List<Key> keys, Update<R> update, int w) {
       return new WriteRequest<>(keys, Write.Kind.PLAIN, update, VersionVector.EMPTY, w);

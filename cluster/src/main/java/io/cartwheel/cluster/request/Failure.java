@@ -6,9 +6,20 @@ public sealed interface Failure {
    * Too few replicas answered in time.
    *
    * @param waitedMillis from the request to this answer, by the machine's clock
+   * @param executedTime for a transaction in doubt, the hybrid time at which its body ended. Its
+   *     own values are no later, and any write that has seen them is later. Otherwise 0
    */
-  record NoQuorum(int answered, int needed, long waitedMillis, boolean mayTakeEffect)
-      implements Failure {}
+  record NoQuorum(
+      int answered, int needed, long waitedMillis, boolean mayTakeEffect, long executedTime)
+      implements Failure {
+    public NoQuorum(int answered, int needed, long waitedMillis, boolean mayTakeEffect) {
+      this(answered, needed, waitedMillis, mayTakeEffect, 0);
+    }
+
+    public NoQuorum executedAt(long hybridTime) {
+      return new NoQuorum(answered, needed, waitedMillis, mayTakeEffect, hybridTime);
+    }
+  }
 
   /** This node or the coordinator has too much to do; nothing was executed. */
   record Busy(String reason) implements Failure {}

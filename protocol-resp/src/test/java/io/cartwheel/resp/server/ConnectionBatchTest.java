@@ -135,7 +135,7 @@ class ConnectionBatchTest {
 
   @Test
   void batchInDoubt_repeatsOnlyReadsThatNoLaterWriteCanChange() throws IOException {
-    server.faults.fail("n", new Failure.NoQuorum(1, 2, 1_000, true), 1);
+    server.faults.fail("n", new Failure.NoQuorum(1, 2, 1_000, true).executedAt(1), 1);
     send(chainAnd("EXISTS other", "EXISTS k", "INCR k", "EXISTS k", "PUBLISH news x"));
 
     List<String> replies = replies(13);
@@ -152,7 +152,7 @@ class ConnectionBatchTest {
 
   @Test
   void batchInDoubt_repeatsOverwrites_unlessThatCouldUndoALaterWrite() throws IOException {
-    server.faults.fail("n", new Failure.NoQuorum(1, 2, 1_000, true), 1);
+    server.faults.fail("n", new Failure.NoQuorum(1, 2, 1_000, true).executedAt(1), 1);
     String script = "EVAL return(redis.call('incr',KEYS[1])) 1 d";
     send(chainAnd("SET a 1", "HSET b f 1", "SET c 1", "INCR c", "SET d 1", script, "SET a 2"));
 
@@ -167,7 +167,7 @@ class ConnectionBatchTest {
 
   @Test
   void repeatedOverwriteThatFails_isStillInDoubt() throws IOException {
-    server.faults.fail("n", new Failure.NoQuorum(1, 2, 1_000, true), 1);
+    server.faults.fail("n", new Failure.NoQuorum(1, 2, 1_000, true).executedAt(1), 1);
     client.ask("SET", "text", "v");
     send(chainAnd("HSET text f 1"));
 

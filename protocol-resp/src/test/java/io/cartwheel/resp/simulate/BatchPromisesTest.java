@@ -12,12 +12,15 @@ import io.cartwheel.cluster.ring.Ownership;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a cluster promises a command holds also if that runs in a batch of its connection. */
 class BatchPromisesTest {
@@ -139,6 +142,75 @@ class BatchPromisesTest {
 
     awaitAll(calls);
     calls.forEach(call -> assertFalse(call.isAcknowledged(), call::toString));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "SET {k} queued, SET, GET",
+    "MSET {k} queued {k}2 v, SET, GET",
+    "DEL {k}, SET, GET",
+    "DEL {k} {k}2, SADD, SMEMBERS"
+  })
+  void retry_sparesWhatAnotherClientHasWrittenSince(String command, String put, String get) {
+    simulation.query(put, "{k}", "old");
+    Call overwrite = new Call(List.of(command.split(" ")));
+    List<Call> calls = commitUnconfirmed(overwrite);
+    assertFalse(atOtherNode(get, "{k}").texts().contains("old"));
+    assertTrue(atOtherNode(put, "{k}", "done").isAcknowledged());
+
+    awaitRetries(calls);
+
+    assertTrue(overwrite.isAcknowledged(), overwrite::toString);
+    Call read = simulation.query(get, "{k}");
+    assertTrue(read.texts().contains("done"), read::toString);
+  }
+
+  @Test
+  void retry_leavesNoSiblingOfItsOwnBatch() {
+    awaitRetries(
+        commitUnconfirmed(
+            new Call("SET", "{k}", 1),
+            new Call("SET", "{k}", 2),
+            new Call("SADD", "{k}s", 1),
+            new Call("DEL", "{k}s")));
+
+    assertEquals(List.of("2"), simulation.query("GET", "{k}").texts());
+    assertEquals(List.of(), simulation.query("SMEMBERS", "{k}s").texts());
+  }
+
+  /** Sends a batch to the first node, which loses its links once the commit record has left. */
+  private List<Call> commitUnconfirmed(Call... last) {
+    String executor = simulation.nodes.get(0).address;
+    AtomicBoolean isCut = new AtomicBoolean();
+    List<Call> calls = TakeoverWorkload.inBatch("{k}", last);
+    calls.forEach(call -> call.orError("NOQUORUM"));
+    simulation.network.setWeather(
+        (from, to, message, drawnNanos) -> {
+          boolean isRecord = FaultInjector.isOfStep(message, "StoreRecord");
+          isCut.compareAndSet(false, isRecord);
+          boolean isLost =
+              isCut.get()
+                  && !isRecord
+                  && calls.get(0).reply == null
+                  && (from.equals(executor) || to.equals(executor));
+          return new VirtualNetwork.Passage(isLost ? List.of() : List.of(drawnNanos), false);
+        });
+    send(0, calls.size(), calls::get);
+    simulation.await("commit record", isCut::get);
+    return calls;
+  }
+
+  /** The links return with the batch's first reply. */
+  private void awaitRetries(List<Call> calls) {
+    assertEquals(Call.Outcome.PENDING, calls.get(0).outcome);
+    awaitAll(calls);
+    assertTrue(calls.get(0).isUnknown(), calls::toString);
+    simulation.awaitConvergence();
+  }
+
+  private Call atOtherNode(Object... words) {
+    return simulation.query(
+        new Connection(simulation, simulation.nodes.get(1)), List.of(new Call(words)));
   }
 
   @Test

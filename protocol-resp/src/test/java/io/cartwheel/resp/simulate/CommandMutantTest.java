@@ -89,6 +89,12 @@ class CommandMutantTest {
     run("handover", Consistency.TRANSACTIONAL);
   }
 
+  @Test
+  @Tag("long")
+  void takeover_passesWithPartitions() throws IOException {
+    run("takeover");
+  }
+
   private void run(String workload) throws IOException {
     run(workload, Consistency.EVENTUAL);
   }

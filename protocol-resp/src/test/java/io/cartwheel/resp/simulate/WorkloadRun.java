@@ -31,6 +31,7 @@ final class WorkloadRun {
               Map.entry("pipeline", PipelineWorkload::new),
               Map.entry("handover", HandoverWorkload::new),
               Map.entry("overwrite", OverwriteWorkload::new),
+              Map.entry("takeover", TakeoverWorkload::new),
               Map.entry("watch", WatchWorkload::new)));
 
   private static final long FAULTY_MILLIS = 5_000;

@@ -57,6 +57,11 @@ public final class Attempts {
     return mayHaveExecuted || state != State.READY;
   }
 
+  /** An attempt that was made before this request, in a transaction, may have executed. */
+  public void onEarlierAttempt() {
+    mayHaveExecuted = true;
+  }
+
   void onSent() {
     require(State.READY);
     state = State.UNDER_WAY;

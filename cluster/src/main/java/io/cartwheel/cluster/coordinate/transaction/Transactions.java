@@ -64,6 +64,10 @@ public final class Transactions implements TransactionRoute {
       new Failure.Unsupported(
           "CONTEXT needs a keyspace with consistency eventual; use WATCH or SET IFEQ instead");
 
+  /** A transaction would overwrite what others have written since the first attempt. */
+  private static final Failure NO_RETRIES =
+      new Failure.Unsupported("a write in doubt cannot be repeated as a transaction");
+
   private final List<TransactionShard> shards = new ArrayList<>();
   private final List<ShardService> gates = new ArrayList<>();
   private final AtomicInteger overdueRecords = new AtomicInteger();
@@ -229,6 +233,8 @@ public final class Transactions implements TransactionRoute {
     }
     if (request.kind() == Write.Kind.CONTEXT) {
       done.accept(new Result<>(null, NO_TOKENS));
+    } else if (request.isRetry()) {
+      done.accept(new Result<>(null, NO_RETRIES));
     } else {
       new SingleUpdate<>(keys, request.update(), false).submit(scheduler, request.w(), done);
     }

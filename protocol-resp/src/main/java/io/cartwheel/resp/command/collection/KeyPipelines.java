@@ -69,6 +69,7 @@ public final class KeyPipelines {
       return first instanceof Plan.Write write
               && write.past() == null
               && write.w() == 0
+              && !write.isRetry()
               && write.update().isBatchable()
           ? write
           : null;

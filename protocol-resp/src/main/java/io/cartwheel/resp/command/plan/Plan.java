@@ -18,6 +18,7 @@ import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,10 +26,19 @@ import org.jspecify.annotations.Nullable;
  * carries it out. So a plan can be kept, carried out again, or become part of a larger one.
  */
 public sealed interface Plan {
+  /** The same plan with each of its writes changed. Tasks and scripts make their own requests. */
+  default Plan mapWrites(UnaryOperator<Write> change) {
+    return this;
+  }
 
   /** A plan that is one request to the cluster. It may be a part of {@link Each}. */
   sealed interface Single extends Plan {
     List<Key> keys();
+
+    @Override
+    default Single mapWrites(UnaryOperator<Write> change) {
+      return this;
+    }
   }
 
   /**
@@ -80,12 +90,40 @@ public sealed interface Plan {
    * @param past what the writer has seen, if it said so with a token: just that is overwritten.
    *     Null if the update overwrites what the keys' coordinator knows, or is computed from it
    * @param w how many replicas must have stored it; 0 for the keyspace's setting
+   * @param firstAttemptTime as in the cluster's {@code WriteRequest}; 0 unless it is a retry
    */
-  record Write(List<Key> keys, CommandUpdate update, @Nullable VersionVector past, int w)
+  record Write(
+      List<Key> keys,
+      CommandUpdate update,
+      @Nullable VersionVector past,
+      int w,
+      long firstAttemptTime)
       implements Single {
+    /** A first attempt. */
+    public Write(List<Key> keys, CommandUpdate update, @Nullable VersionVector past, int w) {
+      this(keys, update, past, w, 0);
+    }
+
     /** Waits for as many replicas as the keyspace says. */
     public Write(Key key, CommandUpdate update) {
       this(List.of(key), update, null, 0);
+    }
+
+    public Write with(CommandUpdate other) {
+      return new Write(keys, other, past, w, firstAttemptTime);
+    }
+
+    public Write asRetryOf(long hybridTime) {
+      return new Write(keys, update, past, w, hybridTime);
+    }
+
+    public boolean isRetry() {
+      return firstAttemptTime != 0;
+    }
+
+    @Override
+    public Write mapWrites(UnaryOperator<Write> change) {
+      return change.apply(this);
     }
 
     /** Of several writes to one key only the last is left, in the place of the first. */
@@ -111,6 +149,16 @@ public sealed interface Plan {
   record Each(List<? extends Single> parts, Join join, String participle) implements Plan {
     /** No more parts are under way at once: they would only wait in the queues of the peers. */
     public static final int AT_ONCE = 64;
+
+    @Override
+    public Each mapWrites(UnaryOperator<Write> change) {
+      return new Each(
+          parts.stream().map(part -> part.mapWrites(change)).toList(), join, participle);
+    }
+
+    boolean isRetry() {
+      return parts.get(0) instanceof Write write && write.isRetry();
+    }
 
     /** Whether it only notes versions, as WATCH does, and shows the client nothing of the keys. */
     boolean isWatch() {
@@ -187,6 +235,17 @@ public sealed interface Plan {
     /** For a first step that does it all in a transaction. */
     public Steps(Single first, Sequel sequel) {
       this(first, sequel, first);
+    }
+
+    @Override
+    public Steps mapWrites(UnaryOperator<Write> change) {
+      return new Steps(
+          first.mapWrites(change),
+          result -> {
+            Plan next = sequel.after(result);
+            return next == null ? null : next.mapWrites(change);
+          },
+          atOnce.mapWrites(change));
     }
   }
 

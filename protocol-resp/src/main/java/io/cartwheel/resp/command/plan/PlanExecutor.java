@@ -127,7 +127,9 @@ public final class PlanExecutor {
   private void runEach(Plan.Each each, Recipient to) {
     if (each.parts().size() == 1 && each.join() != Join.ARRAY) {
       runSingle(each.parts().get(0), to);
-    } else if (!each.isWatch() && areAtomic(each.parts(), part -> part.keys().get(0))) {
+    } else if (!each.isWatch()
+        && areAtomic(each.parts(), part -> part.keys().get(0))
+        && !each.isRetry()) {
       runAtomically(each.parts(), each::join, to);
     } else {
       new JoinedReplies(this::runSingle, each, to).run();
@@ -227,12 +229,23 @@ public final class PlanExecutor {
   public void send(Plan.Write write, Consumer<Result<UpdateResult>> done) {
     if (observer != null && write.update().isQuery()) {
       VersionedQuery.send(coordinator, write.keys(), write.update(), observer, done);
+    } else if (write.isRetry() && isOverwrite(write.update().access())) {
+      WriteRequest<UpdateResult> request =
+          write.update().access() == CommandUpdate.Access.OVERWRITE
+              ? WriteRequest.plain(write.keys(), write.update(), write.w())
+              : WriteRequest.elementOverwrite(write.keys(), write.update(), write.w());
+      coordinator.write(request.asRetryOf(write.firstAttemptTime()), done);
     } else if (write.past() == null) {
       write.update().send(coordinator, write.keys(), write.w(), done);
     } else {
       coordinator.write(
           WriteRequest.context(write.keys(), write.update(), write.past(), write.w()), done);
     }
+  }
+
+  private static boolean isOverwrite(CommandUpdate.Access access) {
+    return access == CommandUpdate.Access.OVERWRITE
+        || access == CommandUpdate.Access.ELEMENT_OVERWRITE;
   }
 
   /** Notes a result for WAIT, and for the counts of hits and misses. */

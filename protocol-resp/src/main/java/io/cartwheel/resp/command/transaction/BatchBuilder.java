@@ -261,6 +261,12 @@ public final class BatchBuilder extends TransactionBuilder {
                           || access == CommandUpdate.Access.ELEMENT_OVERWRITE);
     }
 
+    /** Whether it overwrites whole keys, as SET and DEL do. */
+    public boolean replacesKeys() {
+      return steps.stream()
+          .anyMatch(step -> step.update().access() == CommandUpdate.Access.OVERWRITE);
+    }
+
     /** After the commit: whether all its steps have been executed. */
     public boolean isDone() {
       return from + steps.size() <= results().size() - (wasInterrupted() ? 1 : 0);

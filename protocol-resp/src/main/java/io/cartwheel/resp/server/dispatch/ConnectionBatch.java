@@ -13,8 +13,6 @@ import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.server.flow.SessionScheduler;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -237,7 +235,7 @@ final class ConnectionBatch {
   private void onFailed(UpdateResult outcome) {
     Failure failure = outcome instanceof UpdateResult.Failed failed ? failed.failure() : null;
     if (failure instanceof Failure.NoQuorum none && none.mayTakeEffect()) {
-      onInDoubt(none);
+      BatchInDoubt.resolve(none, members, parts, builder.hasUsedUndeclaredKeys());
     } else if (concernsAll(failure)) {
       members.forEach(member -> member.call().verdict = outcome.reply());
     }
@@ -265,51 +263,6 @@ final class ConnectionBatch {
 
   private static Set<Integer> slotsOf(BatchMember member) {
     return member.call().keys().stream().map(Key::slot).collect(Collectors.toSet());
-  }
-
-  /**
-   * Repeats the commands that would be retried if they had been sent alone. An overwrite must not
-   * undo a later write that is not repeated, and a read must not see any later write.
-   */
-  private void onInDoubt(Failure.NoQuorum none) {
-    Failure ofRead =
-        new Failure.NoQuorum(none.answered(), none.needed(), none.waitedMillis(), false);
-    WrittenKeys later = new WrittenKeys();
-    WrittenKeys laterInDoubt = new WrittenKeys();
-    for (int i = members.size() - 1; i >= 0; i--) {
-      PendingCall call = members.get(i).call();
-      BatchBuilder.Part part = parts.get(i);
-      boolean mayUseAnyKey = call.order() == Order.SCRIPT && builder.hasUsedUndeclaredKeys();
-      if (part.mayWrite()) {
-        // The higher levels execute even an overwrite at most once.
-        if (part.onlyOverwrites()
-            && !call.precedence.isOrdered()
-            && !laterInDoubt.mayInclude(call.keys(), false)) {
-          call.doubt = Failures.reply(none);
-        } else {
-          call.verdict = Failures.reply(none);
-          laterInDoubt.add(call.keys(), mayUseAnyKey);
-        }
-        later.add(call.keys(), mayUseAnyKey);
-      } else if (part.hasSteps() && later.mayInclude(call.keys(), mayUseAnyKey)) {
-        call.verdict = Failures.reply(ofRead);
-      }
-    }
-  }
-
-  /** The keys of some writes. Those of a script may be any. */
-  private static final class WrittenKeys {
-    private final Set<Key> known = new HashSet<>();
-    private boolean hasUnknown;
-
-    void add(List<Key> keys, boolean andUnknown) {
-      known.addAll(keys);
-      hasUnknown |= andUnknown;
-    }
-
-    boolean mayInclude(List<Key> keys, boolean orUnknown) {
-      return hasUnknown || (orUnknown ? !known.isEmpty() : !Collections.disjoint(known, keys));
-    }
   }
 
   private void leaveWindow() {

@@ -105,8 +105,8 @@ public final class PendingCall extends Ticket
   /** The error that it got in a batch, and is answered with when its turn comes; else null. */
   @Nullable Reply verdict;
 
-  /** Replaces any error of a command that is repeated after its batch ended in doubt; else null. */
-  @Nullable Reply doubt;
+  /** Null unless it is repeated because its batch has ended in doubt. */
+  @Nullable BatchRetry retry;
 
   /** A plan that was made for a batch, and that {@link #plan} returns instead of a new one. */
   private @Nullable Plan prepared;
@@ -283,6 +283,8 @@ public final class PendingCall extends Ticket
       return item;
     } else if (verdict != null) {
       return Plan.answering(verdict);
+    } else if (retry != null) {
+      return retry.nextPlan();
     } else if (prepared != null) {
       return prepared;
     }
@@ -293,6 +295,7 @@ public final class PendingCall extends Ticket
     }
     auditSequence = Authorization.audit(this, spec());
     Plan plan = spec().plan(this);
+
     Tracker tracker = client().tracker();
     return tracker.isNoLoop() ? TrackedCalls.signed(plan, tracker) : plan;
   }

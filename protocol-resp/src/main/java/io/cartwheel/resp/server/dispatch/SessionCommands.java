@@ -365,7 +365,7 @@ public final class SessionCommands implements ConnectionBatch.Host {
 
   /** A command has been answered. */
   void onReply(PendingCall call, Reply reply) {
-    take(call, reply instanceof Reply.Error && call.doubt != null ? call.doubt : reply);
+    take(call, call.retry == null ? reply : call.retry.onReply(reply));
     if (client.isSubscribed() && call.spec().order() == Order.BLOCK) {
       // A SUBSCRIBE in a transaction takes effect after the commit, long after its check.
       connection.review();

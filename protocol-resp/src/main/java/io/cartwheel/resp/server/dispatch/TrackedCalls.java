@@ -51,25 +51,6 @@ final class TrackedCalls {
 
   /** The same plan, whose writes are known as this connection's. From any thread. */
   static Plan signed(Plan plan, Tracker tracker) {
-    if (plan instanceof Plan.Write write) {
-      return new Plan.Write(
-          write.keys(), new NoLoopUpdate(write.update(), tracker), write.past(), write.w());
-    }
-    if (plan instanceof Plan.Steps steps) {
-      return new Plan.Steps(
-          (Plan.Single) signed(steps.first(), tracker),
-          result -> {
-            Plan next = steps.sequel().after(result);
-            return next == null ? null : signed(next, tracker);
-          },
-          (Plan.Single) signed(steps.atOnce(), tracker));
-    }
-    if (plan instanceof Plan.Each each) {
-      return new Plan.Each(
-          each.parts().stream().map(part -> (Plan.Single) signed(part, tracker)).toList(),
-          each.join(),
-          each.participle());
-    }
-    return plan;
+    return plan.mapWrites(write -> write.with(new NoLoopUpdate(write.update(), tracker)));
   }
 }

@@ -22,6 +22,7 @@ final class Member<R> {
   // The outcome of its last run.
   private @Nullable R result;
   private boolean hasChanges;
+  private long executedTime;
 
   private boolean isAnswered;
   private boolean readsAhead = true;
@@ -50,7 +51,8 @@ final class Member<R> {
     return id;
   }
 
-  void onRun(R outcome, boolean withChanges) {
+  void onRun(R outcome, boolean withChanges, long hybridTime) {
+    executedTime = hybridTime;
     result = outcome;
     hasChanges = withChanges;
   }
@@ -80,7 +82,11 @@ final class Member<R> {
   }
 
   void fail(RequestShard shard, Failure failure) {
-    answer(shard, new Result<>(null, failure));
+    Failure told =
+        failure instanceof Failure.NoQuorum none && none.mayTakeEffect()
+            ? none.executedAt(executedTime)
+            : failure;
+    answer(shard, new Result<>(null, told));
   }
 
   private void answer(RequestShard shard, Result<R> answer) {

@@ -187,7 +187,7 @@ final class Run<R> implements TransactionRun<R> {
 
   @Override
   public void commit(R result) {
-    end(true, () -> member.onRun(result, hasChanges()));
+    end(true, () -> member.onRun(result, hasChanges(), executor.shard().hybrid().now()));
   }
 
   @Override
@@ -203,7 +203,7 @@ final class Run<R> implements TransactionRun<R> {
         false,
         () -> {
           if (counts) {
-            member.onRun(result, false);
+            member.onRun(result, false, 0);
             member.succeed(executor.shard(), Result.NOT_WRITTEN);
           }
         });

@@ -72,7 +72,9 @@ final class CollectionExecutor extends CollectionOperation<PendingWrite> {
     if (write.isLate(shard.time().exactMachineNanos(), now)) {
       return AttemptResult.refused(Outcome.LATE);
     }
-    if (!write.write().kind().isRepeatable() && isExecutedAlready(write, drafts)) {
+    if (write.write().kind().isRepeatable()
+        ? wouldEraseLaterWrite(write.write(), drafts)
+        : isExecutedAlready(write, drafts)) {
       return AttemptResult.of(
           Outcome.NO_QUORUM, 0, operation.keys().get(0).policy().write(write.write().w()).size());
     }
@@ -100,6 +102,19 @@ final class CollectionExecutor extends CollectionOperation<PendingWrite> {
       write.publishAtEnd(shard.events(), execution.isAbandoned() ? null : workingSet.events());
     }
     return refusal;
+  }
+
+  /** A draft overwrites the whole key, so it cannot spare what came after a first attempt. */
+  private static boolean wouldEraseLaterWrite(Write write, List<Draft> drafts) {
+    return write.retry()
+        && write.kind() == Write.Kind.PLAIN
+        && drafts.stream()
+            .flatMap(draft -> draft.original().liveAndHidden().stream())
+            .anyMatch(
+                value ->
+                    value.time() > write.firstSent()
+                        && !value.isOf(write.request())
+                        && !value.isOf(PartialDelete.idFor(write)));
   }
 
   private static boolean isExecutedAlready(PendingWrite write, List<Draft> drafts) {

@@ -23,13 +23,11 @@ record PartialDelete() implements Update<byte[]> {
 
   /** Deletes a part of the write's key, and then lets the write start again. */
   static void runBefore(PendingWrite write, OwnWrites pipeline, Runnable startAgain) {
-    // Under its own ID, the write would find itself executed already.
-    RequestId id =
-        new RequestId(~write.write().request().process(), write.write().request().sequence());
+
     pipeline.submitOwn(
         write.entries(),
         Write.Kind.ELEMENT_OVERWRITE,
-        id,
+        idFor(write.write()),
         Requester.local(
             new PartialDelete(),
             (how, progress) -> {
@@ -41,6 +39,11 @@ record PartialDelete() implements Update<byte[]> {
                 startAgain.run();
               }
             }));
+  }
+
+  /** Under its own ID, the write would find itself executed already. */
+  static RequestId idFor(Write write) {
+    return new RequestId(~write.request().process(), write.request().sequence());
   }
 
   @Override

@@ -194,7 +194,8 @@ final class WriteVersioner {
       if ((changes.deletesHidden(k) && known[k].hasSparedElements())
           || (known[k].elements().hasWritesAfter(completeTime(k))
               && changes.overwrites(k)
-              && !sparesStrings(write, k))) {
+              && !sparesStrings(write, k)
+              && !deletesOnlyCompleteWrites(write, k))) {
         return true;
       }
     }
@@ -207,6 +208,11 @@ final class WriteVersioner {
     return write.kind() == Kind.CONTEXT
         || known[k].siblings().stream()
             .anyMatch(one -> one.hasValue() && !one.isCollection() && !past.covers(one.dot()));
+  }
+
+  /** Whether it is a retry whose floor stops at its first attempt, before any write in transit. */
+  private boolean deletesOnlyCompleteWrites(Write write, int k) {
+    return write.firstSent() <= completeTime(k) && !pastOf(write, k).covers(known[k].context());
   }
 
   private long completeTime(int k) {

@@ -52,6 +52,9 @@ public final class ForwardOperation<R> extends UpdateCall<R> {
     this.pipeline = pipeline;
     this.request = request;
     this.id = id;
+    if (request.isRetry()) {
+      attempts.onEarlierAttempt();
+    }
   }
 
   @Override
@@ -131,7 +134,8 @@ public final class ForwardOperation<R> extends UpdateCall<R> {
     if (attempts.number() > 0) {
       shard.metrics().retries.inc();
     }
-    long firstSent = last == null ? now : last.firstSent();
+    long firstSent =
+        last != null ? last.firstSent() : request.isRetry() ? request.firstAttemptTime() : now;
     last =
         new Write(
             request.kind(), request.past(), request.w(), id, firstSent, due, attempts.isRetry());
