@@ -92,7 +92,7 @@ class CommandMutantTest {
   @Test
   @Tag("long")
   void takeover_passesWithPartitions() throws IOException {
-    run("takeover");
+    run("takeover", Consistency.EVENTUAL, Fault.ONE_WAY);
   }
 
   private void run(String workload) throws IOException {
@@ -100,8 +100,12 @@ class CommandMutantTest {
   }
 
   private void run(String workload, Consistency level) throws IOException {
+    run(workload, level, Fault.CUT);
+  }
+
+  private void run(String workload, Consistency level, Fault partition) throws IOException {
     for (int seed = 0; seed < SEEDS; seed++) {
-      Setup setup = new Setup(seed, Setup.N, 1, Set.of(Fault.CUT), true);
+      Setup setup = new Setup(seed, Setup.N, 1, Set.of(partition), true);
       WorkloadRun.run(
           setup, level, List.of(workload), Files.createTempDirectory(directory, "seed"), false);
     }

@@ -10,7 +10,7 @@ enum Fault {
   LATE,
   /** Two groups of nodes lose their connections. */
   CUT,
-  /** One direction of a link silently drops everything. */
+  /** One direction of a link silently drops everything, or all links to a node that commits. */
   ONE_WAY,
   /** One node at a time is killed, and restarted. */
   KILL,

@@ -54,6 +54,7 @@ final class FaultInjector {
   private final int percent;
 
   private boolean stopped;
+  private boolean awaitsCommit;
   private BiPredicate<String, Message> isOfLostStep = (to, message) -> false;
 
   FaultInjector(Simulation simulation, VirtualNetwork network) {
@@ -120,7 +121,7 @@ final class FaultInjector {
     return switch (fault) {
       case LOST, DOUBLED, LATE -> () -> {};
       case CUT -> cut(group);
-      case ONE_WAY -> mute(victim);
+      case ONE_WAY -> random.nextBoolean() ? mute(victim) : deafenNextCommitter();
       case KILL -> restart(operator.admitVictim(victim));
       case KILL_MANY -> kill(group);
       case PAUSE -> pause(victim);
@@ -250,6 +251,25 @@ final class FaultInjector {
     return this::repairLinks;
   }
 
+  /** A fault at a random time hardly ever falls between a commit record and its confirmations. */
+  private Runnable deafenNextCommitter() {
+    awaitsCommit = true;
+    return () -> {
+      awaitsCommit = false;
+      repairLinks();
+    };
+  }
+
+  private void deafenIfCommitting(String sender, Message message) {
+    if (awaitsCommit && isOfStep(message, "StoreRecord")) {
+      awaitsCommit = false;
+      simulation.log(() -> sender + " hears nobody");
+      nodes.stream()
+          .filter(peer -> !peer.address.equals(sender))
+          .forEach(peer -> network.mute(peer.address, sender));
+    }
+  }
+
   private void repairLinks() {
     network.heal();
     network.setWeather(this::passage);
@@ -274,6 +294,7 @@ final class FaultInjector {
   }
 
   private VirtualNetwork.Passage passage(String from, String to, Message message, long delayNanos) {
+    deafenIfCommitting(from, message);
     if (from.endsWith(SimulatedNode.SITE_PORT)) {
       long distanceNanos = (1 + simulation.setup.seed() % MAX_SITE_DELAY_MILLIS) * 1_000_000;
       return new VirtualNetwork.Passage(List.of(delayNanos + distanceNanos), false);
