@@ -92,6 +92,11 @@ public record CommandSpec(
      */
     ALONE,
     /**
+     * Like {@link #ALONE}, for an administrator's command. It can be in a transaction, and does not
+     * count against the concurrency limit.
+     */
+    ADMIN,
+    /**
      * Like {@link #ALL}, for a script: it may publish, and use keys that it has not declared. It
      * can be in a transaction.
      */
@@ -244,8 +249,8 @@ public record CommandSpec(
   }
 
   /**
-   * Collects the parts of a command. What is not given is empty; the order depends on whether there
-   * are keys.
+   * Collects the parts of a command. What is not given is empty; the order follows from the keys
+   * and the categories.
    */
   public static final class Builder {
     private static final List<String> CATEGORY_GROUPS =
@@ -393,8 +398,7 @@ public record CommandSpec(
      * @param handler null for a command that has only subcommands
      */
     public CommandSpec build(String summary, @Nullable Handler handler) {
-      Order chosen =
-          order != null ? order : firstKey > 0 || movableKeys != null ? Order.KEYS : Order.LOCAL;
+
       return new CommandSpec(
           name,
           arity,
@@ -408,12 +412,19 @@ public record CommandSpec(
           movableKeys,
           acrossDatabases,
           List.copyOf(keySpecs),
-          chosen,
+          order != null ? order : defaultOrder(),
           allCategories(),
           tips,
           new Docs(summary, since, group, complexity, arguments),
           handler,
           subcommands);
+    }
+
+    private Order defaultOrder() {
+      if (firstKey > 0 || movableKeys != null) {
+        return Order.KEYS;
+      }
+      return allCategories().contains("admin") ? Order.ADMIN : Order.LOCAL;
     }
 
     /** A SET reads its key only if it has options. */

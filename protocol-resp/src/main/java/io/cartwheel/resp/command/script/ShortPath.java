@@ -2,6 +2,7 @@ package io.cartwheel.resp.command.script;
 
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.tree.CacheMiss;
+import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
@@ -76,10 +77,13 @@ final class ShortPath implements ScriptKeys, Meter.Supervisor {
 
   @Override
   public int clusterVersion() {
-    if (keys.size() == 0) {
+    int version =
+        keys.size() == 0 ? 0 : keys.drafts().get(0).execution().coordinator().clusterVersion();
+    // A new coordinator may still be activating the version that the client's node has waited for.
+    if (version <= DataFormat.SUPPORTED.oldest()) {
       throw new Exceeded();
     }
-    return keys.drafts().get(0).execution().coordinator().clusterVersion();
+    return version;
   }
 
   @Override

@@ -56,6 +56,9 @@ public final class Transaction {
     /** Whether it works on all keys, as KEYS and FLUSHDB do. */
     boolean coversAllKeys();
 
+    /** Whether it depends on what the earlier commands have done to the node or the ring. */
+    boolean isAdministrative();
+
     boolean isWrite();
 
     /** What it wants done. */

@@ -29,6 +29,9 @@ final class Execution {
   private final Consumer<Reply> done;
   private final List<Reply> replies = new ArrayList<>();
 
+  /** Whether each command's ending waits for the one before it. */
+  private boolean isSequential;
+
   private Execution(Call exec, Transaction.Block block, Consumer<Reply> done) {
     this.exec = exec;
     this.sizeBytes = block.sizeBytes() + block.watched().sizeBytes();
@@ -63,7 +66,9 @@ final class Execution {
     List<Plan.Task> endings = new ArrayList<>(remaining.size());
     while (!remaining.isEmpty() && !isFlush(remaining.peek())) {
       Transaction.Command command = remaining.remove();
-      Plan.Task ending = add(command, transaction);
+      isSequential |= command.isAdministrative();
+      Plan.Task ending =
+          command.isAdministrative() ? plannedInTurn(command) : add(command, transaction);
       if (command.coversAllKeys() && !transaction.mayWrite()) {
         int index = earlyReads.size();
         earlyReads.add(ending);
@@ -95,9 +100,21 @@ final class Execution {
     return transaction.addCommand(plan, command.keys());
   }
 
+  /** The plan of RING COMMIT, for example, must see what a RING JOIN before it has done. */
+  private Plan.Task plannedInTurn(Transaction.Command command) {
+    return new Plan.Task(
+        done -> {
+          TransactionBuilder own = begin();
+          Plan.Task ending = add(command, own);
+          own.commit(() -> ending.begin().accept(done), done);
+        });
+  }
+
   private void onCommitted(TransactionBuilder transaction, List<Plan.Task> endings) {
     if (transaction.failedCondition() > 0) {
       done.accept(Reply.NULL_ARRAY);
+    } else if (isSequential) {
+      Replies.gatherInTurn(endings, exec.client()::run, ended -> onReplies(ended, this::flush));
     } else {
       Replies.gather(endings, ended -> onReplies(ended, this::flush));
     }

@@ -65,7 +65,7 @@ public final class CommandOrder {
     switch (ticket.order()) {
       case KEYS, BLOCK -> arriveOnKeys(ticket);
       case MESSAGE -> arriveMessage(ticket);
-      case ALL, ALONE, SCRIPT, WAITING -> arriveBarrier(ticket);
+      case ALL, ALONE, ADMIN, SCRIPT, WAITING -> arriveBarrier(ticket);
       case LOCAL -> {
         int left = unbegun;
         for (Ticket earlier = newest; earlier != null && left > 0; earlier = earlier.previous) {
@@ -169,7 +169,7 @@ public final class CommandOrder {
 
   /** Whether no further command is to be read for now. */
   boolean isHeld() {
-    return barrier != null && barrier.order() == Order.ALONE;
+    return barrier != null && (barrier.order() == Order.ALONE || barrier.order() == Order.ADMIN);
   }
 
   /** The next command that may begin; null if all have to wait. */

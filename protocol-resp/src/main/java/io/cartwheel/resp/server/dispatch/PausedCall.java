@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The command of one client that waits for the end of a {@link Pause}, for earlier commands that it
- * must not overtake, or for a script that other nodes may know, and with it everything that the
- * client has sent after it. On the session's loop.
+ * must not overtake, for the cluster version, or for a script that other nodes may know, and with
+ * it everything that the client has sent after it. On the session's loop.
  */
 public final class PausedCall {
   /**
@@ -44,7 +44,11 @@ public final class PausedCall {
     Order kind = next.spec().order();
     awaitsScript =
         (kind == Order.SCRIPT || kind == Order.LOCAL) && ScriptCommands.namesUncertainScript(next);
-    if (!isEarly && !awaitsScript && !isHeld(next) && !wouldOvertake(next)) {
+    if (!isEarly
+        && !awaitsScript
+        && !isHeld(next)
+        && !wouldOvertake(next)
+        && !VersionGate.holds(next)) {
       return false;
     }
     call = next;
@@ -91,7 +95,11 @@ public final class PausedCall {
   /** The command, if it need not wait any longer, else null. */
   @Nullable PendingCall release() {
     PendingCall next = call;
-    if (next == null || awaitsScript || isHeld(next) || wouldOvertake(next)) {
+    if (next == null
+        || awaitsScript
+        || isHeld(next)
+        || wouldOvertake(next)
+        || VersionGate.holds(next)) {
       return null;
     }
     drop();

@@ -355,6 +355,7 @@ public final class PendingCall extends Ticket
     return spec != null
         && spec.order() != Order.READING
         && spec.order() != Order.LOCAL
+        && spec.order() != Order.ADMIN
         && spec.order() != Order.MESSAGE
         && !mayBlock()
         && !isDetached
@@ -416,6 +417,11 @@ public final class PendingCall extends Ticket
   @Override
   public boolean coversAllKeys() {
     return order() == Order.ALL;
+  }
+
+  @Override
+  public boolean isAdministrative() {
+    return !spec().hasKeys() && spec().aclCategories().contains("admin");
   }
 
   @Override
