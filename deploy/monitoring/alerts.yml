@@ -79,6 +79,13 @@ groups:
         annotations:
           summary: "The disk of {{ $labels.instance }} will be full within a day"
           description: Add disk space or nodes, or delete keys.
+      - alert: CartwheelWorkWaiting
+        expr: cartwheel_work_waiting > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Background work at {{ $labels.instance }} waits for a node or site"
+          description: Run cartwheel doctor, which names the work and what it waits for.
       - alert: CartwheelScrubOverdue
         expr: cartwheel_scrub_overdue == 1
         for: 6h

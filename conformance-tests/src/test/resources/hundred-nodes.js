@@ -45,6 +45,6 @@ window.fetch = async (url, options) => {
     { target: "node-17", pending: 52_000, peak: 52_000, paused: false },
     { target: "node-41", pending: 9000, peak: 30_000, paused: false },
   ];
-  cluster.moves = { moved: 80, left: 40, millis: 600_000 };
+  cluster.moves = { moved: 80, left: 40, millis: 600_000, waitingFor: [] };
   return Response.json(cluster);
 };

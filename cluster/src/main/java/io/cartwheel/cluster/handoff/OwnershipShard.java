@@ -167,7 +167,7 @@ public final class OwnershipShard implements ShardService {
     for (int place = 0; place < ports.shard().share().size(table.partitions()); place++) {
       int partition = ports.shard().share().partitionAt(place);
       PartitionTable.Entry entry = table.entry(partition);
-      OwnershipTransfer step = OwnershipTransfer.due(entry, this::isKept);
+      OwnershipTransfer step = OwnershipTransfer.due(entry, ring().keyspaces()::hasCopies);
       if (step != null && self().equals(step.maker(entry, ring()::isGone))) {
         due.add(new Due(partition, entry, step));
       }
@@ -252,9 +252,5 @@ public final class OwnershipShard implements ShardService {
   private boolean isWaitingCostly() {
     return ports.shard().nanos() - groupNanos > GROUP_NANOS
         || group.stream().mapToLong(Handover::changes).sum() > GROUP_CHANGES;
-  }
-
-  private boolean isKept(int copies) {
-    return ring().keyspaces().all().stream().anyMatch(keyspace -> keyspace.n() == copies);
   }
 }

@@ -121,6 +121,7 @@ public final class Liveness {
     for (NodeName peer : reachability.toReconnect(now)) {
       links.opened().disconnect(peer, "silent");
     }
+    listener.onTick();
   }
 
   /** The members have changed; {@code before} were reachable until then. */

@@ -15,4 +15,7 @@ public interface MembershipListener {
    * meanwhile.
    */
   void onHadUsDown(NodeName peer);
+
+  /** A round of heartbeats has been sent, and the silent peers have been judged. */
+  default void onTick() {}
 }

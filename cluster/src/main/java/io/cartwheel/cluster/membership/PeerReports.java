@@ -130,7 +130,14 @@ public final class PeerReports {
     return heartbeat == null || contains(heartbeat.handingOn(), partition);
   }
 
-  boolean isHandingOnAny(NodeName peer) {
+  /** Whether this peer has last said that it holds hints for this node. */
+  public boolean holdsHintsForUs(NodeName peer) {
+    Heartbeat heartbeat = last.get(peer);
+    return heartbeat != null && heartbeat.hintsForYou().length > 0;
+  }
+
+  /** As {@link #isHandingOn}, for any partition. */
+  public boolean isHandingOnAny(NodeName peer) {
     Heartbeat heartbeat = last.get(peer);
     return heartbeat == null || !BitSet.valueOf(heartbeat.handingOn()).isEmpty();
   }

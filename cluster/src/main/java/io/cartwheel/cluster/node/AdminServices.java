@@ -17,6 +17,7 @@ final class AdminServices {
   final WarmUp warmUp;
   final NodeDrain drain;
   final Checkpoints checkpoints;
+  final WaitingWork waiting;
   final StateCheck state;
   final NodeRing ring;
 
@@ -54,21 +55,29 @@ final class AdminServices {
                 new DrainMark(control.store, ports.io()),
                 warmUp));
     this.checkpoints = new Checkpoints(data.shards.get(0), requestMillis, control::memberNames);
-    this.state = new StateCheck(control, data, services, refill, drain, metrics);
+    SiteAdmin sites = services.sites == null ? null : services.sites.admin();
+    UpgradeAdmin upgrade =
+        new NodeUpgrade(
+            control.self.name(), membership, ports.control(), sites, control.siteView, metrics);
+    this.waiting =
+        new WaitingWork(
+            new Backlogs(control, services, upgrade, refill, metrics), control.ring, ports.clock());
+    metrics.register(NodeMetrics.WORK_WAITING, (Gauge<Integer>) () -> waiting.conditions().size());
+    this.state = new StateCheck(control, data, services, refill, drain, waiting, metrics);
     this.ring =
         new NodeRing(
             settings.clusterName(),
             control.ring,
             membership,
             state,
-            actions(control, services, metrics),
+            actions(control, services, upgrade),
             services.maintenance.handoff,
             services.maintenance.antiEntropy,
             inspector,
             new NodeRing.Upkeep(data.reclaimer::compact, data.scrub::hurry));
   }
 
-  private NodeAdmin actions(ControlPlane control, NodeServices services, MetricRegistry metrics) {
+  private NodeAdmin actions(ControlPlane control, NodeServices services, UpgradeAdmin upgrade) {
     NodeName self = control.self.name();
     EventLoop loop = control.ports.control();
     SiteAdmin sites = services.sites == null ? null : services.sites.admin();
@@ -80,9 +89,10 @@ final class AdminServices {
         services.snapshots,
         new NodeKeyspaces(control.membership, loop, control.settings.keyspaces(), control.siteView),
         drain,
-        new NodeUpgrade(self, control.membership, loop, sites, control.siteView, metrics),
+        upgrade,
         sites,
-        services.requests.transactions);
+        services.requests.transactions,
+        waiting);
   }
 
   List<ShardService> ofShard() {

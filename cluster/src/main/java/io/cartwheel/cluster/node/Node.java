@@ -294,6 +294,11 @@ public final class Node {
     }
 
     @Override
+    public void onTick() {
+      admin.waiting.onTick();
+    }
+
+    @Override
     public void onHadUsDown(NodeName peer) {
       shards.onHadUsDown(peer);
     }
@@ -302,6 +307,7 @@ public final class Node {
     public void onReachability(NodeName peer, boolean reachable) {
       if (!reachable) {
         data.freshness.onUnreachable(peer);
+        admin.waiting.onUnreachable(peer);
       }
       shards.onReachability(peer, reachable);
     }

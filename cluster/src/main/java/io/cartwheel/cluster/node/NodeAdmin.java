@@ -29,7 +29,8 @@ record NodeAdmin(
     DrainAdmin drain,
     UpgradeAdmin upgrade,
     @Nullable SiteAdmin sites,
-    Transactions transactions)
+    Transactions transactions,
+    WaitingWork waiting)
     implements RingAdmin {
   @Override
   public int copies() {
@@ -55,7 +56,8 @@ record NodeAdmin(
   public Progress progress() {
     MoveProgress now = membership.progress();
     long nanos = now.left() == 0 ? 0 : clock.monotonicNanos() - now.sinceNanos();
-    return new Progress(now.moved(), now.left(), TimeUnit.NANOSECONDS.toMillis(nanos));
+    return new Progress(
+        now.moved(), now.left(), TimeUnit.NANOSECONDS.toMillis(nanos), waiting.awaitedByMoves());
   }
 
   @Override

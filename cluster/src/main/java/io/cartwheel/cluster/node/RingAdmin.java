@@ -40,8 +40,9 @@ public interface RingAdmin {
    * @param moved copies that have reached their new nodes since the first one began
    * @param left copies that are to move yet
    * @param millis since the first one began
+   * @param waitingFor the nodes that hold them up; no time can be estimated while there is one
    */
-  record Progress(long moved, long left, long millis) {}
+  record Progress(long moved, long left, long millis, List<String> waitingFor) {}
 
   /** How far the present moves are. */
   Progress progress();

@@ -34,6 +34,7 @@ final class StateCheck implements NodeState {
   private final LocalData data;
   private final RefillWatch refill;
   private final DrainAdmin drain;
+  private final WaitingWork waiting;
   private final @Nullable SiteAdmin sites;
   private final Counter blockedKeys;
   private final Counter withoutVote;
@@ -45,6 +46,7 @@ final class StateCheck implements NodeState {
       NodeServices services,
       RefillWatch refill,
       DrainAdmin drain,
+      WaitingWork waiting,
       MetricRegistry metrics) {
     this.ring = control.ring;
     this.membership = control.membership;
@@ -52,6 +54,7 @@ final class StateCheck implements NodeState {
     this.data = data;
     this.refill = refill;
     this.drain = drain;
+    this.waiting = waiting;
     this.sites = services.sites == null ? null : services.sites.admin();
     this.blockedKeys = metrics.counter(TransactionMetrics.BLOCKED_KEYS);
     this.withoutVote = metrics.counter(NodeMetrics.WITHOUT_VOTE);
@@ -116,6 +119,14 @@ final class StateCheck implements NodeState {
               membership.heartbeats().clocks().wrong() > 0,
               "finds a member's clock off by more than clock.tolerance");
       case SITE_LAGGING -> laggingSite();
+      case PURGE_WAITING,
+          HINTS_WAITING,
+          REPAIR_WAITING,
+          MOVES_WAITING,
+          KEYSPACES_WAITING,
+          UPGRADE_WAITING,
+          SITES_WAITING ->
+          waiting.reason(condition);
       case SCRUB_FINDINGS ->
           counted("has rebuilt ", data.scrub.findings(), " summaries that did not match its rows");
       case SCRUB_OVERDUE ->

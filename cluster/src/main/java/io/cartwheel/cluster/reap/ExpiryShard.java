@@ -55,6 +55,7 @@ public final class ExpiryShard implements ShardService, RowStore.Listener {
   private final ExpiryIndex index;
   private final Queue<Due> due = new ArrayDeque<>();
   private BiConsumer<Key, Row> onCollectionExpired = (key, row) -> {};
+  private volatile boolean awaitsMembers;
 
   public ExpiryShard(DeadRows deadRows, ExpiryPorts ports, ReapMetrics metrics) {
     this.shard = ports.shard();
@@ -104,6 +105,11 @@ public final class ExpiryShard implements ShardService, RowStore.Listener {
     }
   }
 
+  /** Whether an expired collection stays because a member is away; from any thread. */
+  public boolean awaitsMembers() {
+    return awaitsMembers;
+  }
+
   private long nowMillis() {
     return shard.hybrid().expiry().nowMillis();
   }
@@ -113,6 +119,9 @@ public final class ExpiryShard implements ShardService, RowStore.Listener {
       index.onVisited();
     }
     index.rebuildIfMostlyGarbage();
+    if (shard.ring().isWhole()) {
+      awaitsMembers = false;
+    }
     if (ports.isSettlingBusy().getAsBoolean()) {
       shard.loop().schedule(1, this::step);
     } else if (!due.isEmpty()) {
@@ -173,8 +182,11 @@ public final class ExpiryShard implements ShardService, RowStore.Listener {
     long removalMillis = expiryMillis + deadRows.toleranceMillis();
     if (overdueMillis >= deadRows.toleranceMillis()) {
       // A node that is away may hold a PERSIST.
-      if (shard.ring().isWhole() && row.siblings().stream().anyMatch(Sibling::isCollection)) {
-        ports.settle().accept(key);
+      if (row.siblings().stream().anyMatch(Sibling::isCollection)) {
+        awaitsMembers = !shard.ring().isWhole();
+        if (!awaitsMembers) {
+          ports.settle().accept(key);
+        }
       }
       removalMillis = nowMillis + Math.max(MIN_RETRY_MILLIS, overdueMillis / RETRY_DIVISOR);
     }

@@ -11,6 +11,7 @@ import java.util.List;
 /** What a node counts of its dead rows. Safe for use by all threads. */
 public final class ReapMetrics {
   public static final String EXPIRED = "expired";
+  public static final String REAPED = "reaped";
 
   public static final List<Metric> ALL =
       List.of(
@@ -18,7 +19,7 @@ public final class ReapMetrics {
           counter(EXPIRED, "keys that have expired, each counted by its first owner"),
           counter("stripped", "expired rows whose values have been removed from the disk"),
           counter("dropped", "expired rows removed because they hid nothing"),
-          counter("reaped", "dead rows removed after what they hid was gone everywhere"));
+          counter(REAPED, "dead rows removed after what they hid was gone everywhere"));
 
   final Counter tombstones;
   final Counter expired;
@@ -31,6 +32,6 @@ public final class ReapMetrics {
     expired = registry.counter(EXPIRED);
     stripped = registry.counter("stripped");
     dropped = registry.counter("dropped");
-    reaped = registry.counter("reaped");
+    reaped = registry.counter(REAPED);
   }
 }

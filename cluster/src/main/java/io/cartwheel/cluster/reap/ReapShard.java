@@ -35,6 +35,16 @@ public final class ReapShard implements ShardService {
     return cacheSweeper;
   }
 
+  /** Whether the latest walks have met tombstones that are old enough to go; from any thread. */
+  public boolean hasDueTombstones() {
+    return sweeper.hasDueTombstones();
+  }
+
+  /** Whether an owner has left its latest request unanswered for a floor; from any thread. */
+  public boolean isUnconfirmedBy(NodeName owner) {
+    return reaper.isUnconfirmedBy(owner);
+  }
+
   /** A key of a cache has a row without a value. On the shard's loop. */
   public void onDeadInCache(Key key) {
     cacheSweeper.onDead(key);

@@ -17,9 +17,11 @@ import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.Durability;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
@@ -82,6 +84,7 @@ final class Reaper {
   private final IntPredicate isAnyHandingOn;
   private final ReapMetrics metrics;
   private final Set<Reaping> underWay = new LinkedHashSet<>();
+  private final Set<NodeName> unconfirmed = Collections.synchronizedSet(new TreeSet<>());
   private long waitingBytes;
   private boolean isForgetting;
   private long lookedNanos;
@@ -120,6 +123,11 @@ final class Reaper {
       asking += reaping.confirmed == null ? 1 : 0;
     }
     return asking >= MAX_ASKING;
+  }
+
+  /** As {@link ReapShard#isUnconfirmedBy}. */
+  boolean isUnconfirmedBy(NodeName owner) {
+    return unconfirmed.contains(owner);
   }
 
   /** Whether rows from a walk of the partition are on their way out. */
@@ -254,6 +262,7 @@ final class Reaper {
   }
 
   private void onReply(Reaping reaping, NodeName from, Message.Reply reply) {
+    unconfirmed.remove(from);
     if (!(reply instanceof DeadConfirmed confirmed)) {
       // The peer has a different table.
       end(reaping);
@@ -287,6 +296,7 @@ final class Reaper {
       } else if (hasLasted && reaping.state() == Reaping.State.WAITING) {
         enter(reaping, Reaping.State.FORGETTING);
       } else if (hasLasted) {
+        unconfirmed.addAll(reaping.unanswered());
         end(reaping);
       }
     }

@@ -60,6 +60,11 @@ final class Reaping {
     this.silent = new LinkedHashSet<>(others);
   }
 
+  /** Those that have been asked and have not answered. */
+  Set<NodeName> unanswered() {
+    return state == State.ASKING ? silent : Set.of();
+  }
+
   State state() {
     return state;
   }

@@ -71,6 +71,8 @@ final class Sweeper {
 
   private boolean isHurrying;
   private boolean hasPassFoundGarbage;
+  private boolean hasPassFoundTombstones;
+  private volatile boolean hasDueTombstones;
 
   /** How many rows the current slice has set on their way out. */
   private long garbage;
@@ -169,7 +171,14 @@ final class Sweeper {
     return endedPassBegunNanos - nanos > 0;
   }
 
+  /** By this pass and the one before; from any thread. */
+  boolean hasDueTombstones() {
+    return hasDueTombstones;
+  }
+
   private void endPass() {
+    hasDueTombstones = hasPassFoundTombstones;
+    hasPassFoundTombstones = false;
     endedPassBegunNanos = passBegunNanos;
     long tookMillis =
         TimeUnit.NANOSECONDS.toMillis(shard.clock().monotonicNanos() - passBegunNanos);
@@ -264,6 +273,8 @@ final class Sweeper {
         long later = (long) place * FLOORS_PER_OWNER * deadRows.floorMillis();
         boolean due = place >= 0 && rules.of(row, nowMillis - later) == DeadRows.Fate.REAP;
         if (due) {
+          hasPassFoundTombstones = true;
+          hasDueTombstones = true;
           toReap.computeIfAbsent(copies, n -> new ReapableRows()).put(found.id(), row);
         }
       }

@@ -208,6 +208,11 @@ public final class Keyspaces {
             database -> !inner.keyspace.isAlike(firstFrom(index + 1, database, inner.prefix)));
   }
 
+  /** Whether some keyspace keeps exactly so many copies. */
+  public boolean hasCopies(int n) {
+    return all().stream().anyMatch(keyspace -> keyspace.n() == n);
+  }
+
   /** The greatest n: this many owners are written down for each partition. */
   public int greatestN() {
     return longestFirst.stream().mapToInt(p -> p.keyspace.n()).max().orElseThrow();

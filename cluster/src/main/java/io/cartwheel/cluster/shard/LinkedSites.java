@@ -51,6 +51,11 @@ public interface LinkedSites {
     return List.of();
   }
 
+  /** The names of the sites that leave some partition without {@link #purgePeers}. */
+  default List<String> unsettledSites(int partitions) {
+    return List.of();
+  }
+
   /** The name of the key's home site, which is the old one during a move; null for none. */
   default @Nullable String homeName(EntryId key) {
     return null;

@@ -22,6 +22,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -165,13 +166,26 @@ public final class SiteView implements LinkedSites {
   public @Nullable List<NodeName> purgePeers(int partition) {
     List<NodeName> peers = new ArrayList<>();
     for (Site site : directory().others()) {
-      NodeName leader = reports.leader(site.id(), partition);
-      if (leader == null || !reports.isCalm(leader)) {
+      NodeName leader = calmLeader(site, partition);
+      if (leader == null) {
         return null;
       }
       peers.add(leader);
     }
     return peers;
+  }
+
+  @Override
+  public List<String> unsettledSites(int partitions) {
+    return directory().others().stream()
+        .filter(site -> IntStream.range(0, partitions).anyMatch(p -> calmLeader(site, p) == null))
+        .map(Site::name)
+        .toList();
+  }
+
+  private @Nullable NodeName calmLeader(Site site, int partition) {
+    NodeName leader = reports.leader(site.id(), partition);
+    return leader != null && reports.isCalm(leader) ? leader : null;
   }
 
   @Override

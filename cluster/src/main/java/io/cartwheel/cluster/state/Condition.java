@@ -120,6 +120,41 @@ public enum Condition {
       "Site lags",
       "holding writes that another site lacks; see RING SITE STATUS",
       "RING SITE STATUS shows which, and why. Tombstones are kept until it is back or removed."),
+  PURGE_WAITING(
+      Severity.WARNING,
+      "Purge waits",
+      "unable to purge deleted data",
+      "Repair or remove what it waits for. Until then, deleted data keeps its disk space."),
+  HINTS_WAITING(
+      Severity.WARNING,
+      "Hints wait",
+      "unable to deliver hints",
+      "Repair or remove the node that it waits for, or send RING HINTS RESUME if paused."),
+  REPAIR_WAITING(
+      Severity.WARNING,
+      "Repair waits",
+      "unable to catch up with the other owners",
+      "Repair or remove the node that it waits for; RING SYNC shows the exchanges."),
+  MOVES_WAITING(
+      Severity.WARNING,
+      "Moves wait",
+      "unable to finish a change of members",
+      "Repair or remove the node that it waits for; RING TRANSFERS lists the partitions."),
+  KEYSPACES_WAITING(
+      Severity.WARNING,
+      "Change waits",
+      "unable to finish a change of keyspaces",
+      "Repair or remove the node that it waits for; RING KEYSPACE STATUS shows the step."),
+  UPGRADE_WAITING(
+      Severity.WARNING,
+      "Upgrade waits",
+      "unable to finalize an upgrade",
+      "Start the node that it waits for with the new release, or remove it."),
+  SITES_WAITING(
+      Severity.WARNING,
+      "Sites wait",
+      "unable to finish a change of sites or homes",
+      "RING SITE STATUS shows the link. Run the doctor at that site too."),
   SCRUB_FINDINGS(
       Severity.WARNING,
       "Scrub findings",

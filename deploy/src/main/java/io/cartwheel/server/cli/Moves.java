@@ -29,9 +29,12 @@ record Moves(String sum, List<String> fetching) {
     return sum.equals(ENDED) && fetching.isEmpty();
   }
 
-  /** Changes with each copy of a partition that has arrived, and not with bytes or seconds. */
+  /**
+   * Changes with each copy of a partition that has arrived and with whom the moves wait for, but
+   * not with bytes or seconds.
+   */
   String stage() {
-    return sum.replaceAll(" seconds.*", "")
+    return sum.replaceAll(" seconds\\S*", "")
         + fetching.stream().map(line -> number(line, "partitions-left")).toList();
   }
 
@@ -51,11 +54,15 @@ record Moves(String sum, List<String> fetching) {
     int full = (int) (BAR_SIGNS * moved / (moved + toMove));
     return "[%s%s] %s of %s copies of partitions have moved%s"
         .formatted(
-            "#".repeat(full),
-            "-".repeat(BAR_SIGNS - full),
-            moved,
-            moved + toMove,
-            fetching.isEmpty() ? timeLeft(sum) : "");
+            "#".repeat(full), "-".repeat(BAR_SIGNS - full), moved, moved + toMove, outlook());
+  }
+
+  private String outlook() {
+    String awaited = Replies.pairs(sum).get(0).get("waiting-for");
+    if (awaited != null) {
+      return ", waiting for " + awaited.replace(",", ", ");
+    }
+    return fetching.isEmpty() ? timeLeft(sum) : "";
   }
 
   private static String intake(String line) {

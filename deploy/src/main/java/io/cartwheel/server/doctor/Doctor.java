@@ -24,6 +24,7 @@ public final class Doctor {
     checks.put("heap", onEachNode(survey, NodeChecks::heap));
     checks.put("settings", ClusterChecks.settings(survey, clusterWide));
     checks.put("hints", onEachNode(survey, node -> NodeChecks.hints(node, survey)));
+    checks.put("progress", ProgressCheck.examine(survey));
     checks.put("racks", ClusterChecks.racks(survey));
     checks.put("import", ImportCheck.examine(survey));
     checks.put("security", onEachNode(survey, NodeChecks::security));

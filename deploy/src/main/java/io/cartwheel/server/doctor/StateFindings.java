@@ -14,7 +14,7 @@ final class StateFindings {
    * nothing.
    */
   private static final Set<Condition> COMPARED =
-      Set.of(Condition.SETTINGS_DIFFER, Condition.CLOCKS_DIFFER);
+      Set.of(Condition.SETTINGS_DIFFER, Condition.CLOCKS_DIFFER, Condition.HINTS_WAITING);
 
   private StateFindings() {}
 
@@ -23,6 +23,9 @@ final class StateFindings {
     Map<String, List<Finding>> reported = new LinkedHashMap<>();
     for (NodeReport node : survey.nodes()) {
       for (Condition condition : node.state().conditions()) {
+        if (ProgressCheck.CONDITIONS.contains(condition)) {
+          continue;
+        }
         String check = checkOf(condition);
         if (!COMPARED.contains(condition) || checks.getOrDefault(check, List.of()).isEmpty()) {
           reported.computeIfAbsent(check, name -> new ArrayList<>()).add(finding(node, condition));
@@ -38,6 +41,7 @@ final class StateFindings {
       case DISK_LOW, STORAGE_STALLED, STORAGE_UNREACHABLE, SCRUB_FINDINGS, SCRUB_OVERDUE -> "disk";
       case KEYS_BLOCKED, WITHOUT_VOTE -> "linearizable";
       case SITE_FILLING, SITE_INCOMPLETE, SITE_REMOVED, SITE_LAGGING -> "sites";
+      case HINTS_WAITING -> "hints";
       case SETTINGS_DIFFER -> "settings";
       case CLOCKS_DIFFER -> "clocks";
       default -> "members";

@@ -84,13 +84,16 @@ function repairTasks({ name, partitions, status }) {
 }
 
 /** @type {(cluster: Cluster) => Task[]} */
-function moveTasks({ moves: { moved, left, millis } }) {
+function moveTasks({ moves: { moved, left, millis, waitingFor } }) {
   if (left === 0) {
     return [];
   }
   const text = `${count(moved)} of ${plural(moved + left, "copy", "copies")} moved`;
-  const detail = moved > 0 ? `about ${duration((millis * left) / moved)} left` : "starting";
-  return [{ text, detail, done: moved, total: moved + left }];
+  const task = { text, done: moved, total: moved + left };
+  if (waitingFor.length > 0) {
+    return [{ ...task, detail: `waiting for ${waitingFor.join(", ")}`, tone: "warning" }];
+  }
+  return [{ ...task, detail: moved > 0 ? `about ${duration((millis * left) / moved)} left` : "starting" }];
 }
 
 /** @type {(cluster: Cluster) => Task[]} */

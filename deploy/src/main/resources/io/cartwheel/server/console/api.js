@@ -59,7 +59,7 @@
  * @property {ClusterNode[]} nodes
  * @property {Site | null} site
  * @property {HintBacklog[]} hints
- * @property {{moved: number, left: number, millis: number}} moves
+ * @property {{moved: number, left: number, millis: number, waitingFor: string[]}} moves
  * @property {{step: string, left: number, total: number, waitingFor: string[]} | null} keyspaces
  * @property {{name: string, bytes: number, limitBytes: number, hits: number, misses: number}[]} caches
  * @property {Sample[]} samples

@@ -2,6 +2,7 @@ package io.cartwheel.server.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
@@ -27,6 +28,16 @@ class MovesTest {
         List.of(
             "[##########--------------------] 1 of 3 copies of partitions have moved", IN_WORDS),
         moves.text().lines().toList());
+  }
+
+  @Test
+  void movesThatAreHeldUp_nameTheNodes_asANewStage() {
+    String sum = "partitions-to-move=3 nodes-to-leave=0 copies-moved=1 copies-left=2 seconds=9";
+    Moves waiting = Moves.of(sum + " waiting-for=n2,n4");
+
+    assertTrue(waiting.text().endsWith("have moved, waiting for n2, n4"), waiting.text());
+    assertNotEquals(Moves.of(sum).stage(), waiting.stage());
+    assertEquals(Moves.of(sum).stage(), Moves.of(sum + "0 seconds-left=22").stage());
   }
 
   @Test

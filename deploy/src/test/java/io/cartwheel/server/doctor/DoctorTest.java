@@ -132,6 +132,15 @@ class DoctorTest {
   }
 
   @Test
+  void workThatWaitsForOneNode_isReportedOnce() {
+    String reason = "cannot purge deleted data: waiting for c (storage stalled)";
+    for (String name : List.of("a", "b")) {
+      nodes.get(name).info.putAll(Map.of("health", "warning", "reason_purge_waiting", reason));
+    }
+    assertFindings("progress WARNING a, b " + reason);
+  }
+
+  @Test
   void deadMember_isReportedOnce_withItsHints() {
     nodes.get("c").ring.put("reachable", "no");
     silent.put("c", "refused");

@@ -26,6 +26,7 @@ public final class FixedAdmin implements RingAdmin {
   public final List<MemberState> said = new ArrayList<>();
 
   public int commits;
+  public Progress progress = new Progress(0, 0, 0, List.of());
   private final DrainAdmin drain = new FixedDrain();
   private final KeyspaceAdmin keyspaces = new FixedKeyspaces();
 
@@ -74,7 +75,7 @@ public final class FixedAdmin implements RingAdmin {
 
   @Override
   public Progress progress() {
-    return new Progress(0, 0, 0);
+    return progress;
   }
 
   @Override

@@ -13,6 +13,8 @@ import org.slf4j.LoggerFactory;
  * by all threads.
  */
 public final class HintBudget {
+  public static final String DELIVERED = "hints.delivered";
+
   private static final Logger log = LoggerFactory.getLogger(HintBudget.class);
   private static final long WARNING_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -36,7 +38,7 @@ public final class HintBudget {
     this.clock = clock;
     this.pending = registry.counter("hints.pending");
     this.bytes = registry.counter("hints.bytes");
-    this.delivered = registry.counter("hints.delivered");
+    this.delivered = registry.counter(DELIVERED);
     this.dropped = registry.counter("hints.dropped");
     this.quietUntilNanos = new AtomicLong(clock.monotonicNanos());
   }

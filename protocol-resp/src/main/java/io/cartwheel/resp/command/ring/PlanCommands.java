@@ -318,9 +318,12 @@ public final class PlanCommands {
       sum.pair("copies-moved", progress.moved())
           .pair("copies-left", progress.left())
           .pair("seconds", progress.millis() / 1_000);
-      if (progress.moved() > 0) {
+      if (progress.moved() > 0 && progress.waitingFor().isEmpty()) {
         sum.pair("seconds-left", progress.millis() * progress.left() / progress.moved() / 1_000);
       }
+    }
+    if (left + leaving > 0 && !progress.waitingFor().isEmpty()) {
+      sum.pair("waiting-for", String.join(",", progress.waitingFor()));
     }
     sum.end();
     return new Reply.Verbatim(text.toString());
