@@ -6,6 +6,7 @@ import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.message.MergeMessages.Merge;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.QuorumPolicy;
@@ -50,6 +51,7 @@ public final class Mutation {
   private List<ReplicaSet> sets = List.of();
   private boolean hasNewValue;
   private boolean hasLargeString;
+  private boolean isSyncedOnlyHere;
   private long sizeBytes;
 
   /**
@@ -65,6 +67,7 @@ public final class Mutation {
     hasNewValue |= after.hasValueBeside(before);
     long bytes = KeyedRow.sizeOf(entry, after);
     sizeBytes += bytes;
+    isSyncedOnlyHere |= key.keyspace().fsync() == Keyspace.Fsync.ONE;
     hasLargeString |= bytes > ByteBudget.SMALL_BYTES && entry instanceof Key;
     ReplicaSet set = setOf(key);
     set.policy = set.policy.and(key.policy());
@@ -90,6 +93,11 @@ public final class Mutation {
   /** When the oldest part of the rows was read; sending them later does not make them younger. */
   long readTime() {
     return readTime;
+  }
+
+  /** Whether the coordinator's copy is the only one that is synced before the acknowledgement. */
+  boolean isSyncedOnlyHere() {
+    return isSyncedOnlyHere;
   }
 
   /** Whether the rows need space on a disk. */

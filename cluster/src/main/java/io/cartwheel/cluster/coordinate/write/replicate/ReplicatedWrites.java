@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes that have been executed together, until they are acknowledged and every owner has their
  * rows or a hint. Each is acknowledged once its write quorum has stored the rows, this node
- * included.
+ * included unless its storage engine has stalled.
  *
  * <p>If another owner has forwarded a write, and the two nodes are a quorum, that owner gets the
  * rows only after this node has stored them, with the reply piggybacked. It answers its client as
@@ -286,6 +286,9 @@ public final class ReplicatedWrites implements Replication.Listener, Replication
       replications[0].stopPiggybacking();
       onProgress();
     }
+    if (!write.isEnded() && mayDoWithoutOwnCopy(write)) {
+      write.end(stored(write, fewestOwners()));
+    }
     int w = write.write().w();
     int needed = write.hasRows() ? replications[0].quorum(w).size() : 1;
     if (!write.isEnded()
@@ -294,6 +297,18 @@ public final class ReplicatedWrites implements Replication.Listener, Replication
       Replication worst = Objects.requireNonNullElse(shortOfQuorum(write), replications[0]);
       write.end(AttemptResult.of(Outcome.NO_QUORUM, worst.acks.count(), worst.quorum(w).size()));
     }
+  }
+
+  /**
+   * A write that was staged just as the engine stalled cannot go to another coordinator, but the
+   * other owners may be its quorum. During a move, only the commit here tells the new owner of it.
+   */
+  private boolean mayDoWithoutOwnCopy(PendingWrite write) {
+    return write.hasRows()
+        && shard.rows().isStalledForLong()
+        && !mutation.isSyncedOnlyHere()
+        && shard.ring().owners(replications[0].owners.partition()).isSettled()
+        && shortOfQuorum(write) == null;
   }
 
   /** Leaves the rest to hints. */
