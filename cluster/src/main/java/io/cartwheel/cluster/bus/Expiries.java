@@ -10,7 +10,8 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Publishes one {@code expired} event for each key of which this node is the first reachable owner.
+ * Publishes one {@code expired} event for each key of which this node is the first reachable owner
+ * with a working disk.
  *
  * <p>An expired value stays in its row for some seconds. The event is published when the key is
  * found expired, and the key is remembered until its value is removed or overwritten, so that this

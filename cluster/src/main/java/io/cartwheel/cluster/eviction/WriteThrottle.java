@@ -69,7 +69,7 @@ final class WriteThrottle {
     boolean hasRoomAgain = false;
     for (Cache cache : caches.all()) {
       boolean isOverfull =
-          cache.measureOverrun() > LOCAL_OVERRUN || home.nanos() < cache.overfullElsewhereNanos;
+          overrunOf(cache) > LOCAL_OVERRUN || home.nanos() < cache.overfullElsewhereNanos;
       if (isOverfull != cache.isOverfull) {
         cache.isOverfull = isOverfull;
         hasRoomAgain |= !isOverfull;
@@ -78,6 +78,12 @@ final class WriteThrottle {
     if (hasRoomAgain) {
       release();
     }
+  }
+
+  /** A node that stores no values gains nothing from a delay, and may never shrink. */
+  private double overrunOf(Cache cache) {
+    double overrun = cache.measureOverrun();
+    return overrun > 0 && home.ring().isImpaired(home.self()) ? 0 : overrun;
   }
 
   private void release() {
@@ -89,7 +95,7 @@ final class WriteThrottle {
   void onTick() {
     release();
     for (Cache cache : caches.all()) {
-      if (cache.measureOverrun() > CLUSTER_OVERRUN) {
+      if (overrunOf(cache) > CLUSTER_OVERRUN) {
         home.ring().reachable().forEach(peer -> home.send(peer, new Overfull(cache.path)));
       }
     }

@@ -98,6 +98,11 @@ final class Handover {
     return !entry.isSettled() && (ring.isGone(taker) || !entry.placing().wanted().contains(taker));
   }
 
+  /** A taker that stores nothing would hold up the partitions that go to other nodes. */
+  static boolean canTake(Ring ring, NodeName taker) {
+    return ring.isReachable(taker) && !ring.isImpaired(taker);
+  }
+
   int partition() {
     return partition;
   }
@@ -145,7 +150,7 @@ final class Handover {
     } else if (!table.entry(partition).hasOwnersOf(entry)) {
       // Another owner has made another step, perhaps of the same epoch: nodes may be apart.
       giveUp();
-    } else if (!ring.isReachable(taker) || isObsolete(ring, table.entry(partition), taker)) {
+    } else if (!canTake(ring, taker) || isObsolete(ring, table.entry(partition), taker)) {
       // Others may go meanwhile.
       giveUp();
     } else if (!ring.keyspaceChange().equals(change)) {

@@ -190,7 +190,7 @@ public final class OwnershipShard implements ShardService {
       } else if (Handover.isObsolete(ring(), due.entry, taker)) {
         ring().announce(due.partition, due.step.cancelled(due.entry));
         made++;
-      } else if (due.entry.isSettled() && ring().isReachable(taker)) {
+      } else if (due.entry.isSettled() && Handover.canTake(ring(), taker)) {
         toName.add(due);
       }
     }
@@ -216,7 +216,7 @@ public final class OwnershipShard implements ShardService {
           && due.step.giver().equals(self())
           && !due.entry.isSettled()
           && !Handover.isObsolete(ring(), due.entry, taker)
-          && ring().isReachable(taker)
+          && Handover.canTake(ring(), taker)
           && !isInGroup(due.partition)) {
         Transfer transfer = newTransfer(table, due.partition, taker);
         group.add(

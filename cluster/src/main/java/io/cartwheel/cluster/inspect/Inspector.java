@@ -101,7 +101,7 @@ public final class Inspector implements ConflictsView, HotKeysView, ShardService
     if (ownership == null) {
       return 0;
     }
-    IntPredicate headed = p -> ownership.of(p).head(ring::isReachable).equals(ring.self());
+    IntPredicate headed = p -> ring.headOf(ownership.of(p)).equals(ring.self());
     return indexes.stream().mapToLong(index -> index.count(headed)).sum();
   }
 

@@ -155,7 +155,10 @@ final class Reaper {
     others.addAll(sites);
     Reaping reaping =
         new Reaping(partition, owners.epoch(), List.copyOf(others), rows, areScattered);
-    if (waitingBytes >= MAX_WAITING_BYTES || !isSettled(reaping)) {
+    // Requests to a stalled owner would keep this busy, and the sweeper from its other work.
+    if (waitingBytes >= MAX_WAITING_BYTES
+        || !isSettled(reaping)
+        || others.stream().anyMatch(shard.ring()::isStalled)) {
       return false;
     }
     underWay.add(reaping);

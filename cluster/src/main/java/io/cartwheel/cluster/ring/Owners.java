@@ -138,10 +138,10 @@ public final class Owners {
     return committed.stream().filter(reachable).findFirst().orElse(first());
   }
 
-  /** As {@link #head(Predicate)}, but a drained owner only if no other one is reachable. */
-  public NodeName head(Predicate<NodeName> reachable, Predicate<NodeName> drained) {
+  /** As {@link #head(Predicate)}, but an avoided owner only if no other one is reachable. */
+  public NodeName head(Predicate<NodeName> reachable, Predicate<NodeName> avoided) {
     return committed.stream()
-        .filter(reachable.and(drained.negate()))
+        .filter(reachable.and(avoided.negate()))
         .findFirst()
         .orElseGet(() -> head(reachable));
   }

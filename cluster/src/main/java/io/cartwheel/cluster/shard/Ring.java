@@ -232,14 +232,26 @@ public interface Ring {
     return table() != null && !ownersOf(entry).isSelfKeeper();
   }
 
-  /** Whether this node is the first owner of the entry that can be reached. */
-  default boolean heads(EntryId entry) {
-    return table() != null && ownersOf(entry).head(this::isReachable).equals(self());
+  /**
+   * The owner that speaks for a partition's contents: the first reachable one, but an impaired one,
+   * which lacks the latest rows, only if there is no other.
+   */
+  default NodeName headOf(Owners owners) {
+    return owners.head(this::isReachable, this::isImpaired);
   }
 
-  /** The node that coordinates writes: the first reachable owner, or else a fallback. */
+  /** Whether this node is the {@linkplain #headOf head} of the entry's owners. */
+  default boolean heads(EntryId entry) {
+    return table() != null && headOf(ownersOf(entry)).equals(self());
+  }
+
+  /**
+   * The node that coordinates background writes: as {@link #headOf} but avoiding a drained owner,
+   * or else a fallback.
+   */
   default NodeName coordinatorOf(Owners owners) {
-    NodeName head = owners.head(this::isReachable, this::isDrained);
+    NodeName head = owners.head(node -> isReachable(node) && !isDrained(node), this::isImpaired);
+    head = isReachable(head) ? head : headOf(owners);
     return isReachable(head)
         ? head
         : owners.fallbacks().stream().filter(this::isReachable).findFirst().orElse(self());

@@ -11,7 +11,9 @@ import io.cartwheel.cluster.ring.KeyCount;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.cluster.shard.Calls;
+import io.cartwheel.cluster.shard.Ring;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Counts live keys. Asks the first reachable owner of each wanted partition, with one message per
- * node. Asks another owner if one fails, is silent, or is still counting after its start.
+ * node. Asks another owner if one fails, is silent, misses writes because of its disk, or is still
+ * counting after its start.
  */
 public final class CountOperation extends Operation implements Calls.TimedAnswer {
   private record Question(NodeName node, List<Integer> partitions) {}
@@ -80,16 +83,15 @@ public final class CountOperation extends Operation implements Calls.TimedAnswer
   }
 
   private @Nullable NodeName ownerToAsk(int partition) {
-    NodeName lastResort = null;
-    for (NodeName owner : shard.ring().owners(partition).committed()) {
-      if (shard.ring().isReachable(owner) && !failed.contains(owner) && !counting.contains(owner)) {
-        if (!silent.contains(owner)) {
-          return owner;
-        }
-        lastResort = lastResort == null ? owner : lastResort;
-      }
-    }
-    return lastResort;
+    Ring ring = shard.ring();
+    return ring.owners(partition).committed().stream()
+        .filter(
+            owner ->
+                ring.isReachable(owner) && !failed.contains(owner) && !counting.contains(owner))
+        .min(
+            Comparator.<NodeName, Boolean>comparing(silent::contains)
+                .thenComparing(ring::isImpaired))
+        .orElse(null);
   }
 
   /**

@@ -94,6 +94,7 @@ public final class RandomKeyOperation extends Operation implements Calls.Answer 
     } else if (deadline.hasPassed()) {
       giveUp();
     } else if (!shard.ring().isReachable(node)
+        || shard.ring().isStalled(node)
         || call(node, this, id -> new ScanMessages.RandomKey(id, database, partitions)) == 0) {
       skip(node);
     } else {

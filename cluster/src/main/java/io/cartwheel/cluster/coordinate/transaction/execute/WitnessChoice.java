@@ -50,7 +50,7 @@ final class WitnessChoice {
 
   private static int penalty(Ring ring, NodeName node, List<NodeName> chosen) {
     Ownership ownership = Objects.requireNonNull(ring.ownership());
-    boolean isFit = !ring.isStopping(node) && !ring.isToGo(node) && !ring.isDiskLow(node);
+    boolean isFit = !ring.isStopping(node) && !ring.isToGo(node) && !ring.isImpaired(node);
     return (ownership.shareRack(node, ring.self()) ? IN_EXECUTORS_RACK : 0)
         + (!chosen.isEmpty() && ownership.shareRack(node, chosen.get(0)) ? IN_WITNESS_RACK : 0)
         + (isFit ? 0 : ABOUT_TO_GO);

@@ -171,7 +171,7 @@ public final class CollectionMaintenance {
     Ring ring = shard.ring();
     return ring.table() != null
         && ring.ownersOf(key)
-            .head(node -> ring.isReachable(node) && !ring.isDrained(node))
+            .head(node -> ring.isReachable(node) && !ring.isDrained(node), ring::isImpaired)
             .equals(ring.self());
   }
 }

@@ -74,7 +74,9 @@ public final class EvictionWrites {
       return false;
     }
     KeyReplicas replicas = KeyReplicas.of(ring, key);
-    return ring.coordinatorOf(replicas.owners()).equals(ring.self())
+    // The asker may have no link to the owner that this node would choose.
+    return (replicas.owners().ownPlace() >= 0
+            || ring.coordinatorOf(replicas.owners()).equals(ring.self()))
         // The former level can apply until the change to a cache is done.
         && !ring.keyspaces().of(key).consistency().isTransactional()
         && !shard.isMomentAgo(ring.metNanos())
