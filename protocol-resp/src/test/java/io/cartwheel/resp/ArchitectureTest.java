@@ -1,5 +1,6 @@
 package io.cartwheel.resp;
 
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -14,6 +15,8 @@ import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
+import io.cartwheel.resp.command.update.CommandUpdate;
+import io.cartwheel.resp.command.update.UpdateWrapper;
 import org.junit.jupiter.api.Test;
 
 /** The floors that this module may not leave. */
@@ -62,6 +65,22 @@ class ArchitectureTest {
         .dependOnClassesThat()
         .haveNameMatching(
             "java\\.(net|nio\\.(file|channels)|lang\\.(reflect|Process|ClassLoader)|io\\.File).*|io\\.cartwheel\\.(?!resp\\.(lua|protocol)\\.).*")
+        .check(CLASSES);
+  }
+
+  @Test
+  void updatesThatHoldAnotherAreWrappers() {
+    fields()
+        .that()
+        .haveRawType(CommandUpdate.class)
+        .and()
+        .areNotStatic()
+        .and()
+        .areDeclaredInClassesThat()
+        .implement(CommandUpdate.class)
+        .should()
+        .beDeclaredInClassesThat()
+        .implement(UpdateWrapper.class)
         .check(CLASSES);
   }
 

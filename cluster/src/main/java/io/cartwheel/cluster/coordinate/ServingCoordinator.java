@@ -7,6 +7,7 @@ import io.cartwheel.cluster.request.Coordinator.ScanPage;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.SingleStep;
+import io.cartwheel.cluster.request.Trait;
 import io.cartwheel.cluster.request.TransactionRequest;
 import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.EntryId;
@@ -166,7 +167,7 @@ public final class ServingCoordinator implements Coordinator {
       readOnly = reason != null ? reason : readOnly;
       isAnyWritable |= reason == null;
     }
-    if (readOnly != null && !isAnyWritable && !request.update().mayOnlyRead()) {
+    if (readOnly != null && !isAnyWritable && !request.update().traits().has(Trait.MAY_ONLY_READ)) {
       done.accept(new Result<>(null, new Failure.ReadOnly(readOnly)));
       return;
     }

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.coordinate;
 
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
+import io.cartwheel.cluster.request.Trait;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -19,8 +20,8 @@ public final class WriteHold {
   /** A write of one row is whole wherever it is stored, and is never held. */
   static boolean appliesTo(WriteRequest<?> request) {
     return request.entries().size() > 1
-        || request.update().usesElements()
-        || request.update().usesUndeclaredKeys();
+        || request.update().traits().has(Trait.USES_ELEMENTS)
+        || request.update().traits().has(Trait.USES_UNDECLARED_KEYS);
   }
 
   /**

@@ -20,7 +20,7 @@ public final class SingleStep {
 
   /** Whether an update on these keys can be a single step. */
   public static boolean canRun(List<? extends EntryId> keys, Update<?> update) {
-    return shareCoordinator(keys) && !update.usesUndeclaredKeys();
+    return shareCoordinator(keys) && !update.traits().has(Trait.USES_UNDECLARED_KEYS);
   }
 
   /** The same for a request that may be too large for a message to the coordinator. */

@@ -19,59 +19,12 @@ public interface Update<R> {
    */
   R execute(WorkingSet keys);
 
-  /** Whether it reads or changes elements, and so needs {@link WorkingSet#drafts}. */
-  default boolean usesElements() {
-    return false;
-  }
-
-  /**
-   * Whether it depends on nothing but the bytes and the expiry of one string. It may then go on
-   * from the {@link Change.Edit} of the request before it, and the two share one copy and one
-   * version.
-   */
-  default boolean onlyEditsString() {
-    return false;
-  }
-
-  /**
-   * Whether it reads or keeps the bytes of the strings and documents that it finds. If not, they
-   * may be {@linkplain Sibling.Form#OMITTED omitted}.
-   */
-  default boolean readsValues() {
-    return true;
-  }
-
-  /** Whether a share of the expired fields is removed before it runs, even if there are many. */
-  default boolean removesExpired() {
-    return false;
-  }
-
-  /** Whether it needs {@link WorkingSet#readUndeclared}, and so always runs as a transaction. */
-  default boolean usesUndeclaredKeys() {
-    return false;
-  }
-
-  /** Whether it comes as a write even if it only reads, as a script does. */
-  default boolean mayOnlyRead() {
-    return false;
-  }
-
-  /** Whether its deletes may also take elements that have not reached the coordinator. */
-  default boolean deletesUnseen() {
-    return false;
-  }
+  /** What the cluster must know of the update before it runs. */
+  Traits traits();
 
   /** The same update for a transaction, where it must do all its work in one step. */
   default Update<R> inTransaction() {
     return this;
-  }
-
-  /**
-   * Whether it is a query that only decides whether a blocked client goes on waiting. It runs at
-   * the keys' coordinator at every consistency level, because no client sees what it has read.
-   */
-  default boolean isProbe() {
-    return false;
   }
 
   /**
@@ -84,9 +37,7 @@ public interface Update<R> {
     return again;
   }
 
-  /**
-   * Its request has got the id that its values will bear; at the node that the client speaks to.
-   */
+  /** Receives the request id that the written values will carry; only at the client's node. */
   default void onNamed(RequestId request) {}
 
   /** Null unless it is the pop of a blocked client that is served together with others. */
@@ -97,7 +48,7 @@ public interface Update<R> {
   /** The update as bytes, for another node, where a {@link Decoder} reads them. */
   byte[] encode();
 
-  /** How many bytes of values it brings: more of them may take more time. */
+  /** The size of the values that the update carries, which extends its timeouts. */
   default int valueBytes() {
     return 0;
   }

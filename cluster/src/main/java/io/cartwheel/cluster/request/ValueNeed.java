@@ -12,7 +12,7 @@ public enum ValueNeed {
   ALL;
 
   public static ValueNeed of(Update<?> update) {
-    return update.readsValues() ? ALL : NONE;
+    return update.traits().has(Trait.IGNORES_VALUES) ? NONE : ALL;
   }
 
   /** The greater of the two. */

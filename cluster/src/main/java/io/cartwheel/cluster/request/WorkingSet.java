@@ -113,13 +113,13 @@ public final class WorkingSet {
     }
   }
 
-  /** The keys with their elements; only for an update that {@link Update#usesElements}. */
+  /** The keys with their elements; only for an update with {@link Trait#USES_ELEMENTS}. */
   public List<Draft> drafts() {
     return Objects.requireNonNull(drafts, "the update has not asked for elements");
   }
 
   /**
-   * Drafts of any keys, only to be read; for an update that {@link Update#usesUndeclaredKeys}. It
+   * Drafts of any keys, only to be read; for an update with {@link Trait#USES_UNDECLARED_KEYS}. It
    * may throw as a {@link Draft} does.
    */
   public List<Draft> readUndeclared(List<Key> keys) {

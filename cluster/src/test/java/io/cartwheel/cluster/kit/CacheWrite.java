@@ -7,6 +7,8 @@ import io.cartwheel.cluster.message.ForwardMessages.Write.Kind;
 import io.cartwheel.cluster.replica.RowProbe;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
+import io.cartwheel.cluster.request.Trait;
+import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
@@ -62,8 +64,8 @@ public record CacheWrite(int fields, int bytes) implements TestUpdate {
   }
 
   @Override
-  public boolean usesElements() {
-    return fields > 0;
+  public Traits traits() {
+    return Traits.READ_MODIFY_WRITE.with(Trait.USES_ELEMENTS, fields > 0);
   }
 
   @Override

@@ -1,6 +1,8 @@
 package io.cartwheel.cluster.kit;
 
 import io.cartwheel.cluster.collection.Draft;
+import io.cartwheel.cluster.request.Trait;
+import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.version.Reading;
@@ -26,7 +28,7 @@ public interface TestUpdate extends Update<byte[]> {
 
   @Override
   default byte[] execute(WorkingSet keys) {
-    if (usesElements()) {
+    if (traits().has(Trait.USES_ELEMENTS)) {
       return run(keys.drafts(), keys.events());
     }
     Decision decision = decide(keys.readings(), keys.nowMillis());
@@ -40,6 +42,11 @@ public interface TestUpdate extends Update<byte[]> {
   }
 
   @Override
+  default Traits traits() {
+    return Traits.READ_MODIFY_WRITE;
+  }
+
+  @Override
   default Codec<byte[]> results() {
     return Codec.BYTES;
   }
@@ -47,8 +54,8 @@ public interface TestUpdate extends Update<byte[]> {
   /** One that uses elements. */
   interface OfElements extends TestUpdate {
     @Override
-    default boolean usesElements() {
-      return true;
+    default Traits traits() {
+      return Traits.READ_MODIFY_WRITE.with(Trait.USES_ELEMENTS);
     }
 
     @Override

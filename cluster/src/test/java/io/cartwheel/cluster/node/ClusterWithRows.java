@@ -8,6 +8,7 @@ import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.message.ForwardMessages.Write.Kind;
 import io.cartwheel.cluster.node.SimulatedCluster.Machine;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
+import io.cartwheel.cluster.request.Trait;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.KeyspaceOptions;
 import io.cartwheel.cluster.version.VersionVector;
@@ -73,7 +74,7 @@ abstract class ClusterWithRows {
   }
 
   void write(String key, TestUpdate update) {
-    Kind kind = update.usesElements() ? Kind.ELEMENT_OVERWRITE : Kind.PLAIN;
+    Kind kind = update.traits().has(Trait.USES_ELEMENTS) ? Kind.ELEMENT_OVERWRITE : Kind.PLAIN;
     assertNull(cluster.write(1, key, kind, update, VersionVector.EMPTY).failure());
   }
 

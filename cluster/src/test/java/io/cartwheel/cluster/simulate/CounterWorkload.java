@@ -9,6 +9,8 @@ import io.cartwheel.cluster.request.Coordinator.QueryRequest;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.request.Trait;
+import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
@@ -176,10 +178,11 @@ final class CounterWorkload implements Update.Decoder {
       }
     }
 
-    /** Some increments of strings do, as in a transaction with a collection. */
+    /** Some increments of strings use drafts too, as in a transaction with a collection. */
     @Override
-    public boolean usesElements() {
-      return counter.kind != null || amount == 0 || number % 4 == 0;
+    public Traits traits() {
+      return Traits.READ_MODIFY_WRITE.with(
+          Trait.USES_ELEMENTS, counter.kind != null || amount == 0 || number % 4 == 0);
     }
 
     @Override

@@ -5,6 +5,8 @@ import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.ListPosition;
 import io.cartwheel.cluster.collection.Ranking;
 import io.cartwheel.cluster.kit.TestUpdate;
+import io.cartwheel.cluster.request.Trait;
+import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.simulate.Decision.Place;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.RequestId;
@@ -55,8 +57,8 @@ final class ElementUpdate implements TestUpdate {
   }
 
   @Override
-  public boolean usesElements() {
-    return !request.kind.isOfTheHead();
+  public Traits traits() {
+    return Traits.READ_MODIFY_WRITE.with(Trait.USES_ELEMENTS, !request.kind.isOfTheHead());
   }
 
   /** The same in each execution. */

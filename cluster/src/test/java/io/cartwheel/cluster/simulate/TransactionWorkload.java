@@ -15,6 +15,8 @@ import io.cartwheel.cluster.request.Coordinator.QueryRequest;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.request.Trait;
+import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.request.TransactionRequest;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.Key;
@@ -400,8 +402,8 @@ final class TransactionWorkload implements Update.Decoder {
     }
 
     @Override
-    public boolean usesElements() {
-      return isList(request.logs.get(0));
+    public Traits traits() {
+      return Traits.READ_MODIFY_WRITE.with(Trait.USES_ELEMENTS, isList(request.logs.get(0)));
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.ScanPage;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.request.Trait;
 import io.cartwheel.cluster.request.TransactionRequest;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.request.WorkingSet;
@@ -233,7 +234,7 @@ public final class InMemoryCoordinator implements Coordinator {
     }
     List<Key> keys = request.entries().stream().map(Key.class::cast).toList();
 
-    if (request.update().usesElements()) {
+    if (request.update().traits().has(Trait.USES_ELEMENTS)) {
       return run(keys, request.update(), false);
     }
     WorkingSet values =

@@ -14,6 +14,7 @@ import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.message.ForwardMessages;
 import io.cartwheel.cluster.message.ForwardMessages.Forwarded.Outcome;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.request.Trait;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.ring.Consistency;
@@ -91,7 +92,7 @@ public final class Queries {
           from, refusal != null ? refusal : new Message.NotServing(query.id(), query.partition()));
       return;
     }
-    if (update.isProbe() && isDuplicate(query)) {
+    if (update.traits().has(Trait.PROBE) && isDuplicate(query)) {
       return;
     }
     Requester<?> peer = new PeerRequester<>(shard, update, from, query.id(), reply -> {});
@@ -121,7 +122,7 @@ public final class Queries {
 
   boolean isLinearizable(List<? extends EntryId> keys, Update<?> update) {
     return shard.ring().keyspaces().consistencyOf(keys) == Consistency.LINEARIZABLE
-        && !update.isProbe();
+        && !update.traits().has(Trait.PROBE);
   }
 
   private @Nullable Update<?> decodeOrNull(ForwardMessages.Query query) {

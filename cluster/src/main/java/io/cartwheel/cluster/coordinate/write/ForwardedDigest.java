@@ -8,6 +8,7 @@ import io.cartwheel.cluster.coordinate.operation.PeerRequester;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
+import io.cartwheel.cluster.request.Trait;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.version.HybridClock;
@@ -36,7 +37,9 @@ public final class ForwardedDigest {
             && !key.policy().read().isOne()
             && coordinator.equals(key.owners().committed().get(0))
             && isQuorumWithFirstOwner(key, shard.self());
-    return isOfUse ? ownDigest(shard, key, request.update().usesElements()) : NO_DIGEST;
+    return isOfUse
+        ? ownDigest(shard, key, request.update().traits().has(Trait.USES_ELEMENTS))
+        : NO_DIGEST;
   }
 
   /**

@@ -7,6 +7,7 @@ import io.cartwheel.cluster.coordinate.operation.Requester;
 import io.cartwheel.cluster.message.ForwardMessages.Forward;
 import io.cartwheel.cluster.message.ForwardMessages.Write;
 import io.cartwheel.cluster.request.RequestEvents;
+import io.cartwheel.cluster.request.Trait;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.EntryId;
 import java.util.List;
@@ -86,7 +87,7 @@ public final class PendingWrite extends PendingRequest {
   }
 
   public boolean usesElements() {
-    return removesElements || requester().update().usesElements();
+    return removesElements || requester().update().traits().has(Trait.USES_ELEMENTS);
   }
 
   /** It overwrites a collection that may have arrived in part, and must start again on drafts. */

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.coordinate.write;
 
 import io.cartwheel.cluster.message.KeyedRow;
+import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.ring.EntryId;
@@ -21,6 +22,11 @@ public record RemoteRows(List<KeyedRow> rows, long readTime, BiConsumer<EntryId,
     implements Update<byte[]> {
   public List<Key> keys() {
     return rows.stream().map(row -> Key.of(row.entry())).distinct().toList();
+  }
+
+  @Override
+  public Traits traits() {
+    return Traits.READ_MODIFY_WRITE;
   }
 
   @Override

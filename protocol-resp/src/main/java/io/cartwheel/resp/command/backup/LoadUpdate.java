@@ -4,6 +4,9 @@ import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Elements;
+import io.cartwheel.cluster.request.Access;
+import io.cartwheel.cluster.request.Trait;
+import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.Sibling;
@@ -38,18 +41,10 @@ record LoadUpdate(KeyPart part, boolean keepsExisting) implements CommandUpdate 
   }
 
   @Override
-  public Access access() {
-    return part.isValue() && !keepsExisting ? Access.OVERWRITE : Access.READ_MODIFY_WRITE;
-  }
-
-  @Override
-  public boolean usesElements() {
-    return !part.isValue();
-  }
-
-  @Override
-  public boolean isBatchable() {
-    return false;
+  public Traits traits() {
+    return Traits.of(part.isValue() && !keepsExisting ? Access.OVERWRITE : Access.READ_MODIFY_WRITE)
+        .with(Trait.USES_ELEMENTS, !part.isValue())
+        .with(Trait.UNBATCHED);
   }
 
   @Override

@@ -6,12 +6,12 @@ import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.command.update.UpdateResult;
+import io.cartwheel.resp.command.update.UpdateWrapper;
 
 /**
  * The pop of a client that a wave has admitted. The coordinator runs it after those of older ones.
  */
-record AdmittedPop(CommandUpdate pop, BlockingQueues.Turn turn)
-    implements CommandUpdate.OfElements {
+record AdmittedPop(CommandUpdate update, BlockingQueues.Turn turn) implements UpdateWrapper {
   static final Opcode OPCODE =
       new Opcode(
           236,
@@ -23,18 +23,18 @@ record AdmittedPop(CommandUpdate pop, BlockingQueues.Turn turn)
 
   @Override
   public UpdateResult execute(WorkingSet keys) {
-    return pop.execute(keys);
-  }
-
-  @Override
-  public int valueBytes() {
-    return pop.valueBytes();
+    return update.execute(keys);
   }
 
   @Override
   public byte[] encode() {
-    ByteWriter out = OPCODE.begin(valueBytes()).writeBytes(pop.encode());
+    ByteWriter out = OPCODE.begin(valueBytes()).writeBytes(update.encode());
     LeaveUpdate.writePlace(turn.place(), out);
     return out.writeLong(turn.arrivalMicros()).writeBoolean(turn.isLast()).finish();
+  }
+
+  @Override
+  public CommandUpdate around(CommandUpdate other) {
+    return new AdmittedPop(other, turn);
   }
 }

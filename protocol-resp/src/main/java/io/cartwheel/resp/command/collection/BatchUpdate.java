@@ -3,6 +3,8 @@ package io.cartwheel.resp.command.collection;
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.tree.CacheMiss;
 import io.cartwheel.cluster.request.Coordinator.QueryRequest;
+import io.cartwheel.cluster.request.Trait;
+import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.command.update.Opcode;
@@ -26,7 +28,7 @@ record BatchUpdate(List<CommandUpdate> commands) implements CommandUpdate {
   /** Yields the results of those that have been executed, one at least. */
   @Override
   public UpdateResult execute(WorkingSet keys) {
-    Draft draft = usesElements() ? keys.drafts().get(0) : null;
+    Draft draft = traits().has(Trait.USES_ELEMENTS) ? keys.drafts().get(0) : null;
     List<UpdateResult> results = new ArrayList<>(commands.size());
     long bytes = 0;
     for (CommandUpdate command : commands) {
@@ -66,23 +68,9 @@ record BatchUpdate(List<CommandUpdate> commands) implements CommandUpdate {
     }
   }
 
-  /** One command that cannot be repeated keeps the whole request from being retried. */
   @Override
-  public Access access() {
-    Access first = commands.get(0).access();
-    return commands.stream().allMatch(update -> update.access() == first)
-        ? first
-        : Access.READ_MODIFY_WRITE;
-  }
-
-  @Override
-  public boolean usesElements() {
-    return commands.stream().anyMatch(CommandUpdate::usesElements);
-  }
-
-  @Override
-  public boolean onlyEditsString() {
-    return commands.stream().allMatch(CommandUpdate::onlyEditsString);
+  public Traits traits() {
+    return Traits.ofSteps(commands, CommandUpdate::traits);
   }
 
   @Override
@@ -98,11 +86,6 @@ record BatchUpdate(List<CommandUpdate> commands) implements CommandUpdate {
   @Override
   public int valueBytes() {
     return commands.stream().mapToInt(CommandUpdate::valueBytes).sum();
-  }
-
-  @Override
-  public boolean readsValues() {
-    return commands.stream().anyMatch(CommandUpdate::readsValues);
   }
 
   @Override

@@ -1,13 +1,13 @@
 package io.cartwheel.resp.command.collection;
 
 import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.request.Access;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.PlanExecutor;
 import io.cartwheel.resp.command.update.CommandUpdate;
-import io.cartwheel.resp.command.update.CommandUpdate.Access;
 import io.cartwheel.resp.command.update.UpdateResult;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -96,7 +96,7 @@ public final class Batches {
       }
       Batch batch =
           open.computeIfAbsent(
-              new Kind(source.key(), new BatchUpdate(updates).access()), Batch::new);
+              new Kind(source.key(), new BatchUpdate(updates).traits().access()), Batch::new);
       batch.add(new Part(source, updates));
       if (batch.updates.size() >= FULL || batch.bytes >= MAX_BYTES) {
         open.remove(batch.kind);

@@ -2,6 +2,7 @@ package io.cartwheel.resp.command.collection;
 
 import io.cartwheel.cluster.collection.BlockingQueues;
 import io.cartwheel.cluster.collection.ElementKind;
+import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 record BlockedAttemptUpdate(
     CollectionUpdate command, List<BlockingQueues.Claim> claims, boolean hasWaited)
-    implements CommandUpdate.OfElements {
+    implements CommandUpdate {
   private static final int CODE = 78;
   private static final Opcode WRITTEN = opcode(name -> null);
 
@@ -102,8 +103,8 @@ record BlockedAttemptUpdate(
    * dropped: a late one would take a place in the queue for a client that has left.
    */
   @Override
-  public Access access() {
-    return command.access();
+  public Traits traits() {
+    return command.traits();
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.cartwheel.cluster.collection.BlockingQueues;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.SingleStep;
+import io.cartwheel.cluster.request.Trait;
 import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.Call;
@@ -255,7 +256,7 @@ final class BlockedCommand {
                       then.accept(Failures.orFailed(result));
                     });
     return update ->
-        (isNoLoop && !update.isProbe() ? new NoLoopUpdate(update, tracker) : update)
+        (isNoLoop && !update.traits().has(Trait.PROBE) ? new NoLoopUpdate(update, tracker) : update)
             .send(call.services().coordinator(), tried, 0, done);
   }
 
@@ -282,7 +283,7 @@ final class BlockedCommand {
     Request pop = taking(attempt);
     boolean isSingleWrite =
         !needsTransaction()
-            && !pop.update.usesUndeclaredKeys()
+            && !pop.update.traits().has(Trait.USES_UNDECLARED_KEYS)
             && SingleStep.shareCoordinator(pop.keys);
     Consumer<CommandUpdate> send = prepare(pop.keys, taken -> onTaken(attempt, taken));
     member.sendInOrder(

@@ -1,7 +1,10 @@
 package io.cartwheel.resp.command.collection;
 
 import io.cartwheel.cluster.collection.Draft;
+import io.cartwheel.cluster.request.Access;
 import io.cartwheel.cluster.request.Coordinator.QueryRequest;
+import io.cartwheel.cluster.request.Trait;
+import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
@@ -17,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs an {@link Action}. */
 record CollectionUpdate(Invocation invocation, Action action, boolean isQuery)
-    implements CommandUpdate.OfElements {
+    implements CommandUpdate {
   private static final int CODE = 60;
   private static final Opcode WRITTEN = opcode(name -> null);
 
@@ -66,15 +69,11 @@ record CollectionUpdate(Invocation invocation, Action action, boolean isQuery)
   }
 
   @Override
-  public Access access() {
-    return isQuery
-        ? Access.QUERY
-        : action.isOverwrite() ? Access.ELEMENT_OVERWRITE : Access.READ_MODIFY_WRITE;
-  }
-
-  @Override
-  public boolean usesUndeclaredKeys() {
-    return action.usesUndeclaredKeys();
+  public Traits traits() {
+    Access ofWrite = action.isOverwrite() ? Access.ELEMENT_OVERWRITE : Access.READ_MODIFY_WRITE;
+    return Traits.of(isQuery ? Access.QUERY : ofWrite)
+        .with(Trait.USES_ELEMENTS)
+        .with(Trait.USES_UNDECLARED_KEYS, action.usesUndeclaredKeys());
   }
 
   private static BitSet missing(List<Draft> keys) {

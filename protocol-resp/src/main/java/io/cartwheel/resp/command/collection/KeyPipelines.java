@@ -1,6 +1,7 @@
 package io.cartwheel.resp.command.collection;
 
 import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.request.Trait;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.plan.Plan;
@@ -70,7 +71,7 @@ public final class KeyPipelines {
               && write.past() == null
               && write.w() == 0
               && !write.isRetry()
-              && write.update().isBatchable()
+              && !write.update().traits().has(Trait.UNBATCHED)
           ? write
           : null;
     }
@@ -107,7 +108,8 @@ public final class KeyPipelines {
         CommandUpdate update = write == null ? null : write.update();
         bytes += update == null ? 0 : update.valueBytes();
         if (update == null
-            || (!updates.isEmpty() && !Batches.canMix(update.access(), updates.get(0).access()))
+            || (!updates.isEmpty()
+                && !Batches.canMix(update.traits().access(), updates.get(0).traits().access()))
             || bytes > maxBytes
             || updates.size() == most) {
           break;

@@ -3,6 +3,8 @@ package io.cartwheel.resp.command.collection;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cartwheel.cluster.collection.BlockingQueues;
+import io.cartwheel.cluster.request.Trait;
+import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.version.ByteReader;
@@ -15,7 +17,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** A node gives up places at the coordinator of their keys, which are of one slot. */
-record LeaveUpdate(List<BlockingQueues.Place> places) implements CommandUpdate.OfElements {
+record LeaveUpdate(List<BlockingQueues.Place> places) implements CommandUpdate {
   static final Opcode OPCODE =
       new Opcode(
           79,
@@ -30,13 +32,8 @@ record LeaveUpdate(List<BlockingQueues.Place> places) implements CommandUpdate.O
   }
 
   @Override
-  public Access access() {
-    return Access.QUERY;
-  }
-
-  @Override
-  public boolean isProbe() {
-    return true;
+  public Traits traits() {
+    return Traits.QUERY.with(Trait.USES_ELEMENTS).with(Trait.PROBE);
   }
 
   @Override

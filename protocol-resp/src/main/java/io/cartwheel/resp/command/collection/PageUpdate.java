@@ -1,6 +1,8 @@
 package io.cartwheel.resp.command.collection;
 
 import io.cartwheel.cluster.collection.Draft;
+import io.cartwheel.cluster.request.Trait;
+import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.plan.Plan;
@@ -16,8 +18,7 @@ import java.util.function.LongFunction;
  *
  * @param from how many replies come before the page; {@link #END} drops the snapshot
  */
-record PageUpdate(CollectionUpdate query, Snapshot snapshot, long from)
-    implements CommandUpdate.OfElements {
+record PageUpdate(CollectionUpdate query, Snapshot snapshot, long from) implements CommandUpdate {
   static final Opcode OPCODE =
       new Opcode(
           70,
@@ -60,8 +61,8 @@ record PageUpdate(CollectionUpdate query, Snapshot snapshot, long from)
   }
 
   @Override
-  public Access access() {
-    return Access.QUERY;
+  public Traits traits() {
+    return Traits.QUERY.with(Trait.USES_ELEMENTS);
   }
 
   @Override

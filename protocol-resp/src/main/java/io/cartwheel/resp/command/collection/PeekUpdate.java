@@ -3,6 +3,8 @@ package io.cartwheel.resp.command.collection;
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.request.Coordinator.QueryRequest;
+import io.cartwheel.cluster.request.Trait;
+import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.command.update.Opcode;
@@ -16,7 +18,7 @@ import io.cartwheel.resp.protocol.Reply;
  * @param isList whether the pop wants a list; else a sorted set
  * @param place as for a query; of no use to the node that executes it
  */
-record PeekUpdate(boolean isList, int place) implements CommandUpdate.OfElements {
+record PeekUpdate(boolean isList, int place) implements CommandUpdate {
   static final Opcode OPCODE =
       new Opcode(235, in -> new PeekUpdate(in.readBoolean(), QueryRequest.ANY_OWNER));
 
@@ -30,8 +32,8 @@ record PeekUpdate(boolean isList, int place) implements CommandUpdate.OfElements
   }
 
   @Override
-  public Access access() {
-    return Access.QUERY;
+  public Traits traits() {
+    return Traits.QUERY.with(Trait.USES_ELEMENTS);
   }
 
   @Override

@@ -1,6 +1,8 @@
 package io.cartwheel.resp.command.collection;
 
 import io.cartwheel.cluster.collection.Draft;
+import io.cartwheel.cluster.request.Trait;
+import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
@@ -18,7 +20,7 @@ import java.util.List;
  * @param type of the keys from which the command can pop
  */
 record PriorityPopUpdate(BlockedAttemptUpdate pop, List<Integer> probed, byte type)
-    implements CommandUpdate.OfElements {
+    implements CommandUpdate {
   static int preferredKey(UpdateResult.Continued result) {
     return new ByteReader(result.state()).readInt();
   }
@@ -42,8 +44,8 @@ record PriorityPopUpdate(BlockedAttemptUpdate pop, List<Integer> probed, byte ty
 
   /** Makes it a transaction whatever the level of its keys is. */
   @Override
-  public boolean usesUndeclaredKeys() {
-    return true;
+  public Traits traits() {
+    return Traits.READ_MODIFY_WRITE.with(Trait.USES_ELEMENTS).with(Trait.USES_UNDECLARED_KEYS);
   }
 
   @Override

@@ -1,5 +1,8 @@
 package io.cartwheel.resp.command.collection;
 
+import io.cartwheel.cluster.request.Access;
+import io.cartwheel.cluster.request.Trait;
+import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.command.update.Opcode;
@@ -11,7 +14,7 @@ import io.cartwheel.resp.command.update.UpdateResult;
  * Otherwise the result is {@link UpdateResult.Continued}, and a transaction has to take what there
  * is.
  */
-record ProbeUpdate(BlockedAttemptUpdate attempt) implements CommandUpdate.OfElements {
+record ProbeUpdate(BlockedAttemptUpdate attempt) implements CommandUpdate {
   static final Opcode OPCODE =
       new Opcode(
           230,
@@ -23,13 +26,8 @@ record ProbeUpdate(BlockedAttemptUpdate attempt) implements CommandUpdate.OfElem
   }
 
   @Override
-  public Access access() {
-    return Access.QUERY;
-  }
-
-  @Override
-  public boolean isProbe() {
-    return true;
+  public Traits traits() {
+    return attempt.traits().with(Access.QUERY).with(Trait.PROBE);
   }
 
   @Override

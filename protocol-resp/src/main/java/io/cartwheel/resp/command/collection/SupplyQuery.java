@@ -4,6 +4,8 @@ import io.cartwheel.cluster.collection.BlockingQueues;
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.format.Feature;
+import io.cartwheel.cluster.request.Trait;
+import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.ByteWriter;
@@ -23,8 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param kind of a list or a sorted set
  * @param asker a place that is in no line
  */
-record SupplyQuery(ElementKind kind, BlockingQueues.Place asker)
-    implements CommandUpdate.OfElements {
+record SupplyQuery(ElementKind kind, BlockingQueues.Place asker) implements CommandUpdate {
   static final Opcode OPCODE =
       new Opcode(
           231,
@@ -65,13 +66,8 @@ record SupplyQuery(ElementKind kind, BlockingQueues.Place asker)
   }
 
   @Override
-  public Access access() {
-    return Access.QUERY;
-  }
-
-  @Override
-  public boolean isProbe() {
-    return true;
+  public Traits traits() {
+    return Traits.QUERY.with(Trait.USES_ELEMENTS).with(Trait.PROBE);
   }
 
   @Override

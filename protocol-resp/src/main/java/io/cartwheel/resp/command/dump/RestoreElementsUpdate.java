@@ -4,6 +4,8 @@ import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.StepTooLarge;
+import io.cartwheel.cluster.request.Trait;
+import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.Sibling;
@@ -30,7 +32,7 @@ import java.util.List;
  * @param bornMillis of the collection that it adds to; 0 if it founds one
  */
 record RestoreElementsUpdate(Terms terms, byte[] payload, long bornMillis, boolean isLast)
-    implements CommandUpdate.OfElements {
+    implements CommandUpdate {
   static final Opcode OPCODE =
       new Opcode(
           72,
@@ -116,6 +118,11 @@ record RestoreElementsUpdate(Terms terms, byte[] payload, long bornMillis, boole
   @Override
   public int valueBytes() {
     return payload.length;
+  }
+
+  @Override
+  public Traits traits() {
+    return Traits.READ_MODIFY_WRITE.with(Trait.USES_ELEMENTS);
   }
 
   @Override

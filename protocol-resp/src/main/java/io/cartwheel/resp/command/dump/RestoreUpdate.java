@@ -1,5 +1,8 @@
 package io.cartwheel.resp.command.dump;
 
+import io.cartwheel.cluster.request.Access;
+import io.cartwheel.cluster.request.Trait;
+import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.Reading;
@@ -30,8 +33,9 @@ public record RestoreUpdate(boolean replaces, long expiryMillis, byte[] payload,
   static final Reply BUSY_KEY = new Reply.Error("BUSYKEY Target key name already exists.");
 
   @Override
-  public Access access() {
-    return replaces ? Access.OVERWRITE : Access.READ_MODIFY_WRITE;
+  public Traits traits() {
+    return Traits.of(replaces ? Access.OVERWRITE : Access.READ_MODIFY_WRITE)
+        .with(Trait.IGNORES_VALUES);
   }
 
   @Override
@@ -63,11 +67,6 @@ public record RestoreUpdate(boolean replaces, long expiryMillis, byte[] payload,
   @Override
   public List<KeyEvent> eventsOfPut() {
     return List.of(KeyEvent.RESTORE);
-  }
-
-  @Override
-  public boolean readsValues() {
-    return false;
   }
 
   @Override

@@ -6,7 +6,6 @@ import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
-import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -15,7 +14,7 @@ import java.util.stream.Stream;
  * key may have been evicted, and an HSET would then make a hash of one field, which readers take
  * for the whole. The importer copies the key again.
  */
-record CacheUpdate(CommandUpdate write) implements TransactionStep {
+record CacheUpdate(CommandUpdate update) implements TransactionStep.Wrapper {
   private static final Reply EVICTED = new Reply.Error("EVICTED a cache lacks the key");
 
   /** These write whole values, or create nothing. */
@@ -44,17 +43,17 @@ record CacheUpdate(CommandUpdate write) implements TransactionStep {
   }
 
   @Override
-  public CommandUpdate after(List<UpdateResult> earlier) {
-    return new CacheUpdate(write.after(earlier));
-  }
-
-  @Override
   public UpdateResult execute(WorkingSet keys) {
     for (Draft key : keys.drafts()) {
       if (key.keyspace().isCache() && !key.reading().exists()) {
         return new UpdateResult.Done(EVICTED);
       }
     }
-    return write.execute(keys);
+    return update.execute(keys);
+  }
+
+  @Override
+  public CommandUpdate around(CommandUpdate other) {
+    return new CacheUpdate(other);
   }
 }

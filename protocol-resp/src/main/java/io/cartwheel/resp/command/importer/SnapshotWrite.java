@@ -11,7 +11,8 @@ import io.cartwheel.resp.protocol.Reply;
  * A command that overwrites a key with a snapshot's value, unless a client's key is to be kept. It
  * answers {@link #KEPT} or {@link #REPLACED} if it has met one.
  */
-record SnapshotWrite(CommandUpdate write, OnConflict onConflict) implements TransactionStep {
+record SnapshotWrite(CommandUpdate update, OnConflict onConflict)
+    implements TransactionStep.Wrapper {
   static final Reply.Simple KEPT = new Reply.Simple("KEPT");
   static final Reply.Simple REPLACED = new Reply.Simple("REPLACED");
 
@@ -24,13 +25,18 @@ record SnapshotWrite(CommandUpdate write, OnConflict onConflict) implements Tran
   public UpdateResult execute(WorkingSet keys) {
     Reading key = keys.original(0);
     if (!key.exists() || key.importMark() != Sibling.NOT_IMPORTED) {
-      return write.execute(keys);
+      return update.execute(keys);
     } else if (onConflict == OnConflict.KEEP) {
       return new UpdateResult.Done(KEPT);
     }
-    UpdateResult result = write.execute(keys);
+    UpdateResult result = update.execute(keys);
     return result instanceof UpdateResult.Done done && !(done.reply() instanceof Reply.Error)
         ? new UpdateResult.Done(REPLACED)
         : result;
+  }
+
+  @Override
+  public CommandUpdate around(CommandUpdate other) {
+    return new SnapshotWrite(other, onConflict);
   }
 }

@@ -8,6 +8,8 @@ import io.cartwheel.cluster.collection.ExecutionContext;
 import io.cartwheel.cluster.collection.Ranking;
 import io.cartwheel.cluster.collection.StepTooLarge;
 import io.cartwheel.cluster.request.SingleStep;
+import io.cartwheel.cluster.request.Trait;
+import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.ByteReader;
@@ -43,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  */
 record CopyElementsUpdate(
     boolean renames, boolean replaces, boolean isOnlyStep, @Nullable Cursor cursor)
-    implements CommandUpdate.OfElements {
+    implements CommandUpdate {
   static final Opcode OPCODE =
       new Opcode(
           71,
@@ -284,6 +286,11 @@ record CopyElementsUpdate(
   @Override
   public CommandUpdate inTransaction() {
     return new CopyElementsUpdate(renames, replaces, true, null);
+  }
+
+  @Override
+  public Traits traits() {
+    return Traits.READ_MODIFY_WRITE.with(Trait.USES_ELEMENTS);
   }
 
   @Override

@@ -1,5 +1,8 @@
 package io.cartwheel.resp.command.plan;
 
+import io.cartwheel.cluster.request.Access;
+import io.cartwheel.cluster.request.Trait;
+import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.RequestId;
@@ -43,22 +46,13 @@ record AtomicParts(List<Key> keys, List<AtomicStep> steps) implements CommandUpd
     steps.get(0).update().onNamed(request);
   }
 
+  /** Always a transaction: even within one slot, the result might not fit into a message. */
   @Override
-  public Access access() {
-    return steps.stream().allMatch(AtomicStep.Read.class::isInstance)
-        ? Access.QUERY
-        : Access.READ_MODIFY_WRITE;
-  }
-
-  /** Makes it a transaction also within one slot, where its result might not fit into a message. */
-  @Override
-  public boolean usesUndeclaredKeys() {
-    return true;
-  }
-
-  @Override
-  public boolean readsValues() {
-    return steps.stream().anyMatch(step -> step.update().readsValues());
+  public Traits traits() {
+    boolean onlyReads = steps.stream().allMatch(AtomicStep.Read.class::isInstance);
+    return Traits.ofSteps(steps, step -> step.update().traits())
+        .with(onlyReads ? Access.QUERY : Access.READ_MODIFY_WRITE)
+        .with(Trait.USES_UNDECLARED_KEYS);
   }
 
   @Override

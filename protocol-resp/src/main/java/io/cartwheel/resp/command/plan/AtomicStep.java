@@ -1,5 +1,7 @@
 package io.cartwheel.resp.command.plan;
 
+import io.cartwheel.cluster.request.Trait;
+import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Sibling;
@@ -64,13 +66,8 @@ public sealed interface AtomicStep {
         }
 
         @Override
-        public Access access() {
-          return Access.QUERY;
-        }
-
-        @Override
-        public boolean readsValues() {
-          return withValues;
+        public Traits traits() {
+          return Traits.QUERY.with(Trait.IGNORES_VALUES, !withValues);
         }
 
         @Override

@@ -1,9 +1,11 @@
 package io.cartwheel.resp.command.plan;
 
+import io.cartwheel.cluster.request.Access;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.GetRequest;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.request.Trait;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.resp.command.plan.Plan.Join;
@@ -229,9 +231,9 @@ public final class PlanExecutor {
   public void send(Plan.Write write, Consumer<Result<UpdateResult>> done) {
     if (observer != null && write.update().isQuery()) {
       VersionedQuery.send(coordinator, write.keys(), write.update(), observer, done);
-    } else if (write.isRetry() && isOverwrite(write.update().access())) {
+    } else if (write.isRetry() && isOverwrite(write.update().traits().access())) {
       WriteRequest<UpdateResult> request =
-          write.update().access() == CommandUpdate.Access.OVERWRITE
+          write.update().traits().access() == Access.OVERWRITE
               ? WriteRequest.plain(write.keys(), write.update(), write.w())
               : WriteRequest.elementOverwrite(write.keys(), write.update(), write.w());
       coordinator.write(request.asRetryOf(write.firstAttemptTime()), done);
@@ -243,9 +245,8 @@ public final class PlanExecutor {
     }
   }
 
-  private static boolean isOverwrite(CommandUpdate.Access access) {
-    return access == CommandUpdate.Access.OVERWRITE
-        || access == CommandUpdate.Access.ELEMENT_OVERWRITE;
+  private static boolean isOverwrite(Access access) {
+    return access == Access.OVERWRITE || access == Access.ELEMENT_OVERWRITE;
   }
 
   /** Notes a result for WAIT, and for the counts of hits and misses. */
@@ -262,7 +263,8 @@ public final class PlanExecutor {
       for (int k = 0; k < keys.size(); k++) {
         onLookedUp(keys.get(k), !missing.flags().get(k));
       }
-    } else if (update.answersValue() && !(result.reply() instanceof Reply.Error)) {
+    } else if (update.traits().has(Trait.ANSWERS_VALUE)
+        && !(result.reply() instanceof Reply.Error)) {
       count(keys.get(0), result.reply() instanceof Reply.Bulk);
     }
   }

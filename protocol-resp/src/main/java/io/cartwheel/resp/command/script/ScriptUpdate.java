@@ -1,6 +1,9 @@
 package io.cartwheel.resp.command.script;
 
 import io.cartwheel.cluster.collection.ExecutionContext;
+import io.cartwheel.cluster.request.Access;
+import io.cartwheel.cluster.request.Trait;
+import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.plan.Plan;
@@ -16,8 +19,7 @@ import java.util.List;
  *
  * @param isNew whether this node has compiled it only for this call, so that others hardly know it
  */
-record ScriptUpdate(Engine engine, ScriptCall call, boolean isNew)
-    implements CommandUpdate.OfElements {
+record ScriptUpdate(Engine engine, ScriptCall call, boolean isNew) implements CommandUpdate {
   private static final int CODE = 51;
 
   static Opcode opcode(Engine engine) {
@@ -49,8 +51,11 @@ record ScriptUpdate(Engine engine, ScriptCall call, boolean isNew)
 
   /** Keeps a traced script off the short path: its monitors are at the client's node. */
   @Override
-  public boolean usesUndeclaredKeys() {
-    return call.caller().trace() != null;
+  public Traits traits() {
+    return Traits.of(call.isReadOnly() ? Access.QUERY : Access.READ_MODIFY_WRITE)
+        .with(Trait.USES_ELEMENTS)
+        .with(Trait.USES_UNDECLARED_KEYS, call.caller().trace() != null)
+        .with(Trait.MAY_ONLY_READ);
   }
 
   /** A script without keys needs no coordinator. */
@@ -85,18 +90,8 @@ record ScriptUpdate(Engine engine, ScriptCall call, boolean isNew)
   }
 
   @Override
-  public Access access() {
-    return call.isReadOnly() ? Access.QUERY : Access.READ_MODIFY_WRITE;
-  }
-
-  @Override
   public int valueBytes() {
     return (int) Math.min(call.sizeBytes(), Integer.MAX_VALUE);
-  }
-
-  @Override
-  public boolean mayOnlyRead() {
-    return true;
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.cartwheel.resp.command.script;
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.tree.CacheMiss;
 import io.cartwheel.cluster.format.DataFormat;
+import io.cartwheel.cluster.request.Trait;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
@@ -93,7 +94,7 @@ final class ShortPath implements ScriptKeys, Meter.Supervisor {
 
   @Override
   public UpdateResult execute(List<Key> ofUpdate, CommandUpdate update) {
-    if (update.usesUndeclaredKeys()) {
+    if (update.traits().has(Trait.USES_UNDECLARED_KEYS)) {
       throw new Exceeded();
     }
     int[] subset = new int[ofUpdate.size()];

@@ -1,5 +1,7 @@
 package io.cartwheel.resp.command.strings;
 
+import io.cartwheel.cluster.request.Trait;
+import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.update.KeyUpdate;
@@ -12,8 +14,8 @@ public record GetDeleteUpdate() implements KeyUpdate {
   public static final Opcode OPCODE = new Opcode(3, GetDeleteUpdate::read);
 
   @Override
-  public boolean answersValue() {
-    return true;
+  public Traits traits() {
+    return Traits.READ_MODIFY_WRITE.with(Trait.ANSWERS_VALUE);
   }
 
   @Override

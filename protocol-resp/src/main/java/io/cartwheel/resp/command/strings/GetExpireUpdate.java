@@ -1,5 +1,7 @@
 package io.cartwheel.resp.command.strings;
 
+import io.cartwheel.cluster.request.Trait;
+import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.update.KeyUpdate;
@@ -18,8 +20,8 @@ public record GetExpireUpdate(long expiryMillis) implements KeyUpdate {
   public static final Opcode OPCODE = new Opcode(4, GetExpireUpdate::read);
 
   @Override
-  public boolean answersValue() {
-    return true;
+  public Traits traits() {
+    return Traits.READ_MODIFY_WRITE.with(Trait.ANSWERS_VALUE);
   }
 
   @Override

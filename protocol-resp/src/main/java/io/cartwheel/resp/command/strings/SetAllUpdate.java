@@ -1,5 +1,8 @@
 package io.cartwheel.resp.command.strings;
 
+import io.cartwheel.cluster.request.Access;
+import io.cartwheel.cluster.request.Trait;
+import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.Reading;
@@ -27,8 +30,9 @@ public record SetAllUpdate(List<Item> items, boolean ifNone) implements ValueUpd
   public record Item(byte[] value, long expiryMillis) {}
 
   @Override
-  public Access access() {
-    return ifNone ? Access.READ_MODIFY_WRITE : Access.OVERWRITE;
+  public Traits traits() {
+    return Traits.of(ifNone ? Access.READ_MODIFY_WRITE : Access.OVERWRITE)
+        .with(Trait.IGNORES_VALUES);
   }
 
   @Override
@@ -59,11 +63,6 @@ public record SetAllUpdate(List<Item> items, boolean ifNone) implements ValueUpd
   @Override
   public List<KeyEvent> eventsOfPut() {
     return List.of(KeyEvent.SET);
-  }
-
-  @Override
-  public boolean readsValues() {
-    return false;
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.cartwheel.resp.command.strings;
 
+import io.cartwheel.cluster.request.Trait;
+import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.Reading;
@@ -19,8 +21,8 @@ public record SetEachUpdate(List<SetUpdate> sets) implements ValueUpdate {
   public static final Opcode OPCODE = new Opcode(54, SetEachUpdate::read);
 
   @Override
-  public Access access() {
-    return sets.get(0).access();
+  public Traits traits() {
+    return Traits.of(sets.get(0).traits().access()).with(Trait.IGNORES_VALUES);
   }
 
   @Override
@@ -45,11 +47,6 @@ public record SetEachUpdate(List<SetUpdate> sets) implements ValueUpdate {
   @Override
   public List<KeyEvent> eventsOfPut() {
     return sets.get(0).eventsOfPut();
-  }
-
-  @Override
-  public boolean readsValues() {
-    return false;
   }
 
   @Override

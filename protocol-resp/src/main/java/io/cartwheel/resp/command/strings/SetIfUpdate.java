@@ -1,5 +1,7 @@
 package io.cartwheel.resp.command.strings;
 
+import io.cartwheel.cluster.request.Trait;
+import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.Sibling;
@@ -16,8 +18,9 @@ public record SetIfUpdate(ValueCondition condition, SetUpdate set) implements Ke
   public static final Opcode OPCODE = new Opcode(34, SetIfUpdate::read);
 
   @Override
-  public boolean answersValue() {
-    return set.answersValue();
+  public Traits traits() {
+    return Traits.READ_MODIFY_WRITE.with(
+        Trait.ANSWERS_VALUE, set.traits().has(Trait.ANSWERS_VALUE));
   }
 
   @Override
@@ -33,7 +36,7 @@ public record SetIfUpdate(ValueCondition condition, SetUpdate set) implements Ke
     } catch (ReplyException e) {
       return Outcome.reply(e.reply());
     }
-    return current != null && set.answersValue()
+    return current != null && set.traits().has(Trait.ANSWERS_VALUE)
         ? Outcome.reply(new Reply.Bulk(current.value()))
         : Outcome.reply(Reply.NULL);
   }

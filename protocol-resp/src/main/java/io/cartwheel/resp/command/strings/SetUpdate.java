@@ -1,5 +1,8 @@
 package io.cartwheel.resp.command.strings;
 
+import io.cartwheel.cluster.request.Access;
+import io.cartwheel.cluster.request.Trait;
+import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.Reading;
@@ -43,17 +46,14 @@ public record SetUpdate(int flags, long expiryMillis, byte[] value) implements K
   private static final int CONDITIONS = IF_NONE | IF_EXISTS | GET | KEEP_TTL;
 
   @Override
-  public Access access() {
-    return isPlain() ? Access.OVERWRITE : Access.READ_MODIFY_WRITE;
+  public Traits traits() {
+    return Traits.of(isPlain() ? Access.OVERWRITE : Access.READ_MODIFY_WRITE)
+        .with(Trait.ANSWERS_VALUE, has(GET))
+        .with(Trait.IGNORES_VALUES, !has(GET));
   }
 
   private boolean isPlain() {
     return (flags & CONDITIONS) == 0;
-  }
-
-  @Override
-  public boolean answersValue() {
-    return has(GET);
   }
 
   @Override
@@ -99,11 +99,6 @@ public record SetUpdate(int flags, long expiryMillis, byte[] value) implements K
     return expiryMillis == Sibling.NO_EXPIRY || has(KEEP_TTL)
         ? List.of(KeyEvent.SET)
         : List.of(KeyEvent.SET, KeyEvent.EXPIRE);
-  }
-
-  @Override
-  public boolean readsValues() {
-    return has(GET);
   }
 
   @Override

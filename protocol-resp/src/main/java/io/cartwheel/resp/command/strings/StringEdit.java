@@ -2,6 +2,8 @@ package io.cartwheel.resp.command.strings;
 
 import io.cartwheel.cluster.request.EditedString;
 import io.cartwheel.cluster.request.SystemDatabase.Change;
+import io.cartwheel.cluster.request.Trait;
+import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.acl.UserChanges.Outcome;
@@ -28,8 +30,8 @@ public interface StringEdit extends KeyUpdate {
   long newExpiryMillis();
 
   @Override
-  default boolean onlyEditsString() {
-    return true;
+  default Traits traits() {
+    return Traits.READ_MODIFY_WRITE.with(Trait.ONLY_EDITS_STRING);
   }
 
   @Override

@@ -1,6 +1,8 @@
 package io.cartwheel.resp.command.transaction;
 
 import io.cartwheel.cluster.format.Feature;
+import io.cartwheel.cluster.request.Access;
+import io.cartwheel.cluster.request.Trait;
 import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.Call;
@@ -107,7 +109,7 @@ public final class BatchBuilder extends TransactionBuilder {
     int from = stepCount();
     Part part = new Part(from, addOne(plan), false);
     for (AtomicStep step : part.steps) {
-      needsTransaction |= step.update().access() != CommandUpdate.Access.READ_MODIFY_WRITE;
+      needsTransaction |= step.update().traits().access() != Access.READ_MODIFY_WRITE;
     }
     if (plan instanceof Plan.Waiting) {
       part.guard(
@@ -254,17 +256,13 @@ public final class BatchBuilder extends TransactionBuilder {
     public boolean onlyOverwrites() {
       return !isTransaction
           && steps.stream()
-              .map(step -> step.update().access())
-              .allMatch(
-                  access ->
-                      access == CommandUpdate.Access.OVERWRITE
-                          || access == CommandUpdate.Access.ELEMENT_OVERWRITE);
+              .map(step -> step.update().traits().access())
+              .allMatch(access -> access == Access.OVERWRITE || access == Access.ELEMENT_OVERWRITE);
     }
 
     /** Whether it overwrites whole keys, as SET and DEL do. */
     public boolean replacesKeys() {
-      return steps.stream()
-          .anyMatch(step -> step.update().access() == CommandUpdate.Access.OVERWRITE);
+      return steps.stream().anyMatch(step -> step.update().traits().access() == Access.OVERWRITE);
     }
 
     /** After the commit: whether all its steps have been executed. */
@@ -309,7 +307,8 @@ public final class BatchBuilder extends TransactionBuilder {
         // A long value has been turned into its reply.
         boolean exists = !(result instanceof UpdateResult.Read found) || found.reading().exists();
         executor.onLookedUp(committedKeys.get(read.key()), exists);
-      } else if (result instanceof UpdateResult.WithKeys || step.update().answersValue()) {
+      } else if (result instanceof UpdateResult.WithKeys
+          || step.update().traits().has(Trait.ANSWERS_VALUE)) {
         executor.countLookups(writeOf(step, committedKeys).keys(), step.update(), result);
       }
     }

@@ -1,5 +1,7 @@
 package io.cartwheel.resp.command.transaction;
 
+import io.cartwheel.cluster.request.Trait;
+import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
@@ -71,8 +73,8 @@ record Comparison(Kind kind, byte[] value, VersionVector context) implements Com
   }
 
   @Override
-  public boolean readsValues() {
-    return kind == Kind.EQ;
+  public Traits traits() {
+    return Traits.READ_MODIFY_WRITE.with(Trait.IGNORES_VALUES, kind != Kind.EQ);
   }
 
   @Override

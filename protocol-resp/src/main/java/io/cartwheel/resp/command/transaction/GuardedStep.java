@@ -3,6 +3,7 @@ package io.cartwheel.resp.command.transaction;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.command.update.UpdateResult;
+import io.cartwheel.resp.command.update.UpdateWrapper;
 import java.util.function.BiPredicate;
 
 /**
@@ -11,7 +12,7 @@ import java.util.function.BiPredicate;
  * @param interrupts true only for results with which the step has changed nothing
  */
 record GuardedStep(CommandUpdate update, BiPredicate<CommandUpdate, UpdateResult> interrupts)
-    implements CommandUpdate {
+    implements UpdateWrapper {
   @Override
   public UpdateResult execute(WorkingSet keys) {
     UpdateResult result = update.executeUnlessPaged(keys);
@@ -21,27 +22,12 @@ record GuardedStep(CommandUpdate update, BiPredicate<CommandUpdate, UpdateResult
   }
 
   @Override
-  public Access access() {
-    return update.access();
-  }
-
-  @Override
-  public boolean usesElements() {
-    return update.usesElements();
-  }
-
-  @Override
-  public boolean readsValues() {
-    return update.readsValues();
-  }
-
-  @Override
-  public int valueBytes() {
-    return update.valueBytes();
-  }
-
-  @Override
   public byte[] encode() {
     throw new IllegalStateException("a transaction runs at its client's node");
+  }
+
+  @Override
+  public CommandUpdate around(CommandUpdate other) {
+    return new GuardedStep(other, interrupts);
   }
 }

@@ -1,5 +1,7 @@
 package io.cartwheel.resp.command.transaction;
 
+import io.cartwheel.cluster.request.Trait;
+import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.command.update.Opcode;
@@ -20,13 +22,8 @@ record InstantQuery() implements CommandUpdate {
   }
 
   @Override
-  public Access access() {
-    return Access.QUERY;
-  }
-
-  @Override
-  public boolean readsValues() {
-    return false;
+  public Traits traits() {
+    return Traits.QUERY.with(Trait.IGNORES_VALUES);
   }
 
   @Override

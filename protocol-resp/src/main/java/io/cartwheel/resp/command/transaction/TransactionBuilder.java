@@ -4,6 +4,7 @@ import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.SingleStep;
+import io.cartwheel.cluster.request.Trait;
 import io.cartwheel.cluster.request.TransactionRequest;
 import io.cartwheel.cluster.request.TransactionRun;
 import io.cartwheel.cluster.request.ValueNeed;
@@ -267,7 +268,7 @@ public class TransactionBuilder extends AtomicExecutor {
   private ValueNeed valueNeed() {
     int readers = 0;
     for (AtomicStep step : steps) {
-      readers += step.update().readsValues() ? 1 : 0;
+      readers += step.update().traits().has(Trait.IGNORES_VALUES) ? 0 : 1;
     }
     return readers == 0
         ? ValueNeed.NONE

@@ -1,6 +1,9 @@
 package io.cartwheel.resp.command.transaction;
 
 import io.cartwheel.cluster.collection.StepTooLarge;
+import io.cartwheel.cluster.request.Access;
+import io.cartwheel.cluster.request.Trait;
+import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
@@ -46,13 +49,11 @@ public record TransactionUpdate(List<AtomicStep> steps, long maxBytes) implement
   }
 
   @Override
-  public boolean usesElements() {
-    return steps.stream().anyMatch(step -> step.update().usesElements());
-  }
-
-  @Override
-  public boolean usesUndeclaredKeys() {
-    return steps.stream().anyMatch(step -> step.update().usesUndeclaredKeys());
+  public Traits traits() {
+    return Traits.ofSteps(steps, step -> step.update().traits())
+        .with(Access.READ_MODIFY_WRITE)
+        .with(Trait.MAY_ONLY_READ)
+        .without(Trait.ONLY_EDITS_STRING);
   }
 
   @Override
@@ -62,16 +63,6 @@ public record TransactionUpdate(List<AtomicStep> steps, long maxBytes) implement
       bytes += step.update().valueBytes();
     }
     return (int) Math.min(bytes, Integer.MAX_VALUE);
-  }
-
-  @Override
-  public boolean mayOnlyRead() {
-    return true;
-  }
-
-  @Override
-  public boolean readsValues() {
-    return steps.stream().anyMatch(step -> step.update().readsValues());
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.cartwheel.resp.command.transaction;
 
+import io.cartwheel.cluster.request.Trait;
+import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
@@ -20,8 +22,8 @@ record WatchCondition(KeyVersion watched) implements CommandUpdate {
   }
 
   @Override
-  public boolean readsValues() {
-    return false;
+  public Traits traits() {
+    return Traits.READ_MODIFY_WRITE.with(Trait.IGNORES_VALUES);
   }
 
   @Override

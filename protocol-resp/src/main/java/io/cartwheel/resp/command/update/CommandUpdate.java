@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command.update;
 
+import io.cartwheel.cluster.request.Access;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.QueryRequest;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
@@ -12,42 +13,16 @@ import java.util.function.Consumer;
 
 /**
  * An update that a command makes. Its bytes are an {@link Opcode} and the fields that the opcode's
- * reader takes. Immutable.
+ * reader takes. Immutable. An update that executes another one is an {@link UpdateWrapper}.
  */
 public interface CommandUpdate extends Update<UpdateResult> {
-  /** How it depends on what is stored, which decides how it is sent and whether it is retried. */
-  enum Access {
-    /** It only reads elements. */
-    QUERY,
-    /** It overwrites the key, whatever that holds. */
-    OVERWRITE,
-    /** It sets elements, whatever they hold. */
-    ELEMENT_OVERWRITE,
-    /** It computes something from what is there. */
-    READ_MODIFY_WRITE
-  }
-
-  default Access access() {
-    return Access.READ_MODIFY_WRITE;
-  }
-
   default boolean isQuery() {
-    return access() == Access.QUERY;
+    return traits().access() == Access.QUERY;
   }
 
   /** Where it may run if it is a query, as {@link QueryRequest#place}. */
   default int place() {
     return QueryRequest.COORDINATOR;
-  }
-
-  /** Whether it answers the value that was there before, and so counts as a read of the key too. */
-  default boolean answersValue() {
-    return false;
-  }
-
-  /** Whether it may share a request with other commands on its key. */
-  default boolean isBatchable() {
-    return true;
   }
 
   @Override
@@ -80,19 +55,11 @@ public interface CommandUpdate extends Update<UpdateResult> {
    */
   default void send(
       Coordinator cluster, List<Key> keys, int w, Consumer<Result<UpdateResult>> done) {
-    switch (access()) {
+    switch (traits().access()) {
       case QUERY -> cluster.query(new QueryRequest<>(keys, this, place()), done);
       case OVERWRITE -> cluster.write(WriteRequest.plain(keys, this, w), done);
       case ELEMENT_OVERWRITE -> cluster.write(WriteRequest.elementOverwrite(keys, this, w), done);
       case READ_MODIFY_WRITE -> cluster.write(WriteRequest.readModifyWrite(keys, this, w), done);
-    }
-  }
-
-  /** One that needs the drafts of its keys. */
-  interface OfElements extends CommandUpdate {
-    @Override
-    default boolean usesElements() {
-      return true;
     }
   }
 }

@@ -1,5 +1,8 @@
 package io.cartwheel.resp.command.update;
 
+import io.cartwheel.cluster.request.Access;
+import io.cartwheel.cluster.request.Trait;
+import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.Dot;
@@ -24,15 +27,12 @@ public record DeleteUpdate(@Nullable VersionVector past) implements ValueUpdate 
   private static final Decision NOTHING_COVERED = new Decision(List.of(Change.DELETE), Reply.ZERO);
   private static final Decision NOTHING_THERE = new Decision(List.of(Change.NONE), Reply.ZERO);
 
+  /** Unbatched: a reply of 0 needs a read quorum, which a later overwrite would skip. */
   @Override
-  public Access access() {
-    return past == null ? Access.OVERWRITE : Access.READ_MODIFY_WRITE;
-  }
-
-  /** Its 0 must rest on a read quorum, which a later overwrite in the same request would skip. */
-  @Override
-  public boolean isBatchable() {
-    return false;
+  public Traits traits() {
+    return Traits.of(past == null ? Access.OVERWRITE : Access.READ_MODIFY_WRITE)
+        .with(Trait.UNBATCHED)
+        .with(Trait.IGNORES_VALUES);
   }
 
   @Override
@@ -54,11 +54,6 @@ public record DeleteUpdate(@Nullable VersionVector past) implements ValueUpdate 
   public @Nullable UpdateResult earlierResult(UpdateResult again) {
     // Without a token it leaves a tombstone only if something lived.
     return past == null ? new UpdateResult.Done(Reply.ONE) : null;
-  }
-
-  @Override
-  public boolean readsValues() {
-    return false;
   }
 
   @Override

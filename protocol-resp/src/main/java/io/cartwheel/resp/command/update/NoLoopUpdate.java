@@ -1,17 +1,17 @@
 package io.cartwheel.resp.command.update;
 
-import io.cartwheel.cluster.collection.BlockingQueues;
+import io.cartwheel.cluster.request.Trait;
+import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.resp.push.Tracker;
-import org.jspecify.annotations.Nullable;
 
 /**
  * An update of a connection that does not want to be told of its own changes (NOLOOP). Other nodes
  * get only the update itself.
  */
-public record NoLoopUpdate(CommandUpdate update, Tracker writer) implements CommandUpdate {
-  /** The update, signed if the connection is such a one. On that connection's loop. */
+public record NoLoopUpdate(CommandUpdate update, Tracker writer) implements UpdateWrapper {
+  /** Wraps the update if the connection has NOLOOP on. On that connection's loop. */
   public static CommandUpdate of(CommandUpdate update, Tracker writer) {
     return writer.isNoLoop() ? new NoLoopUpdate(update, writer) : update;
   }
@@ -26,19 +26,10 @@ public record NoLoopUpdate(CommandUpdate update, Tracker writer) implements Comm
     return update.execute(keys);
   }
 
+  /** In a batch or a shared edit, the written value would carry another request's id. */
   @Override
-  public @Nullable UpdateResult earlierResult(UpdateResult again) {
-    return update.earlierResult(again);
-  }
-
-  @Override
-  public boolean mayOnlyRead() {
-    return update.mayOnlyRead();
-  }
-
-  @Override
-  public boolean readsValues() {
-    return update.readsValues();
+  public Traits traits() {
+    return update.traits().with(Trait.UNBATCHED).without(Trait.ONLY_EDITS_STRING);
   }
 
   @Override
@@ -46,49 +37,14 @@ public record NoLoopUpdate(CommandUpdate update, Tracker writer) implements Comm
     return update.encode();
   }
 
-  @Override
-  public int valueBytes() {
-    return update.valueBytes();
-  }
-
-  @Override
-  public Access access() {
-    return update.access();
-  }
-
-  @Override
-  public BlockingQueues.@Nullable Turn turn() {
-    return update.turn();
-  }
-
-  @Override
-  public int place() {
-    return update.place();
-  }
-
-  @Override
-  public boolean answersValue() {
-    return update.answersValue();
-  }
-
-  @Override
-  public boolean usesElements() {
-    return update.usesElements();
-  }
-
-  @Override
-  public boolean usesUndeclaredKeys() {
-    return update.usesUndeclaredKeys();
-  }
-
-  /** In a batch its values would bear the id of another request. */
-  @Override
-  public boolean isBatchable() {
-    return false;
-  }
-
+  /** A transaction has one request id, and is wrapped as a whole. */
   @Override
   public CommandUpdate inTransaction() {
     return update.inTransaction();
+  }
+
+  @Override
+  public CommandUpdate around(CommandUpdate other) {
+    return new NoLoopUpdate(other, writer);
   }
 }

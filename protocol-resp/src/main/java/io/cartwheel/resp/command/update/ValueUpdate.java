@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command.update;
 
+import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.resp.protocol.Reply;
@@ -26,6 +27,11 @@ public interface ValueUpdate extends CommandUpdate {
    *     WorkingSet#expiredUpToMillis}
    */
   Decision decide(List<Reading> current, long nowMillis);
+
+  @Override
+  default Traits traits() {
+    return Traits.READ_MODIFY_WRITE;
+  }
 
   @Override
   default UpdateResult execute(WorkingSet keys) {

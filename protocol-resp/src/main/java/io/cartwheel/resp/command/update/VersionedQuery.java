@@ -2,6 +2,8 @@ package io.cartwheel.resp.command.update;
 
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.request.Trait;
+import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.Reading;
@@ -12,7 +14,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** A query that also reports which version of each key it has read. */
-public record VersionedQuery(CommandUpdate query) implements CommandUpdate.OfElements {
+public record VersionedQuery(CommandUpdate update) implements UpdateWrapper {
   public static final Opcode OPCODE =
       new Opcode(53, (in, updates) -> new VersionedQuery(updates.decode(in.readBytes())));
 
@@ -49,37 +51,22 @@ public record VersionedQuery(CommandUpdate query) implements CommandUpdate.OfEle
       List<Sibling> versions = read.live().stream().map(Sibling::versionOnly).toList();
       parts.add(new UpdateResult.Read(new Reading(read.context(), versions)));
     }
-    parts.add(query.execute(keys));
+    parts.add(update.execute(keys));
     return new UpdateResult.Sequence(parts);
   }
 
   @Override
-  public Access access() {
-    return Access.QUERY;
-  }
-
-  @Override
-  public boolean usesUndeclaredKeys() {
-    return query.usesUndeclaredKeys();
-  }
-
-  @Override
-  public CommandUpdate inTransaction() {
-    return new VersionedQuery(query.inTransaction());
-  }
-
-  @Override
-  public int place() {
-    return query.place();
-  }
-
-  @Override
-  public int valueBytes() {
-    return query.valueBytes();
+  public Traits traits() {
+    return update.traits().with(Trait.USES_ELEMENTS);
   }
 
   @Override
   public byte[] encode() {
-    return OPCODE.begin(valueBytes()).writeBytes(query.encode()).finish();
+    return OPCODE.begin(valueBytes()).writeBytes(update.encode()).finish();
+  }
+
+  @Override
+  public CommandUpdate around(CommandUpdate other) {
+    return new VersionedQuery(other);
   }
 }

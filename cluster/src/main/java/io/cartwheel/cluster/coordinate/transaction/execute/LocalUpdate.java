@@ -1,11 +1,12 @@
 package io.cartwheel.cluster.coordinate.transaction.execute;
 
+import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.request.WorkingSet;
 import java.util.function.Function;
 
 /** An update that only a transaction executes, and that therefore never travels. */
-record LocalUpdate<R>(Function<WorkingSet, R> command, boolean readsValues) implements Update<R> {
+record LocalUpdate<R>(Function<WorkingSet, R> command, Traits traits) implements Update<R> {
   @Override
   public R execute(WorkingSet keys) {
     return command.apply(keys);

@@ -8,6 +8,8 @@ import io.cartwheel.cluster.collection.tree.CacheMiss;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.request.Trait;
+import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.request.TransactionRun;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.request.ValueNeed;
@@ -46,7 +48,7 @@ final class Run<R> implements TransactionRun<R> {
             keys.drafts().forEach(Draft::removeExpired);
             return true;
           },
-          false);
+          Traits.READ_MODIFY_WRITE.with(Trait.USES_ELEMENTS).with(Trait.IGNORES_VALUES));
 
   private final ExecutorShard executor;
   private final Workspace workspace;

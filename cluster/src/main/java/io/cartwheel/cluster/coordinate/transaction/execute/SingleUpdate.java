@@ -45,9 +45,7 @@ public final class SingleUpdate<R> {
     Result<R> result =
         run.tryExecute(
             keys,
-            isQuery
-                ? new LocalUpdate<>(this::query, update.readsValues())
-                : update.inTransaction());
+            isQuery ? new LocalUpdate<>(this::query, update.traits()) : update.inTransaction());
     if (result == null) {
       run.fetch(() -> run(run));
     } else if (result.failure() == null) {

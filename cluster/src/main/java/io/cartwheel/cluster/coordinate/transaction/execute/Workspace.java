@@ -9,6 +9,7 @@ import io.cartwheel.cluster.collection.tree.CacheMiss;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.message.TransactionMessages;
 import io.cartwheel.cluster.request.RequestEvents;
+import io.cartwheel.cluster.request.Trait;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.request.ValueNeed;
 import io.cartwheel.cluster.request.WorkingSet;
@@ -293,7 +294,7 @@ final class Workspace {
     ValueNeed need = ValueNeed.of(update);
     try {
       List<Draft> drafts = drafts(of, need, context);
-      if (update.removesExpired()) {
+      if (update.traits().has(Trait.REMOVES_EXPIRED)) {
         drafts.forEach(Draft::removeExpired);
       }
       WorkingSet set =

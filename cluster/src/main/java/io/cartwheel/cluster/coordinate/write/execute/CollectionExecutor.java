@@ -11,6 +11,7 @@ import io.cartwheel.cluster.coordinate.write.replicate.Mutation;
 import io.cartwheel.cluster.message.ForwardMessages.Forwarded.Outcome;
 import io.cartwheel.cluster.message.ForwardMessages.Write;
 import io.cartwheel.cluster.message.KeyedRow;
+import io.cartwheel.cluster.request.Trait;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.version.RequestId;
@@ -81,7 +82,7 @@ final class CollectionExecutor extends CollectionOperation<PendingWrite> {
     ExecutionContext execution = drafts.get(0).execution();
     WorkingSet workingSet =
         WorkingSet.ofDrafts(drafts, execution.nowMillis(), shard.events().areWanted());
-    if (write.requester().update().removesExpired()) {
+    if (write.requester().update().traits().has(Trait.REMOVES_EXPIRED)) {
       drafts.forEach(Draft::removeExpired);
     } else {
       reportUnsettled(drafts);

@@ -7,6 +7,8 @@ import io.cartwheel.cluster.message.CacheMessage.Victim;
 import io.cartwheel.cluster.message.CacheMessage.Victim.Fate;
 import io.cartwheel.cluster.message.ForwardMessages;
 import io.cartwheel.cluster.request.ClusterBus;
+import io.cartwheel.cluster.request.Trait;
+import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.ring.Key;
@@ -109,8 +111,8 @@ public final class EvictionWrites {
 
     /** A cache may lose a whole key, but should not be left with a part of it. */
     @Override
-    public boolean deletesUnseen() {
-      return true;
+    public Traits traits() {
+      return Traits.READ_MODIFY_WRITE.with(Trait.DELETES_UNSEEN);
     }
 
     @Override

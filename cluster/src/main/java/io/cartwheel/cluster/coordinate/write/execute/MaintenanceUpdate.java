@@ -1,6 +1,8 @@
 package io.cartwheel.cluster.coordinate.write.execute;
 
 import io.cartwheel.cluster.collection.Draft;
+import io.cartwheel.cluster.request.Trait;
+import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.request.WorkingSet;
 import org.jspecify.annotations.Nullable;
@@ -32,13 +34,8 @@ record MaintenanceUpdate(Scope scope, long stableMillis) implements Update<byte[
   }
 
   @Override
-  public boolean usesElements() {
-    return true;
-  }
-
-  @Override
-  public boolean removesExpired() {
-    return true;
+  public Traits traits() {
+    return Traits.READ_MODIFY_WRITE.with(Trait.USES_ELEMENTS).with(Trait.REMOVES_EXPIRED);
   }
 
   @Override

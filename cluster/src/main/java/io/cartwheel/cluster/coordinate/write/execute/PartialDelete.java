@@ -4,6 +4,8 @@ import io.cartwheel.cluster.coordinate.operation.AttemptResult;
 import io.cartwheel.cluster.coordinate.operation.Requester;
 import io.cartwheel.cluster.coordinate.write.PendingWrite;
 import io.cartwheel.cluster.message.ForwardMessages.Write;
+import io.cartwheel.cluster.request.Trait;
+import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.ring.EntryId;
@@ -47,8 +49,8 @@ record PartialDelete() implements Update<byte[]> {
   }
 
   @Override
-  public boolean usesElements() {
-    return true;
+  public Traits traits() {
+    return Traits.READ_MODIFY_WRITE.with(Trait.USES_ELEMENTS);
   }
 
   @Override

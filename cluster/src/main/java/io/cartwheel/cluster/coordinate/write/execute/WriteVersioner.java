@@ -10,6 +10,7 @@ import io.cartwheel.cluster.message.ForwardMessages.Write;
 import io.cartwheel.cluster.message.ForwardMessages.Write.Kind;
 import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.request.RequestEvents;
+import io.cartwheel.cluster.request.Trait;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.shard.LinkedSites;
@@ -76,7 +77,7 @@ final class WriteVersioner {
 
   private long copiedBytes;
 
-  /** As {@link Update#deletesUnseen}, of the write that is being executed. */
+  /** As {@link Trait#DELETES_UNSEEN}, of the write that is being executed. */
   private boolean deletesUnseen;
 
   private record Edits(Update.Change.Edit all, Write last, long nowMillis) {}
@@ -126,7 +127,8 @@ final class WriteVersioner {
    */
   @Nullable AttemptResult execute(PendingWrite pending, @Nullable AttemptResult noSpace) {
     Write write = pending.write();
-    boolean isEdit = stored.length == 1 && pending.requester().update().onlyEditsString();
+    boolean isEdit =
+        stored.length == 1 && pending.requester().update().traits().has(Trait.ONLY_EDITS_STRING);
     if (!isEdit) {
       stampEdits();
     }
@@ -157,7 +159,7 @@ final class WriteVersioner {
       return noSpace;
     }
     deleteHidden(changes);
-    deletesUnseen = pending.requester().update().deletesUnseen();
+    deletesUnseen = pending.requester().update().traits().has(Trait.DELETES_UNSEEN);
     if (!found && needsElements(write, changes)) {
       pending.onRemovesElements();
       return AttemptResult.BUSY;

@@ -1,0 +1,53 @@
+package io.cartwheel.cluster.request;
+
+/** A property of an {@link Update} that decides how the update is routed, prepared or stored. */
+public enum Trait {
+  /** The update reads or changes elements, and so needs {@link WorkingSet#drafts}. */
+  USES_ELEMENTS(Inherited.FROM_ANY),
+
+  /** The update needs {@link WorkingSet#readUndeclared}, and so always runs as a transaction. */
+  USES_UNDECLARED_KEYS(Inherited.FROM_ANY),
+
+  /** The update neither reads nor keeps stored strings and documents, so they may be omitted. */
+  IGNORES_VALUES(Inherited.FROM_ALL),
+
+  /**
+   * The update depends only on the bytes and the expiry of one string. It may continue the {@link
+   * Update.Change.Edit} of the previous request, and the two share one copy and one version.
+   */
+  ONLY_EDITS_STRING(Inherited.FROM_ALL),
+
+  /** A slice of the expired fields is removed before the update runs, even if there are many. */
+  REMOVES_EXPIRED(Inherited.FROM_ANY),
+
+  /** The update is sent as a write, but may turn out to only read, as a script can. */
+  MAY_ONLY_READ(Inherited.FROM_ALL),
+
+  /** The update's deletes may also take elements that have not reached the coordinator. */
+  DELETES_UNSEEN(Inherited.FROM_ALL),
+
+  /**
+   * The query only decides whether a blocked client goes on waiting. It runs at the keys'
+   * coordinator at every consistency level, because no client sees what it has read.
+   */
+  PROBE(Inherited.FROM_ALL),
+
+  /** The result is the key's previous value, so the update also counts as a read of the key. */
+  ANSWERS_VALUE(Inherited.NEVER),
+
+  /** The update may not share a request with other commands on its key. */
+  UNBATCHED(Inherited.FROM_ANY);
+
+  /** Which of its steps must have a trait for a {@linkplain Traits#ofSteps sequence} to have it. */
+  enum Inherited {
+    FROM_ANY,
+    FROM_ALL,
+    NEVER
+  }
+
+  final Inherited inherited;
+
+  Trait(Inherited inherited) {
+    this.inherited = inherited;
+  }
+}
