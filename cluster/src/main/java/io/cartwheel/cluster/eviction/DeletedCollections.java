@@ -95,6 +95,7 @@ final class DeletedCollections {
   private void await(Deleted deleted, long deadlineNanos, Runnable done) {
     ports
         .elements()
+        .upkeep()
         .hurrySweep(
             deleted.key,
             deleted.floor,

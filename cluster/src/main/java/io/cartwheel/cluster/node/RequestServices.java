@@ -25,7 +25,7 @@ final class RequestServices {
     this.coordinators =
         assembly.coordinators(decoder, data.budgets, notices, ports.random().split());
     for (int i = 0; i < data.shards.size(); i++) {
-      replica.elements(i).listen(coordinators.get(i)::settleAt);
+      replica.elements(i).upkeep().listen(coordinators.get(i)::settleAt);
     }
     this.elementAnswers =
         data.shards.stream()

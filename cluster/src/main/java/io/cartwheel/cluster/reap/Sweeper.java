@@ -136,7 +136,7 @@ final class Sweeper {
     }
     if (partition >= table.partitions()) {
       endPass();
-    } else if (reaper.isBusy() || elements.hasSweepBacklog()) {
+    } else if (reaper.isBusy() || elements.upkeep().hasSweepBacklog()) {
       shard.loop().schedule(BUSY_MILLIS, this::step);
     } else {
       pass.awaitTurn(() -> readSlice(table.partitions()));
@@ -196,7 +196,7 @@ final class Sweeper {
     garbage = 0;
     int sliceRows = slice.rows();
     afterSlice = slice.next() == null ? () -> endWalk(sliceRows) : () -> pause(sliceRows);
-    slice.collections().forEach((key, head) -> elements.tend(key, head, this::onTended));
+    slice.collections().forEach((key, head) -> elements.upkeep().tend(key, head, this::onTended));
     for (RowWalk.Found found : slice.found()) {
       look(found, nowMillis, toReap);
     }

@@ -164,8 +164,7 @@ public final class ReplicaService {
               limits.caches());
       shareMemory(limits.caches(), loop, rows.cache(), elements);
 
-      rows.maintain(elements);
-      rows.consult(elements);
+      elements.attach();
       VersionReader versions = new VersionReader(rows, disk, loop);
       rows.listen(versions);
       TransactionRows transactions = new TransactionRows(rows, hints, elements.optimisticReads());

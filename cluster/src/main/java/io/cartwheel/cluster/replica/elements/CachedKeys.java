@@ -7,21 +7,10 @@ import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.shard.OptimisticReads;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.function.ObjLongConsumer;
-import java.util.function.Predicate;
-import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Serves optimistic reads from the row cache.
- *
- * @param mayHaveStaged whether a key may have elements that are not committed yet
- * @param departureTime as {@link PinnedKey.Common#departureTime}
- */
-record CachedKeys(
-    ElementPorts ports,
-    KeyStates states,
-    Predicate<Key> mayHaveStaged,
-    ToLongFunction<Key> departureTime)
+/** Serves optimistic reads from the row cache. */
+record CachedKeys(ElementPorts ports, KeyStates states, ResidentKeys keys)
     implements OptimisticReads {
   @Override
   public @Nullable Pack peek(Key key) {
@@ -45,7 +34,7 @@ record CachedKeys(
   private StoredRow withUsableMint(Key key, StoredRow head) {
     StoredRow.Mint mint = head.mint();
     long lastTime = mint == null ? 0 : head.row().elements().written().timeOf(mint.actor());
-    return lastTime == 0 || lastTime > departureTime.applyAsLong(key)
+    return lastTime == 0 || lastTime > keys.departureTime(key)
         ? head
         : new StoredRow(head.row(), null);
   }
@@ -56,7 +45,8 @@ record CachedKeys(
     if (plain != null
         && plain.row().elements().isEmpty()
         && !ports.indexes().mayHave(key)
-        && !mayHaveStaged.test(key)) {
+        && !keys.isOpen(key)
+        && keys.closed.findChanged(key) == null) {
       tell(key, plain, 0, reader);
     } else {
       states.read(key, (head, state) -> tell(key, head, state.digest(), reader), onOverloaded);

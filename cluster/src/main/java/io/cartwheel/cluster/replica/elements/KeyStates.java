@@ -7,7 +7,6 @@ import io.cartwheel.cluster.version.StoredRow;
 import java.util.OptionalLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,25 +14,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeyStates {
   private final ElementPorts ports;
-  private final Function<Key, PinnedKey> keys;
-  private final Function<Key, @Nullable ClosedKey> closedKeys;
+  private final ResidentKeys keys;
 
-  /**
-   * @param keys opens a key
-   * @param closedKeys gives null for a key that has to be open
-   */
-  KeyStates(
-      ElementPorts ports,
-      Function<Key, PinnedKey> keys,
-      Function<Key, @Nullable ClosedKey> closedKeys) {
+  KeyStates(ElementPorts ports, ResidentKeys keys) {
     this.ports = ports;
     this.keys = keys;
-    this.closedKeys = closedKeys;
   }
 
   /** Calls one of the two, at once if the key is in memory. The head may lack its values. */
   void read(Key key, BiConsumer<StoredRow, ElementState> reader, Runnable onOverloaded) {
-    ClosedKey closed = closedKeys.apply(key);
+    ClosedKey closed = keys.closedOrOpen(key);
     if (closed != null) {
       StoredRow head = headOf(closed.layout);
       ElementState state = closed.state();
@@ -47,12 +37,12 @@ final class KeyStates {
 
   /** Both as one {@link KeyDigest}; empty if the key is not in memory. */
   OptionalLong digestIfResident(Key key) {
-    ClosedKey closed = closedKeys.apply(key);
+    ClosedKey closed = keys.closedOrOpen(key);
     if (closed != null) {
       ElementState state = closed.state();
       return state == null ? OptionalLong.empty() : digestOf(closed.layout, state.digest());
     }
-    OpenKey open = keys.apply(key).open;
+    OpenKey open = keys.open(key).open;
     return open.catchUp() ? digestOf(open.layout, open.index().digest()) : OptionalLong.empty();
   }
 
@@ -72,7 +62,7 @@ final class KeyStates {
 
   private void readOpen(
       Key key, BiConsumer<StoredRow, ElementState> reader, Runnable onOverloaded) {
-    PinnedKey held = keys.apply(key);
+    PinnedKey held = keys.open(key);
     held.open.hold();
     // First, so that the head of a pack is not read by itself.
     held.open.load();

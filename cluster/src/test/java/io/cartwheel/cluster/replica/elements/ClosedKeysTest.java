@@ -133,7 +133,7 @@ class ClosedKeysTest {
   @Test
   void expiringField_isReportedForMaintenance() {
     List<Long> due = new ArrayList<>();
-    elements.listen((key, millis) -> due.add(millis));
+    elements.upkeep().listen((key, millis) -> due.add(millis));
     turn(() -> write(1));
     byte[] expiry = ByteBuffer.allocate(Long.BYTES).putLong(5_000).array();
 

@@ -1,0 +1,163 @@
+package io.cartwheel.cluster.replica.elements;
+
+import io.cartwheel.cluster.collection.ElementIndex;
+import io.cartwheel.cluster.replica.rows.RowStore;
+import io.cartwheel.cluster.replica.rows.commit.SecondaryIndex;
+import io.cartwheel.cluster.ring.ElementId;
+import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.version.Row;
+import io.cartwheel.cluster.version.Sibling;
+import io.cartwheel.cluster.version.StoredRow;
+import io.cartwheel.storage.WriteBatch;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connects one shard's collections to its row store. Each staged row goes to its key's index or
+ * pack, which joins the same commit, so elements, orders and sizes never disagree on the disk. The
+ * commit waits if an index page has to be read first. On the shard's loop only.
+ */
+final class ElementCommits implements RowStore.ElementIndexes, SecondaryIndex {
+  private final ResidentKeys keys;
+  private final ClosedKeys closed;
+  private final ElementUpkeep upkeep;
+
+  ElementCommits(ResidentKeys keys, ElementUpkeep upkeep) {
+    this.keys = keys;
+    this.closed = keys.closed;
+    this.upkeep = upkeep;
+  }
+
+  @Override
+  public boolean onStaging(EntryId id, StoredRow before, StoredRow after) {
+    boolean isString =
+        id instanceof Key && before.row().elements().isEmpty() && after.row().elements().isEmpty();
+    Key key = Key.of(id);
+    if (!isString
+        && id instanceof Key
+        && (after.row().count() > 1 || after.row().hasSparedElements())) {
+      upkeep.onUnsettled(key);
+    }
+
+    ClosedKey packed = isString ? closed.findChanged(key) : keys.closedOrOpen(key);
+    if (packed != null && packed.accepts(before, after)) {
+      closed.stage(packed, id, after);
+      return true;
+    }
+
+    PinnedKey held = !isString || packed != null ? keys.open(key) : keys.ifOpen(key);
+    if (held == null) {
+      return false;
+    }
+    boolean isTaken = held.open.take(id, after, isString);
+    if (held.onStaged(id, before, after) && !isString) {
+      keys.onDeparture(key);
+    }
+    if (!isString && id instanceof Key && deletes(before.row(), after.row())) {
+      held.isDeleted = true;
+    }
+    return isTaken;
+  }
+
+  /** Whether a change of a key's row ends a collection other than by removing its last element. */
+  private static boolean deletes(Row before, Row after) {
+    return !before.elements().floor().covers(after.elements().floor())
+        && after.count() > 0
+        && !after.sibling(0).isCollection()
+        && !(after.sibling(0).type() == Sibling.EMPTIED
+            && after.sibling(0).form() == Sibling.Form.TOMBSTONE);
+  }
+
+  @Override
+  public @Nullable StoredRow findPacked(EntryId id) {
+    Key key = Key.of(id);
+    ClosedKey packed = keys.closedOrOpen(key);
+    if (packed != null) {
+      return packed.layout.find(id);
+    }
+    OpenKey opened = keys.openUncounted(key).open;
+    opened.load();
+    return opened.layout.find(id);
+  }
+
+  @Override
+  public boolean isReadingRecord(Key key) {
+    PinnedKey held = keys.ifOpen(key);
+    return held != null && held.open.layout.isFetching();
+  }
+
+  @Override
+  public boolean isUnpacked(ElementId id) {
+    PinnedKey held = keys.ifOpen(Key.of(id));
+    return held != null && held.open.layout.isUnpacked();
+  }
+
+  @Override
+  public void whenFormKnown(EntryId id, Runnable task) {
+    OpenKey key = keys.openUncounted(Key.of(id)).open;
+    key.use();
+    key.load();
+    key.layout.whenKnown(
+        () -> {
+          task.run();
+          key.leave();
+        });
+  }
+
+  @Override
+  public boolean lack(ElementId id) {
+    PinnedKey held = keys.ifOpen(Key.of(id));
+    return held != null && held.open.lacks(id.element());
+  }
+
+  @Override
+  public boolean keepOldRowOf(ElementId id) {
+    PinnedKey held = keys.ifOpen(Key.of(id));
+    return held != null && !held.snapshots.isEmpty();
+  }
+
+  @Override
+  public boolean catchUp() {
+    closed.prepareCommit(keys::open);
+    boolean hasCaughtUp = true;
+    for (PinnedKey held : keys.changed()) {
+      hasCaughtUp &= held.open.prepareCommit();
+    }
+    return hasCaughtUp;
+  }
+
+  @Override
+  public boolean hasChanged() {
+    return !keys.changed().isEmpty() || closed.hasChanged();
+  }
+
+  @Override
+  public void addChangesTo(WriteBatch batch) {
+    closed.write();
+    for (PinnedKey held : keys.changed()) {
+      held.open.addChangesTo(batch);
+    }
+  }
+
+  @Override
+  public void onCommitted() {
+    for (ClosedKey key : closed.onCommitted()) {
+      upkeep.onPackStored(key.layout);
+    }
+    if (keys.changed().isEmpty()) {
+      return;
+    }
+    for (PinnedKey held : keys.takeChanged()) {
+      held.onCommitted();
+      if (held.open.hasIndex()) {
+        ElementIndex index = held.open.index();
+        upkeep.scheduleWork(held, index, held.isDeleted);
+        held.repacker.onCommitted(index);
+      } else {
+        upkeep.onPackStored(held.open.layout);
+      }
+      held.isDeleted = false;
+      keys.count(held);
+    }
+  }
+}
