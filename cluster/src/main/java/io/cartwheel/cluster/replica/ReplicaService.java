@@ -126,10 +126,10 @@ public final class ReplicaService {
           new StoredIds(
               shard.share(), settings.partitions(), survey, settings.limitsPerShard().idBytes());
       rows.listen(ids);
-      rows.consult(ids::isAbsent);
+      rows.lookup().skipAbsent(ids::isAbsent);
       ShortRows shortRows = new ShortRows(settings.partitions());
       rows.listen(shortRows);
-      rows.readManyAtOnce(shortRows::isShort);
+      rows.lookup().readManyAtOnce(shortRows::isShort);
       LiveCounts counts =
           new LiveCounts(
               shard.share(),
@@ -162,7 +162,7 @@ public final class ReplicaService {
               settings.partitions(),
               limits.indexBytes(),
               limits.caches());
-      shareMemory(limits.caches(), loop, rows.cache(), elements);
+      shareMemory(limits.caches(), loop, rows.lookup().cache(), elements);
 
       elements.attach();
       VersionReader versions = new VersionReader(rows, disk, loop);

@@ -86,7 +86,7 @@ public final class ReplicaShard implements ShardService, LocalRows {
 
   @Override
   public void read(EntryId id, Consumer<StoredRow> reader) {
-    if (!rows.isCrowded() || rows.ifResident(id) != null) {
+    if (!rows.lookup().isCrowded() || rows.lookup().ifResident(id) != null) {
       // As for a peer: nobody may see what a crash could still undo.
       rows.read(id, row -> rows.whenCommitted(id, () -> reader.accept(row)));
     }
@@ -94,12 +94,12 @@ public final class ReplicaShard implements ShardService, LocalRows {
 
   @Override
   public @Nullable StoredRow ifResident(EntryId id) {
-    return rows.ifResident(id);
+    return rows.lookup().ifResident(id);
   }
 
   @Override
   public @Nullable StoredRow tryLocalRead(EntryId id) {
-    return rows.tryLocalRead(id);
+    return rows.lookup().tryLocalRead(id);
   }
 
   @Override
@@ -109,12 +109,12 @@ public final class ReplicaShard implements ShardService, LocalRows {
 
   @Override
   public void expectReads(List<? extends EntryId> ids) {
-    rows.expectReads(ids);
+    rows.lookup().expectReads(ids);
   }
 
   @Override
   public @Nullable StoredRow latestVersions(EntryId id) {
-    return hints.isDeparting(id) ? null : rows.latestVersions(id);
+    return hints.isDeparting(id) ? null : rows.lookup().latestVersions(id);
   }
 
   @Override

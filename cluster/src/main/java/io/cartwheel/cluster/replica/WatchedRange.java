@@ -130,7 +130,10 @@ public final class WatchedRange {
   /** The present row, without its value, of an entry that counts; null if it has to be read. */
   private @Nullable StoredRow ifKnown(EntryId id) {
     boolean isKnown =
-        !doubtsAll && id instanceof Key key && !doubtful.contains(key) && !rows.isAwaited(id);
+        !doubtsAll
+            && id instanceof Key key
+            && !doubtful.contains(key)
+            && !rows.lookup().isAwaited(id);
     return isKnown ? found.getOrDefault(id, StoredRow.ABSENT) : null;
   }
 

@@ -14,7 +14,7 @@ record CachedKeys(ElementPorts ports, KeyStates states, ResidentKeys keys)
     implements OptimisticReads {
   @Override
   public @Nullable Pack peek(Key key) {
-    Pack pack = ports.rows().tryLocalReadWhole(key);
+    Pack pack = ports.rows().lookup().tryLocalReadWhole(key);
     if (pack == null || !pack.isSifted() || needsHigherFloor(pack)) {
       return null;
     }
@@ -41,7 +41,7 @@ record CachedKeys(ElementPorts ports, KeyStates states, ResidentKeys keys)
 
   @Override
   public void readDigest(Key key, ObjLongConsumer<StoredRow> reader, Runnable onOverloaded) {
-    StoredRow plain = ports.rows().latestVersions(key);
+    StoredRow plain = ports.rows().lookup().latestVersions(key);
     if (plain != null
         && plain.row().elements().isEmpty()
         && !ports.indexes().mayHave(key)

@@ -1,7 +1,7 @@
 package io.cartwheel.cluster.replica.elements;
 
 import io.cartwheel.cluster.collection.ElementIndex;
-import io.cartwheel.cluster.replica.rows.RowStore;
+import io.cartwheel.cluster.replica.rows.ElementIndexes;
 import io.cartwheel.cluster.replica.rows.commit.SecondaryIndex;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * pack, which joins the same commit, so elements, orders and sizes never disagree on the disk. The
  * commit waits if an index page has to be read first. On the shard's loop only.
  */
-final class ElementCommits implements RowStore.ElementIndexes, SecondaryIndex {
+final class ElementCommits implements ElementIndexes, SecondaryIndex {
   private final ResidentKeys keys;
   private final ClosedKeys closed;
   private final ElementUpkeep upkeep;

@@ -52,18 +52,18 @@ final class FetchedRows {
   /** As {@link StoredKey#find}. */
   @Nullable StoredRow find(EntryId id, Use use) {
     StoredRow row = null;
-    if (!ports.rows().isAwaited(id)) {
+    if (!ports.rows().lookup().isAwaited(id)) {
       row = layout.find(id);
       row = row != null ? row : findKept(id);
       if (row == null && use == Use.OVERWRITE) {
-        row = ports.rows().findToOverwrite(id);
+        row = ports.rows().lookup().findToOverwrite(id);
       }
       if (row == null) {
         // Once one is missing, the engine is asked for the others only when they are fetched.
         row =
             wanted.isEmpty() && use != Use.READ_IN_RANGE
-                ? ports.rows().warm(id)
-                : ports.rows().find(id);
+                ? ports.rows().lookup().warm(id)
+                : ports.rows().lookup().find(id);
       }
     }
     if (row == null) {
@@ -97,7 +97,7 @@ final class FetchedRows {
 
   private void fetch() {
     List<EntryId> some =
-        wanted.stream().limit(ports.rows().isBusyReading() ? FEW : AT_ONCE).toList();
+        wanted.stream().limit(ports.rows().lookup().isBusyReading() ? FEW : AT_ONCE).toList();
     some.forEach(wanted::remove);
     fetching += some.size();
     some.forEach(id -> ports.rows().readAmongMany(id, row -> onRead(id, row)));

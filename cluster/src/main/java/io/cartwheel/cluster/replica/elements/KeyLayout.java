@@ -84,7 +84,7 @@ final class KeyLayout {
   KeyLayout(ElementPorts ports, Key key) {
     this.key = key;
     this.ports = ports;
-    this.records = ports.rows().records();
+    this.records = ports.rows().lookup().records();
   }
 
   Key key() {
@@ -266,7 +266,7 @@ final class KeyLayout {
     boolean hasSiftedAll = true;
     for (Pack.Entry entry : current().entries()) {
       ElementId id = ElementId.of(key, entry.name());
-      if (ports.rows().isAwaited(id)) {
+      if (ports.rows().lookup().isAwaited(id)) {
         hasSiftedAll &= entry.isSiftedBy(context);
       } else {
         sift(id, entry.row(), context);

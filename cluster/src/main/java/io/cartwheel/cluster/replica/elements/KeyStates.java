@@ -56,8 +56,8 @@ final class KeyStates {
   /** Null if the head is not in memory, or if earlier merges are queued for it. */
   private @Nullable StoredRow headOf(KeyLayout layout) {
     Key key = layout.key();
-    StoredRow packed = ports.rows().isAwaited(key) ? null : layout.find(key);
-    return packed != null ? packed : ports.rows().latestVersions(key);
+    StoredRow packed = ports.rows().lookup().isAwaited(key) ? null : layout.find(key);
+    return packed != null ? packed : ports.rows().lookup().latestVersions(key);
   }
 
   private void readOpen(

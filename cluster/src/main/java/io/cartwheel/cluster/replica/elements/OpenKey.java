@@ -4,7 +4,7 @@ import io.cartwheel.cluster.collection.ElementIndex;
 import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.collection.RowChange;
 import io.cartwheel.cluster.collection.tree.CacheMiss;
-import io.cartwheel.cluster.replica.rows.RowStore;
+import io.cartwheel.cluster.replica.rows.ElementIndexes;
 import io.cartwheel.cluster.replica.rows.cache.RecordCache;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
@@ -270,7 +270,7 @@ final class OpenKey {
     return index;
   }
 
-  /** As {@link RowStore.ElementIndexes#lack}: where all rows live, the index has them all. */
+  /** As {@link ElementIndexes#lack}: where all rows live, the index has them all. */
   boolean lacks(byte[] element) {
     return index != null
         && replay == null

@@ -54,7 +54,7 @@ final class ReadAhead {
     int wanted = Math.max(LEAST_ROWS, Math.min(MAX_ROWS, LEAD * removedNow));
     boolean isDue = removedNow > 0 && removed >= LEAST_REMOVED && ahead < wanted / 2;
     removedNow = 0;
-    if (isDue && !isUnderWay && !open.ports.rows().isBusyReading()) {
+    if (isDue && !isUnderWay && !open.ports.rows().lookup().isBusyReading()) {
       isUnderWay = true;
       // Not in the midst of the commit.
       open.use();

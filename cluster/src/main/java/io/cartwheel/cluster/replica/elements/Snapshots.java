@@ -169,7 +169,7 @@ final class Snapshots {
       wasUsed = true;
       StoredRow row = pack != null ? pack.find(id.element()) : rows.get(id);
       if (row == null && !isDropped) {
-        row = open.ports.rows().tryLocalRead(id);
+        row = open.ports.rows().lookup().tryLocalRead(id);
       }
       // A key that has been packed since has no records of elements.
       return row == null || row.isAbsent() ? null : row.row();

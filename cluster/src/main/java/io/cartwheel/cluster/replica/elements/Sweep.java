@@ -151,7 +151,7 @@ final class Sweep {
     deadLeft -= slice.found().size();
     List<EntryId> changed = new ArrayList<>();
     for (RowWalk.Found found : slice.found()) {
-      if (staged.contains(found.id()) || open.ports.rows().isAwaited(found.id())) {
+      if (staged.contains(found.id()) || open.ports.rows().lookup().isAwaited(found.id())) {
         changed.add(found.id());
       } else {
         open.layout.sift(found.id(), found.row(), context);

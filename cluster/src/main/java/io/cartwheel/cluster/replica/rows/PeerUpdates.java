@@ -69,7 +69,7 @@ public final class PeerUpdates {
     if (!(id instanceof Key) && commit.putOff(() -> cold.submit(id, body, false))) {
       return true;
     }
-    StoredRow known = rows.findToOverwrite(id);
+    StoredRow known = rows.lookup().findToOverwrite(id);
     boolean isEnough = known != null && (known.row().isWhole() || !step.needsValues(known));
     return keepsReservation(
         bytes, isEnough ? cold.submit(id, known, body, true) : cold.submit(id, body, true));
@@ -117,9 +117,9 @@ public final class PeerUpdates {
     for (int i = 0, expected = 0; i < ids.size(); i++) {
       expected = i == expected ? rows.expect(ids, i) : expected;
       EntryId id = ids.get(i);
-      StoredRow row = rows.findToOverwrite(id);
+      StoredRow row = rows.lookup().findToOverwrite(id);
       if (row == null || !(row.row().isWhole() || theirs.get(i).row().isAheadOf(row.row()))) {
-        row = cold.isAwaited(id) ? null : rows.warm(id);
+        row = cold.isAwaited(id) ? null : rows.lookup().warm(id);
       }
       if (row == null) {
         return null;

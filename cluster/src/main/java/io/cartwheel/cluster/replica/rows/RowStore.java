@@ -1,19 +1,14 @@
 package io.cartwheel.cluster.replica.rows;
 
-import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.environment.EventLoop;
-import io.cartwheel.cluster.replica.rows.cache.RowCache;
 import io.cartwheel.cluster.replica.rows.commit.GroupCommit;
 import io.cartwheel.cluster.replica.rows.commit.RowTable;
 import io.cartwheel.cluster.replica.rows.commit.SecondaryIndex;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.replica.rows.disk.StorageMetrics;
 import io.cartwheel.cluster.replica.rows.load.ColdRows;
-import io.cartwheel.cluster.replica.rows.load.RowLoader;
-import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
-import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.shard.RowBound;
@@ -25,14 +20,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of one shard, on its loop only. What a turn changes is staged: visible to this shard at
- * once, written as one batch in the phase COMMIT, and acknowledged in RELEASE; in that of a later
- * turn if it must be on the disk first (see {@code UnsyncedRows}).
+ * Orders the reads and writes of one shard's rows, on its loop only. What a turn changes is staged:
+ * visible to this shard at once, written as one batch in the phase COMMIT, and acknowledged in
+ * RELEASE; in that of a later turn if it must be on the disk first (see {@code UnsyncedRows}).
  *
  * <p>A row that is not in memory is read on an I/O thread. Meanwhile, everything that wants the row
  * queues behind the read, in order (see {@link ColdRows}). So no update slips in between, and what
@@ -45,45 +39,8 @@ import org.jspecify.annotations.Nullable;
  * <p>When the disk breaks, nothing is called any more: requests are never answered.
  */
 public final class RowStore {
-  /**
-   * More than can be of requests that are under way: when so many operations wait for cold rows,
-   * the engine has been silent for long, and nobody waits for most of them any more.
-   */
-  public static final int CROWD = 1 << 15;
-
-  /** So many rows can be {@linkplain #expect expected} at once. */
+  /** The most rows that can be {@linkplain #expect expected} at once. */
   public static final int EXPECTED = 64;
-
-  /** What the collections of a shard know of their rows and records, and want of them. */
-  public interface ElementIndexes {
-    /**
-     * As {@link Listener#onStaged}, but before the row can be found.
-     *
-     * @return whether they add it to the batch themselves, through {@link PackedRecords}
-     */
-    boolean onStaging(EntryId id, StoredRow before, StoredRow after);
-
-    /**
-     * The row of an element or a head whose key is packed; null if it is not, or that is not known
-     * yet.
-     */
-    @Nullable StoredRow findPacked(EntryId id);
-
-    /** Whether the key's record is being read to find out whether it is packed. */
-    boolean isReadingRecord(Key key);
-
-    /** Whether the element is known to have a record of its own, if it has a row. */
-    boolean isUnpacked(ElementId id);
-
-    /** Runs a task, later, when it is known whether the entry's key is packed. */
-    void whenFormKnown(EntryId id, Runnable task);
-
-    /** True only for an element that certainly has no row, unless one is staged. */
-    boolean lack(ElementId id);
-
-    /** Whether the values of an element's row are wanted when it is overwritten. */
-    boolean keepOldRowOf(ElementId id);
-  }
 
   /** Is told of every staged change, in the step that makes it. */
   public interface Listener {
@@ -94,7 +51,7 @@ public final class RowStore {
      */
     void onStaged(EntryId id, StoredRow before, StoredRow after);
 
-    /** These are about to be staged, as for {@link RowStore#expect}. */
+    /** These rows are about to be staged, as for {@link RowStore#expect}. */
     default void onExpected(List<? extends EntryId> ids, int from, int to) {}
   }
 
@@ -106,17 +63,9 @@ public final class RowStore {
   final StorageMetrics metrics;
 
   private final BiFunction<Keyspace, Row, Row> vectorLimit;
-
-  private final RowLoader loader;
-
   private final RowTable table;
-  private final PackedRecords records;
-
+  private final RowLookup lookup;
   private final List<Listener> listeners = new ArrayList<>();
-
-  /** Which rows certainly do not exist. */
-  private Predicate<EntryId> absent = id -> false;
-
   private @Nullable ElementIndexes indexes;
 
   /**
@@ -129,26 +78,27 @@ public final class RowStore {
       Keyspaces keyspaces,
       BiFunction<Keyspace, Row, Row> vectorLimit,
       RowLimits limits) {
-
     this.keyspaces = keyspaces;
     this.vectorLimit = vectorLimit;
-
-    this.loader = new RowLoader(loop, disk, limits.loaded(), this::onLoaded);
-    this.cold = new ColdRows(limits.waiting(), this::load, this::warm, disk.metrics());
     WriteBatch batch = disk.newBatch();
     this.table = new RowTable(batch, limits.newCache());
-    this.records = new PackedRecords(table, id -> absent.test(id));
     this.commit = new GroupCommit(loop, disk, table, batch, limits.merges());
+    this.lookup = new RowLookup(loop, disk, table, commit, limits);
+    this.cold = lookup.cold;
     this.merges = limits.merges();
     this.metrics = disk.metrics();
   }
 
+  /** Finds rows without waiting for them. */
+  public RowLookup lookup() {
+    return lookup;
+  }
+
   /**
-   * Rows are about to be updated, one after the other: has the processor fetch some of them
-   * together. They should be used before the next ones are expected.
+   * Prefetches the cache entries of rows that are about to be updated. Use them before the next
+   * call.
    *
-   * @param from the first of {@code ids}
-   * @return after the last that is expected now
+   * @return the index after the last prefetched id
    */
   public int expect(List<? extends EntryId> ids, int from) {
     int to = Math.min(ids.size(), from + EXPECTED);
@@ -157,11 +107,6 @@ public final class RowStore {
       listeners.get(i).onExpected(ids, from, to);
     }
     return to;
-  }
-
-  /** The same for a few rows that are about to be read; from any thread. */
-  public void expectReads(List<? extends EntryId> ids) {
-    table.expect(ids, 0, Math.min(ids.size(), EXPECTED));
   }
 
   /** Tells the listener of every change from now on. */
@@ -174,27 +119,10 @@ public final class RowStore {
     listeners.remove(listener);
   }
 
-  /**
-   * Asks {@code whoIsAbsent} before it asks the engine: it is true only for an id that certainly
-   * has no row.
-   */
-  public void consult(Predicate<EntryId> whoIsAbsent) {
-    absent = whoIsAbsent;
-  }
-
-  /** Asks them before it reads an element's row. */
-  public void consult(ElementIndexes theirs) {
-    indexes = theirs;
-  }
-
-  /** For the {@link ElementIndexes} only. */
-  public PackedRecords records() {
-    return records;
-  }
-
-  /** Reads many rows at once of which {@code whoIsShort} says that they are short. */
-  public void readManyAtOnce(Predicate<EntryId> whoIsShort) {
-    loader.readManyAtOnce(whoIsShort);
+  /** Offers each staged row to the collections, and asks them before an element is read. */
+  public void consult(ElementIndexes collections) {
+    indexes = collections;
+    lookup.consult(collections);
   }
 
   /** Commits what the index has changed together with the rows. */
@@ -215,62 +143,14 @@ public final class RowStore {
     cold.submit(id, reader, false);
   }
 
-  /** The same for one of many: what is not on the heap, I/O threads read together. */
+  /** Like {@link #read}, but leaves all cache misses to the I/O threads, which batch them. */
   public void readAmongMany(EntryId id, Consumer<StoredRow> reader) {
-    cold.submit(id, cold.isAwaited(id) ? null : find(id), reader, false);
+    cold.submit(id, cold.isAwaited(id) ? null : lookup.find(id), reader, false);
   }
 
   /**
-   * The current row, {@link StoredRow#ABSENT} if there is none, if it is on the heap and
-   * {@linkplain #whenCommitted may be shown} at once; else null.
-   */
-  public @Nullable StoredRow ifResident(EntryId id) {
-    return commit.isShown(id) && !cold.isAwaited(id) ? find(id) : null;
-  }
-
-  /**
-   * Like {@link #ifResident}, from any thread: so that no loop has to wait for another one's turn
-   * to read a row. Null also if the row is just being changed.
-   */
-  public @Nullable StoredRow tryLocalRead(EntryId id) {
-    return table.tryLocalRead(id, commit.shown());
-  }
-
-  /** As {@link RowCache#tryLocalReadWhole}; also for a key that seems to be absent. */
-  public @Nullable Pack tryLocalReadWhole(Key key) {
-    return absent.test(key) ? Pack.EMPTY : cache().tryLocalReadWhole(key, commit.shown());
-  }
-
-  /** As {@link io.cartwheel.cluster.shard.LocalRows#latestVersions}. */
-  public @Nullable StoredRow latestVersions(EntryId id) {
-    if (cold.isAwaited(id)) {
-      return null;
-    }
-    StoredRow versions = table.findVersions(id);
-    return versions == null && absent.test(id) ? StoredRow.ABSENT : versions;
-  }
-
-  /**
-   * The current row, for a step that overwrites it: its values may have been left out. Null if it
-   * is not known without the engine, or if something queues for it.
-   */
-  public @Nullable StoredRow findToOverwrite(EntryId id) {
-    if (!(id instanceof ElementId element)) {
-      return latestVersions(id);
-    }
-    if (cold.isAwaited(id)) {
-      return null;
-    }
-    StoredRow packed = findPacked(element);
-    StoredRow row = packed != null ? packed : find(id);
-    return row != null || (indexes != null && indexes.keepOldRowOf(element))
-        ? row
-        : table.findDropped(id);
-  }
-
-  /**
-   * Keeps a task for later if the commit is waiting for an index: more elements would want more
-   * pages, and it might never have them all.
+   * Defers a task while the commit waits for index pages. Further elements would need further
+   * pages, and could starve the commit.
    *
    * @return false if it is not waiting; the task is then not run
    */
@@ -281,11 +161,6 @@ public final class RowStore {
   /** Whether {@link #whenCommitted} would run its task at once. */
   public boolean isCommitted(EntryId id) {
     return commit.isShown(id);
-  }
-
-  /** Whether something queues for the row; nothing else may change it then. */
-  public boolean isAwaited(EntryId id) {
-    return cold.isAwaited(id);
   }
 
   /** Runs {@code stored} once what has been staged by now is as durable as asked. */
@@ -304,7 +179,7 @@ public final class RowStore {
 
   /** Like {@link #tryRead}, but the row's values may have been left out. */
   public boolean tryReadVersions(EntryId id, Consumer<StoredRow> reader) {
-    StoredRow versions = latestVersions(id);
+    StoredRow versions = lookup.latestVersions(id);
     if (versions == null) {
       return tryRead(id, reader);
     }
@@ -398,20 +273,10 @@ public final class RowStore {
    * Callers that can refuse do so; what is staged anyway has to wait.
    */
   public boolean isStalled() {
-    return commit.isStalled() || isCrowded();
+    return commit.isStalled() || lookup.isCrowded();
   }
 
-  /** Whether so many operations wait for cold rows that more would only take memory. */
-  public boolean isCrowded() {
-    return cold.waiting() >= CROWD;
-  }
-
-  /** Whether those who want many rows should ask for a few at a time, lest it come to that. */
-  public boolean isBusyReading() {
-    return cold.waiting() >= CROWD / 8;
-  }
-
-  /** Whether it {@link #isStalled} for longer than a busy engine takes. */
+  /** Whether the stall has lasted too long for an engine that is merely busy. */
   public boolean isStalledForLong() {
     return commit.isStalledForLong();
   }
@@ -431,7 +296,9 @@ public final class RowStore {
     commit.then(durability, stored);
   }
 
-  /** Stages a row, for a caller that has its present one, and sees to it that a commit comes. */
+  /**
+   * Stages a row. The caller passes the current row, and must ask for a commit with {@link #then}.
+   */
   // Identity is meant: a step that leaves a row alone returns the row itself.
   @SuppressWarnings("ReferenceEquality")
   public void stage(EntryId id, StoredRow before, StoredRow after) {
@@ -454,80 +321,8 @@ public final class RowStore {
     }
   }
 
-  /** The current row if it is known without the engine, else null. */
-  public @Nullable StoredRow find(EntryId id) {
-    StoredRow row = table.find(id);
-    return row == null && absent.test(id) ? StoredRow.ABSENT : row;
-  }
-
-  /** The current row, or null if it has to be read by an I/O thread. */
-  public @Nullable StoredRow warm(EntryId id) {
-    StoredRow ifResident = find(id);
-    if (ifResident != null) {
-      return ifResident;
-    }
-    if (id instanceof ElementId element && indexes != null) {
-      StoredRow packed = indexes.findPacked(element);
-      if (packed != null || !indexes.isUnpacked(element)) {
-        return packed;
-      }
-      if (indexes.lack(element)) {
-        return StoredRow.ABSENT;
-      }
-    }
-    if (id instanceof Key key && indexes != null && indexes.isReadingRecord(key)) {
-      return null;
-    }
-    // A head or a tombstone has no value that could be missing.
-    StoredRow versions = table.findDropped(id);
-    StoredRow read =
-        versions != null && versions.row().isWhole() ? versions : loader.loadIfWarm(id);
-    if (read != null) {
-      table.keep(id, read);
-    }
-    return read;
-  }
-
-  private @Nullable StoredRow findPacked(EntryId id) {
-    return indexes == null ? null : indexes.findPacked(id);
-  }
-
-  /**
-   * The engine is asked for an element only if its key is known to be unpacked. A head waits for a
-   * read of its record that is under way, since a pack brings it along.
-   */
-  private void load(EntryId id) {
-    if (indexes == null
-        || (id instanceof ElementId element
-            ? indexes.isUnpacked(element)
-            : !indexes.isReadingRecord((Key) id))) {
-      loader.load(id);
-      return;
-    }
-    indexes.whenFormKnown(
-        id,
-        () -> {
-          StoredRow packed = findPacked(id);
-          if (packed == null) {
-            loader.load(id);
-          } else {
-            cold.onLoaded(id, packed);
-          }
-        });
-  }
-
-  private void onLoaded(EntryId id, StoredRow row) {
-    table.keep(id, row);
-    cold.onLoaded(id, row);
-  }
-
   /** Other keyspaces are in effect, perhaps with other fsync modes. */
   public void onKeyspaces(Keyspaces now) {
     keyspaces = now;
-  }
-
-  /** The committed rows that are on the heap. */
-  public RowCache cache() {
-    return table.committed();
   }
 }

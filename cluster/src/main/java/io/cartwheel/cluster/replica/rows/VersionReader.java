@@ -56,8 +56,8 @@ public final class VersionReader implements RowStore.Listener {
     List<Read> cold = new ArrayList<>();
     List<Read> queued = new ArrayList<>();
     for (Read read : reads) {
-      StoredRow versions = rows.latestVersions(read.id);
-      if (versions == null && !rows.isAwaited(read.id)) {
+      StoredRow versions = rows.lookup().latestVersions(read.id);
+      if (versions == null && !rows.lookup().isAwaited(read.id)) {
         // Not staged either, so the engine has the current row.
         unchanged.add(read.id);
         cold.add(read);
@@ -109,7 +109,9 @@ public final class VersionReader implements RowStore.Listener {
     for (int i = 0; i < portion.size(); i++) {
       Read read = portion.get(i);
       StoredRow versions = loaded.get(i);
-      if (unchanged.contains(read.id) && !rows.isAwaited(read.id) && versions.row().count() <= 1) {
+      if (unchanged.contains(read.id)
+          && !rows.lookup().isAwaited(read.id)
+          && versions.row().count() <= 1) {
         read.reader.accept(versions);
       } else {
         queued.add(read);

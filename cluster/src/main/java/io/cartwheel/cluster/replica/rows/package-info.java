@@ -3,9 +3,10 @@
  * merge carries. A row here is what one entry holds ({@link io.cartwheel.cluster.ring.EntryId});
  * for a string, that is all of it.
  *
- * <p>A shard's {@link io.cartwheel.cluster.replica.rows.RowStore} is the entry. It finds rows in
- * the {@code cache}, or has them read ({@code load}), stages what a loop iteration changes, and
- * writes that as one batch ({@code commit}) to the engine that all shards share ({@code disk}).
+ * <p>A shard's {@link io.cartwheel.cluster.replica.rows.RowStore} is the entry. Its {@code
+ * RowLookup} finds rows in the {@code cache}, or has them read ({@code load}). The store stages
+ * what a loop iteration changes, and writes that as one batch ({@code commit}) to the engine that
+ * all shards share ({@code disk}).
  *
  * <p>Where peers' bytes wait, and what limits them. Counts apply to each shard; budgets ({@code
  * RowLimits}) are shared by all shards:

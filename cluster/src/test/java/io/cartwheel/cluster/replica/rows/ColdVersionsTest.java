@@ -43,7 +43,7 @@ class ColdVersionsTest {
   @Test
   void row_isOverwrittenWithoutBeingRead() {
     StoredRow before = shard.onDisk(KEY);
-    shard.loop.execute(() -> overwrite(rows.latestVersions(KEY), "new"));
+    shard.loop.execute(() -> overwrite(rows.lookup().latestVersions(KEY), "new"));
     shard.time.settle();
 
     assertEquals(List.of("stored"), log);
@@ -61,7 +61,7 @@ class ColdVersionsTest {
 
   @Test
   void aRowWithoutValues_isReadFromItsVersions() {
-    shard.loop.execute(() -> overwrite(rows.latestVersions(KEY), null));
+    shard.loop.execute(() -> overwrite(rows.lookup().latestVersions(KEY), null));
     shard.time.settle();
     for (int i = 0; i < 300; i++) {
       Key other = key("other" + i);
@@ -71,8 +71,8 @@ class ColdVersionsTest {
     }
     shard.evict(KEY);
 
-    assertNull(rows.find(KEY));
-    assertEquals(shard.onDisk(KEY), rows.warm(KEY));
+    assertNull(rows.lookup().find(KEY));
+    assertEquals(shard.onDisk(KEY), rows.lookup().warm(KEY));
   }
 
   @Test
@@ -121,7 +121,7 @@ class ColdVersionsTest {
     shard.loop.execute(
         () -> {
           rows.read(KEY, row -> log.add("read"));
-          assertEquals(null, rows.latestVersions(KEY));
+          assertEquals(null, rows.lookup().latestVersions(KEY));
         });
     shard.time.advanceMillis(10);
     assertEquals(List.of("read"), log);

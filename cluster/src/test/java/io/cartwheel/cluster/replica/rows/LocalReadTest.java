@@ -61,7 +61,7 @@ class LocalReadTest {
     shard.time.advanceMillis(SYNC_MILLIS);
 
     assertEquals(List.of("committed null", "older 1", "stored 2"), seen);
-    assertEquals("2", text(shard.rows.tryLocalRead(key("always:k"))));
+    assertEquals("2", text(shard.rows.lookup().tryLocalRead(key("always:k"))));
   }
 
   private void write(String name, String value) {
@@ -81,7 +81,7 @@ class LocalReadTest {
   }
 
   private void look(String when, String name) {
-    StoredRow row = shard.rows.tryLocalRead(key(name));
+    StoredRow row = shard.rows.lookup().tryLocalRead(key(name));
     seen.add(when + " " + (row == null ? null : text(row)));
   }
 

@@ -36,7 +36,7 @@ class ShortRowsTest {
   private void listen(int threads) {
     engine.readThreads = threads;
     shard.rows.listen(shortRows);
-    shard.rows.readManyAtOnce(shortRows::isShort);
+    shard.rows.lookup().readManyAtOnce(shortRows::isShort);
   }
 
   private void survey() {

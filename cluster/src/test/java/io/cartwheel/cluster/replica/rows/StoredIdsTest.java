@@ -29,7 +29,7 @@ class StoredIdsTest {
   private static StoredIds idsOf(OneShard shard, RowSurvey survey) {
     StoredIds ids = new StoredIds(new Share(0, 1), PARTITIONS, survey, 10_000);
     shard.rows.listen(ids);
-    shard.rows.consult(ids::isAbsent);
+    shard.rows.lookup().skipAbsent(ids::isAbsent);
     return ids;
   }
 
@@ -83,10 +83,10 @@ class StoredIdsTest {
     RowSurvey survey = surveyOf(shard);
     StoredIds ids = idsOf(shard, survey);
     List<StoredRow> before = new ArrayList<>();
-    shard.loop.execute(() -> before.add(shard.rows.latestVersions(keys.get(0))));
+    shard.loop.execute(() -> before.add(shard.rows.lookup().latestVersions(keys.get(0))));
     shard.loop.execute(() -> survey.start(List.of(ids)));
     shard.time.advanceMillis(100);
-    shard.loop.execute(() -> before.add(shard.rows.latestVersions(keys.get(0))));
+    shard.loop.execute(() -> before.add(shard.rows.lookup().latestVersions(keys.get(0))));
     shard.time.settle();
 
     List<StoredRow> expected = new ArrayList<>();

@@ -61,7 +61,7 @@ public final class RowLoader {
     this.taken = taken;
   }
 
-  /** As {@code RowStore.readManyAtOnce}. */
+  /** As {@code RowLookup.readManyAtOnce}. */
   public void readManyAtOnce(Predicate<EntryId> whoIsShort) {
     if (disk.readThreads() > 0) {
       isShort = whoIsShort;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.OneShard;
-import io.cartwheel.cluster.replica.rows.RowStore;
+import io.cartwheel.cluster.replica.rows.RowLookup;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.Durability;
@@ -89,7 +89,7 @@ class ColdRowsTest {
     shard.engine.readsLeft = 0;
     shard.loop.execute(
         () -> {
-          for (int i = 0; i < RowStore.CROWD; i++) {
+          for (int i = 0; i < RowLookup.CROWD; i++) {
             assertFalse(shard.rows.isStalled(), "after " + i);
             read("k");
           }
@@ -100,7 +100,7 @@ class ColdRowsTest {
     shard.engine.readsLeft = Integer.MAX_VALUE;
     shard.time.advanceMillis(1_000);
     assertFalse(shard.rows.isStalled());
-    assertEquals(RowStore.CROWD, log.size());
+    assertEquals(RowLookup.CROWD, log.size());
   }
 
   @Test
