@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A log and a buffer in front of another engine: a write is one record in the log and rows on the
  * heap, until the engine gets them, sorted and each key once. So a row that changes all the time
- * seldom gets there. What happens in between is in {@link PendingRows}.
+ * seldom gets there. What happens in between is in {@link PendingRows} and {@link Flusher}.
  */
 public final class LoggedEngine implements StorageEngine {
   private static final int IDLE_SECONDS = 10;
@@ -37,14 +37,15 @@ public final class LoggedEngine implements StorageEngine {
   private final Path directory;
   private final List<Table> tables;
   private final PendingRows pending;
+  private final Flusher flusher;
   private final Gate gate;
 
-  private LoggedEngine(
-      BackingStore engine, Path directory, List<Table> tables, PendingRows pending) {
+  private LoggedEngine(BackingStore engine, Path directory, List<Table> tables, Flusher flusher) {
     this.engine = engine;
     this.directory = directory;
     this.tables = tables;
-    this.pending = pending;
+    this.pending = flusher.pending;
+    this.flusher = flusher;
     this.gate = new Gate(directory);
   }
 
@@ -74,10 +75,9 @@ public final class LoggedEngine implements StorageEngine {
     try {
       long number = recover(files, engine, directory, tables, settings);
       SegmentedLog log = new SegmentedLog(files, tables, number, settings.segmentSizeBytes());
-      PendingRows pending =
-          new PendingRows(engine, log, directory, tables, settings, machinery.background);
+      Flusher flusher = new Flusher(engine, log, directory, tables, settings, machinery.background);
       opened = true;
-      return new LoggedEngine(engine, directory, tables, pending);
+      return new LoggedEngine(engine, directory, tables, flusher);
     } catch (IOException e) {
       throw unusable(directory, e);
     } finally {
@@ -223,7 +223,9 @@ public final class LoggedEngine implements StorageEngine {
   public void write(WriteBatch batch, Durability durability) {
     enter();
     try {
-      pending.append(known(batch));
+      while (!pending.tryAppend(known(batch))) {
+        flusher.makeRoom();
+      }
       if (durability == Durability.SYNCED) {
         pending.sync();
       }
@@ -268,7 +270,7 @@ public final class LoggedEngine implements StorageEngine {
   public void checkpoint(Path target) {
     enter();
     try {
-      pending.handOverAll(() -> engine.checkpoint(target));
+      flusher.handOverAll(() -> engine.checkpoint(target));
     } finally {
       gate.leave();
     }
@@ -308,14 +310,14 @@ public final class LoggedEngine implements StorageEngine {
 
   @Override
   public long progress() {
-    return pending.progress();
+    return flusher.progress();
   }
 
   @Override
   public void flush() {
     enter();
     try {
-      pending.flush();
+      flusher.flush();
     } finally {
       gate.leave();
     }
@@ -350,7 +352,7 @@ public final class LoggedEngine implements StorageEngine {
   public void close() {
     if (gate.shut()) {
       try (engine) {
-        pending.close();
+        flusher.close();
       }
     }
   }
