@@ -5,18 +5,13 @@ import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.version.Deadlines;
-import io.cartwheel.cluster.version.Derivations;
 import io.cartwheel.cluster.version.Dot;
 import io.cartwheel.cluster.version.ElementContext;
-import io.cartwheel.cluster.version.Frontier;
 import io.cartwheel.cluster.version.HiddenValues;
-import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.Reading;
-import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.cluster.version.StoredRow;
-import io.cartwheel.cluster.version.StringCounters;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -25,21 +20,20 @@ import org.jspecify.annotations.Nullable;
  * A key as a request sees and changes it, at its coordinator. Nothing is stored: {@link #finish}
  * returns the new rows.
  *
- * <p>Its elements say what a key is. The head follows them with each write, for those who look at
- * it alone; where concurrent writes have left the two at odds, {@link #settle} mends that.
+ * <p>The elements decide the key's type. Each write repeats the type in the head, for readers of
+ * the head alone, and {@link #settle} repairs a head that concurrent writes have left wrong. The
+ * draft keeps the head in step with its parts: {@link Edits} for single elements, {@link
+ * FloorDraft} for bulk deletes, and {@link ValueDraft} for a string.
  *
- * <p>The constructor and every method may throw {@link CacheMiss} or {@link StepTooLarge}; the
- * draft is then of no more use. So whatever works on drafts must have no other effect. For one
+ * <p>The constructor and every method may throw {@link CacheMiss} or {@link StepTooLarge}. The
+ * draft must then be discarded, so code that works on drafts must have no other effect. For one
  * thread.
  */
 public final class Draft {
   /** The type of a key that does not exist. */
   public static final byte NONE = 0;
 
-  /**
-   * So many expired fields are removed unasked in one step, for which other commands on the key
-   * wait.
-   */
+  /** The most expired fields that one step removes, since other commands on the key wait for it. */
   public static final int EXPIRED_SLICE = 256;
 
   /** A row that a draft has made. */
@@ -49,27 +43,21 @@ public final class Draft {
   private final Keyspace keyspace;
   private final ExecutionContext execution;
   private final StoredRow before;
-  private final ElementContext known;
   private final Reading original;
   private final KeyWriter writer;
   private final Edits edits;
+  private final FloorDraft floor;
 
   /** What the key shows while it has no elements. */
-  private List<Sibling> strings;
+  private final ValueDraft value;
 
-  /** Of the collection; null until it is born. */
+  /** Null until the collection has been created. */
   private @Nullable CollectionMetadata head;
 
   private long expiryMillis;
 
   /** When the collection that was there has expired; 0 if none has. */
   private long expiredMillis;
-
-  /** The writes whose elements are deleted, though later ones stay. */
-  private Frontier deleted = Frontier.EMPTY;
-
-  /** Of those that have been {@linkplain #set set}. */
-  private int longestValueBytes;
 
   private boolean isOverwritten;
 
@@ -90,7 +78,7 @@ public final class Draft {
       throw new CacheMiss();
     }
     this.before = found;
-    this.known = found.row().elements().join(index.context());
+    ElementContext known = found.row().elements().join(index.context());
     this.writer = new KeyWriter(stored, found, known, execution);
     // An element can arrive before its head, and then the other heads are not emptied.
     Row heads =
@@ -98,8 +86,9 @@ public final class Draft {
     Row row = Deadlines.imposedOn(heads, execution.nowMillis());
     execution.onRead(0, row.sizeBytes());
     this.edits = new Edits(stored, execution, writer::stamp);
+    this.floor = new FloorDraft(edits, writer, keyspace, found.row(), known);
     this.original = shown(row);
-    this.strings = original.live();
+    List<Sibling> strings = original.live();
     for (int i = 0; i < row.count(); i++) {
       if (row.sibling(i).isCollection()) {
         expiredMillis = Math.max(expiredMillis, row.sibling(i).expiryMillis());
@@ -113,6 +102,7 @@ public final class Draft {
     } else if (expiredMillis != 0) {
       edits.clear();
     }
+    this.value = new ValueDraft(strings, writer, execution);
     edits.hideExpired();
     if (edits.overdue() <= EXPIRED_SLICE) {
       removeExpired();
@@ -128,8 +118,8 @@ public final class Draft {
   }
 
   /**
-   * Removes one step's share of the fields that have expired. A new draft has done so if they are
-   * few; if they are many, no command is held up by them, unless it wants fields in an order.
+   * Removes a slice of the expired fields. The constructor does so only if all fit into one slice,
+   * so that a large backlog delays only the commands that need the fields in order.
    */
   public void removeExpired() {
     if (isOverdue() && expiredElements() == 0) {
@@ -142,9 +132,9 @@ public final class Draft {
     return stored.key();
   }
 
-  /** Whether the head is already the work of this request. */
-  public boolean isWrittenBy(RequestId request) {
-    return before.row().holds(request);
+  /** The key's own row as it is stored, with expired and hidden siblings. */
+  public Row storedHead() {
+    return before.row();
   }
 
   /** Another draft of the key, without the changes made here; also after this one has thrown. */
@@ -177,7 +167,7 @@ public final class Draft {
     return writer.stamp().dot();
   }
 
-  /** The same with the right to continue its actor. */
+  /** The dot of this write, with the right to continue its actor. */
   public StoredRow.Mint mint() {
     return writer.stamp().mint();
   }
@@ -188,7 +178,7 @@ public final class Draft {
   }
 
   /**
-   * Whether more have expired. They are not shown, and {@link ExecutionContext#isOverdue} may
+   * Whether expired fields remain. They are hidden, and {@link ExecutionContext#isOverdue} may
    * follow.
    */
   public boolean isOverdue() {
@@ -203,7 +193,7 @@ public final class Draft {
   /** As {@link Sibling#type}, or {@link #NONE}. A key that loses its last element is gone. */
   public byte type() {
     byte type = edits.type();
-    return type != NONE || strings.isEmpty() ? type : strings.get(0).type();
+    return type != NONE ? type : value.type();
   }
 
   /** What a read of the key's own row showed before any change. */
@@ -211,11 +201,11 @@ public final class Draft {
     return original;
   }
 
-  /** What it would show now. */
+  /** What a read would show after the changes so far. */
   public Reading reading() {
     return new Reading(
         original.context(),
-        edits.type() == NONE ? strings : List.of(nextHead()),
+        edits.type() == NONE ? value.siblings() : List.of(nextHead()),
         isOverwritten ? List.of() : original.hidden());
   }
 
@@ -236,7 +226,7 @@ public final class Draft {
     return head == null ? Element.NO_VALUE : head.note();
   }
 
-  /** Sets it; it is stored if anything else changes. */
+  /** Sets the note, which is stored only together with another change. */
   public void note(byte[] note) {
     head = new CollectionMetadata(born().bornMillis(), note);
   }
@@ -249,15 +239,17 @@ public final class Draft {
     isHeadChanged = true;
   }
 
-  /** Deletes all that is here of the key, of whatever type; see {@link ObservedRemoval}. */
+  /**
+   * Deletes all that this replica holds of the key, of whatever type; see {@link ObservedRemoval}.
+   */
   public void delete() {
     isOverwritten = true;
     isReplaced = true;
     if (hasExpired()) {
-      deleted = CollectionMetadata.writtenUnder(before.row());
+      floor.deleteExpired();
     }
     edits.clear();
-    strings = List.of();
+    value.clear();
     head = null;
     expiredMillis = 0;
   }
@@ -273,47 +265,29 @@ public final class Draft {
 
   /** Deletes some elements of a key that is too large for {@link #delete}; false if it is not. */
   public boolean deletePart() {
-    ObservedRemoval removal = removal();
-    if (removal.needsNoTombstones() || removal.seen().live() == 0) {
-      return false;
-    }
-    // Each rise of the floor has the whole index sifted, so only the first part raises it.
-    deleted = isWrittenBy(execution.request()) ? Frontier.EMPTY : removal.floor();
-    removal.removeSlice(edits);
-    return true;
+    return floor.deletePart();
   }
 
   /**
    * @throws StepTooLarge if {@link #deleteAsOf} a snapshot taken now would not fit into a step
    */
   public void requireDeletable() {
-    // Otherwise the writes in transit arrive while the key is being copied.
-    if (!execution.coordinator().completeness().isCurrentIn(keyspace, execution.nowMillis())) {
-      removal().aboveFloor(execution, execution.maxChanged() / 2);
-    }
-  }
-
-  private ObservedRemoval removal() {
-    return new ObservedRemoval(
-        stored.index(), known.floor().join(deleted).join(writer.completeWrites(keyspace)));
+    floor.requireDeletable();
   }
 
   /**
    * Deletes what a snapshot of this key knew, as a delete would that is concurrent with all writes
-   * since. The draft may show it still: this is the last thing to do with it.
+   * since. The draft may still show the deleted elements, so only {@link #finish} may follow.
    */
   public void deleteAsOf(Draft snapshot) {
     if (edits.type() == NONE) {
       return;
     }
-    if (snapshot.known.covers(known)
-        && snapshot.stored.index().digest() == stored.index().digest()) {
+    if (floor.isUnchangedSince(snapshot.floor)) {
       edits.onReadInFull();
       delete();
     } else {
-      ObservedRemoval removal = snapshot.removal();
-      removal.removeUnchanged(edits);
-      deleted = removal.floor();
+      floor.deleteAsOf(snapshot.floor);
       isHeadChanged = true;
     }
   }
@@ -324,13 +298,9 @@ public final class Draft {
   }
 
   /** Overwrites the key with a value that has no elements. */
-  public void set(byte[] value, byte type, long valueExpiryMillis) {
+  public void set(byte[] bytes, byte type, long valueExpiryMillis) {
     delete();
-    // Only the last one is stored: a script may set many bits of a long bitmap.
-    execution.onChanged(Math.max(0, value.length - longestValueBytes));
-    longestValueBytes = Math.max(longestValueBytes, value.length);
-    Sibling sibling = writer.stamp().head(type, value, execution.storedExpiry(valueExpiryMillis));
-    strings = sibling.isLive(execution.nowMillis()) ? List.of(sibling) : List.of();
+    value.set(bytes, type, valueExpiryMillis);
   }
 
   /** As {@link #set}, for the one string that is there, if any, plus some amount. */
@@ -339,14 +309,7 @@ public final class Draft {
     boolean wasReplaced = isReplaced;
     set(sum, shown == null ? Sibling.STRING : shown.type(), sumExpiryMillis);
     isReplaced = wasReplaced;
-    if (!strings.isEmpty()) {
-      Sibling fresh = StringCounters.counted(strings.get(0), shown, original.context());
-      ExecutionContext.Coordinator at = execution.coordinator();
-      if (at.isLinked()) {
-        fresh = fresh.derived(Derivations.of(fresh, shown, original.context(), at.sharedVersion()));
-      }
-      strings = List.of(fresh);
-    }
+    value.markAsIncrement(shown, original.context());
   }
 
   /** The changes made here do not count as a client's: an imported key stays imported. */
@@ -354,23 +317,18 @@ public final class Draft {
     keepsImportMark = true;
   }
 
-  /** A command has ended: if it has emptied the collection, the next one founds another. */
+  /** A command has ended: if it has emptied the collection, the next command creates a new one. */
   public void endCommand() {
     if (edits.type() == NONE && !edits.changed().isEmpty()) {
       head = null;
     }
   }
 
-  /** Whether there is one head or none, as the elements have it, and nothing has expired. */
+  /** Whether the head agrees with the elements, and nothing has expired. */
   public boolean isSettled() {
     return expiredElements() == 0
         && !isOverdue()
         && CollectionMetadata.agrees(before.row(), stored.index(), execution.nowMillis());
-  }
-
-  /** As {@link Row#hasSparedElements}. */
-  public boolean hasSparedElements() {
-    return before.row().hasSparedElements();
   }
 
   /** Whether the collection that was there has expired. */
@@ -378,26 +336,7 @@ public final class Draft {
     return expiredMillis != 0;
   }
 
-  /** Whether the next head deletes elements because the deadline of their collection has passed. */
-  public boolean deletesExpired() {
-    return hasExpired()
-        || (before.row().count() > 1
-            && !before
-                .row()
-                .elements()
-                .covers(
-                    CollectionMetadata.besideNext(before.row(), execution.nowMillis()).elements()));
-  }
-
-  /** When the head was last written, or one of its deadlines has passed. */
-  public long lastEventMillis() {
-    return before.row().siblings().stream()
-        .mapToLong(Sibling::expiryMillis)
-        .filter(deadline -> deadline <= execution.nowMillis())
-        .reduce(HybridClock.millisOf(before.row().latestTime()), Math::max);
-  }
-
-  /** Has the head written, unless it is settled. */
+  /** Rewrites the head, unless the key {@link #isSettled}. */
   public void settle() {
     isHeadChanged |= !isSettled();
   }
@@ -432,16 +371,12 @@ public final class Draft {
     if (execution.isAbandoned()) {
       return List.of();
     }
-    boolean isInVain = type() == NONE && before.row().isEmpty() && known.isEmpty();
+    boolean isInVain = type() == NONE && before.row().isEmpty() && floor.isEmpty();
     if (edits.changed().isEmpty() && (isInVain || (!isOverwritten && !isHeadChanged))) {
       return List.of();
     }
-    if (isOverwritten && ObservedRemoval.canPassWritesInTransit(edits, keyspace)) {
-      deleted = deleted.join(known.written());
-    } else if (isOverwritten && !known.isEmpty()) {
-      ObservedRemoval removal = removal();
-      removal.completeClearing(edits);
-      deleted = removal.floor();
+    if (isOverwritten) {
+      floor.deleteAll();
     }
     edits.requirePages();
     Row row = before.row();
@@ -455,7 +390,8 @@ public final class Draft {
             key(),
             before,
             new StoredRow(
-                beside.with(nextSibling()).knowing(nextContext()), writer.stamp().mint())));
+                beside.with(nextSibling()).knowing(floor.nextContext(isOverwritten)),
+                writer.stamp().mint())));
     for (Edits.Known one : edits.changed()) {
       made.add(new Made(one.id(), one.stored(), new StoredRow(one.row(), null)));
     }
@@ -466,8 +402,8 @@ public final class Draft {
     if (edits.type() != NONE) {
       return nextHead().marked(nextImportMark());
     }
-    if (isOverwritten && !strings.isEmpty()) {
-      return strings.get(0).marked(nextImportMark());
+    if (isOverwritten && !value.siblings().isEmpty()) {
+      return value.siblings().get(0).marked(nextImportMark());
     }
     // What has expired is reaped sooner than a tombstone.
     return expiredMillis == 0
@@ -485,23 +421,9 @@ public final class Draft {
     return isMaintenance() || keepsImportMark ? mark : Sibling.NOT_IMPORTED;
   }
 
-  /** The last remove does not raise the floor: there may be elements that have not come here. */
-  private ElementContext nextContext() {
-    ElementContext next = known.without(deleted);
-    if (!isOverwritten) {
-      next =
-          next.without(
-              edits.isCleared() ? CollectionMetadata.writtenUnder(before.row()) : writer.spent());
-    }
-    if (edits.changed().isEmpty()) {
-      return next;
-    }
-    return writer.withOwnWrite(next);
-  }
-
   private Sibling nextHead() {
-    byte[] value = born().encode(before.row(), setsDeadline);
-    return writer.stamp().head(edits.type(), value, expiryMillis);
+    byte[] metadata = born().encode(before.row(), setsDeadline);
+    return writer.stamp().head(edits.type(), metadata, expiryMillis);
   }
 
   private CollectionMetadata born() {

@@ -120,7 +120,7 @@ final class CollectionExecutor extends CollectionOperation<PendingWrite> {
 
   private static boolean isExecutedAlready(PendingWrite write, List<Draft> drafts) {
     for (Draft draft : drafts) {
-      if (draft.isWrittenBy(write.write().request())) {
+      if (draft.storedHead().holds(write.write().request())) {
         return true;
       }
     }

@@ -1,10 +1,14 @@
 package io.cartwheel.cluster.coordinate.write.execute;
 
+import io.cartwheel.cluster.collection.CollectionMetadata;
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.request.Trait;
 import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.request.WorkingSet;
+import io.cartwheel.cluster.version.HybridClock;
+import io.cartwheel.cluster.version.Row;
+import io.cartwheel.cluster.version.Sibling;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,13 +50,31 @@ record MaintenanceUpdate(Scope scope, long stableMillis) implements Update<byte[
   @Override
   public byte[] execute(WorkingSet keys) {
     Draft key = keys.drafts().get(0);
-    boolean isEarly = scope == Scope.ELEMENTS || key.lastEventMillis() >= stableMillis;
-    if (!isEarly && (scope == Scope.ALL || (scope == Scope.HEAD && !key.deletesExpired()))) {
+    boolean isEarly = scope == Scope.ELEMENTS || lastEventMillis(key) >= stableMillis;
+    if (!isEarly && (scope == Scope.ALL || (scope == Scope.HEAD && !deletesExpired(key)))) {
       key.settle();
     }
 
-    boolean mayHaveWork = !key.isSettled() || key.hasSparedElements();
+    boolean mayHaveWork = !key.isSettled() || key.storedHead().hasSparedElements();
     return new byte[isEarly && scope != Scope.FOREIGN_HEAD && mayHaveWork ? 1 : 0];
+  }
+
+  /** When the head was last written, or one of its deadlines has passed. */
+  private static long lastEventMillis(Draft key) {
+    Row head = key.storedHead();
+    return head.siblings().stream()
+        .mapToLong(Sibling::expiryMillis)
+        .filter(deadline -> deadline <= key.execution().nowMillis())
+        .reduce(HybridClock.millisOf(head.latestTime()), Math::max);
+  }
+
+  /** Whether the next head deletes elements because the deadline of their collection has passed. */
+  private static boolean deletesExpired(Draft key) {
+    Row head = key.storedHead();
+    long nowMillis = key.execution().nowMillis();
+    return key.hasExpired()
+        || (head.count() > 1
+            && !head.elements().covers(CollectionMetadata.besideNext(head, nowMillis).elements()));
   }
 
   @Override
