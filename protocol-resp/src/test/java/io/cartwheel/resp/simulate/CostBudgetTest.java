@@ -2,20 +2,19 @@ package io.cartwheel.resp.simulate;
 
 import static io.cartwheel.cluster.ring.Consistency.EVENTUAL;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.resp.simulate.CostMeter.Cost;
-import io.cartwheel.resp.simulate.PipelinedLoad.Operation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.IntFunction;
+import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,20 +24,26 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Counts the work per operation in a healthy cluster, and holds it against {@link CostBudgets}. */
 class CostBudgetTest {
   private static final Path TABLE = Path.of("src/test/resources/cost-budgets.txt");
-  private static final String VALUE = "v".repeat(100);
-  private static final String[] FIELDS = {"name", "Ada", "visits", "7", "token", VALUE};
-  private static final String LIMITER =
-      "local n = redis.call('INCR', KEYS[1]) redis.call('EXPIRE', KEYS[1], 600) return n";
 
-  /** The budgets are counts of this seed. Other seeds differ from it by more than their margin. */
-  private static final long SEED = 1;
+  /** Selects rows by a regular expression, such as {@code 3x1/h.*}. */
+  private static final String ROWS = System.getProperty("cartwheel.rows", ".*");
+
+  private static final boolean REWRITES = Boolean.getBoolean("cartwheel.rewrite");
+
+  /**
+   * Seeds are added until those within the budgets outnumber the others by this many, or the other
+   * way round. Most rows need no more seeds than this.
+   */
+  private static final int DECISIVE_LEAD = 3;
+
+  private static final int MAX_SEEDS = 11;
 
   @TempDir Path directory;
 
   @ParameterizedTest(name = "{0} nodes, {1} loops")
   @CsvSource({"3, 1", "3, 4", "5, 1"})
   void operations_stayWithinTheirBudgets(int nodes, int loops) throws IOException {
-    check(nodes + "x" + loops, Simulation.startSteady(SEED, nodes, loops, EVENTUAL, directory));
+    check(nodes, loops, EVENTUAL);
   }
 
   @Tag("long")
@@ -46,28 +51,36 @@ class CostBudgetTest {
   @ParameterizedTest
   @CsvSource({"TRANSACTIONAL", "LINEARIZABLE"})
   void higherLevels_stayWithinTheirBudgets(Consistency level) throws IOException {
-    check("3x1-" + level.word(), Simulation.startSteady(SEED, 3, 1, level, directory));
+    check(3, 1, level);
   }
 
-  private static void check(String cluster, Simulation simulation) throws IOException {
+  private void check(int nodes, int loops, Consistency level) throws IOException {
     CostBudgets budgets = new CostBudgets(TABLE);
+    assertTrue(REWRITES || budgets.hasRowMatching(ROWS), "no row matches " + ROWS);
+    String cluster = nodes + "x" + loops + (level == EVENTUAL ? "" : "-" + level.word());
     List<String> violations = new ArrayList<>();
-    try {
-      Map<String, CostLoad> loads = loads(simulation);
-      Map<String, Map<Cost, Double>> rows = new LinkedHashMap<>();
-      loads.forEach((row, load) -> rows.put(row, perOperation(simulation, load)));
-      for (Map.Entry<String, Map<Cost, Double>> row : rows.entrySet()) {
-        String name = cluster + "/" + row.getKey();
-        Map<Cost, Double> counts = row.getValue();
-        lowerReads(simulation, loads.get(row.getKey()), counts);
-        System.out.println(CostBudgets.line(name, counts));
-        if (Boolean.getBoolean("cartwheel.rewrite")) {
-          budgets.lower(name, counts);
-        }
-        violations.addAll(budgets.violations(name, counts));
+    for (Map.Entry<String, Function<Simulation, CostLoad>> row : CostRows.at(level).entrySet()) {
+      String name = cluster + "/" + row.getKey();
+      if (!name.matches(ROWS)) {
+        continue;
       }
-    } finally {
-      simulation.nodes.forEach(SimulatedNode::close);
+      List<Map<Cost, Double>> samples = new ArrayList<>();
+      int lead = 0;
+      for (int seed = 1;
+          seed <= MAX_SEEDS && (REWRITES || Math.abs(lead) < DECISIVE_LEAD);
+          seed++) {
+        Map<Cost, Double> sample =
+            perOperation(
+                Simulation.startSteady(seed, nodes, loops, level, directory), row.getValue());
+        samples.add(sample);
+        lead += budgets.violations(name, sample).isEmpty() ? 1 : -1;
+      }
+      Map<Cost, Double> counts = medians(samples);
+      System.out.println(CostBudgets.line(name, counts) + "  of " + samples.size() + " seeds");
+      if (REWRITES) {
+        budgets.lower(name, counts);
+      }
+      violations.addAll(budgets.violations(name, counts));
     }
     assertEquals("", String.join("\n", violations));
   }
@@ -85,67 +98,38 @@ class CostBudgetTest {
         new CostBudgets(table).violations("set", counts));
   }
 
-  /** After all loads have run, so that the further keys change no other count. */
-  private static void lowerReads(Simulation simulation, CostLoad load, Map<Cost, Double> counts) {
-    CostLoad other = counts.get(Cost.READS) > 0 ? load.onOtherKeys() : null;
-    if (other != null) {
-      counts.merge(Cost.READS, perOperation(simulation, other).get(Cost.READS), Math::min);
-      lowerReads(simulation, other, counts);
-    }
-  }
-
-  private static Map<Cost, Double> perOperation(Simulation simulation, CostLoad load) {
-    load.warmUp();
-    Map<Cost, Double> counts = new EnumMap<>(Cost.class);
-    for (int run = 0; run < load.runs(); run++) {
+  /** The mean over all runs of a load, periodic work included. Closes the cluster. */
+  private static Map<Cost, Double> perOperation(
+      Simulation cluster, Function<Simulation, CostLoad> row) {
+    try {
+      CostLoad load = row.apply(cluster);
+      load.warmUp();
       AtomicInteger operations = new AtomicInteger();
-      simulation
-          .meter
-          .measure(() -> operations.set(load.run()))
-          .forEach((cost, total) -> counts.merge(cost, total / operations.get(), Math::min));
+      Map<Cost, Double> counts =
+          cluster.meter.measure(
+              () -> {
+                for (int run = 0; run < load.runs(); run++) {
+                  operations.addAndGet(load.run());
+                }
+              });
+      double excused =
+          Math.min(cluster.meter.emptyReads(), load.falsePositives() * operations.get());
+      counts.merge(Cost.READS, -excused, Double::sum);
+      counts.replaceAll((cost, total) -> total / operations.get());
+      counts.put(Cost.ROUNDS, counts.get(Cost.ROUNDS) * load.independentOperations());
+      return counts;
+    } finally {
+      cluster.nodes.forEach(SimulatedNode::close);
     }
-    counts.put(Cost.ROUNDS, counts.get(Cost.ROUNDS) * load.independentOperations());
-    return counts;
   }
 
-  /** In this order, because the reads need the keys of the writes. SET and HSET write new keys. */
-  private static Map<String, CostLoad> loads(Simulation simulation) {
-    String limiter = simulation.query("SCRIPT", "LOAD", LIMITER).texts().get(0);
-    Map<String, IntFunction<Operation>> pipelined = new LinkedHashMap<>();
-    pipelined.put("set", i -> Operation.of(new Call("SET", "string:" + i, VALUE), "OK"));
-    pipelined.put("get", i -> Operation.of(new Call("GET", "string:" + i), VALUE));
-    pipelined.put("incr", i -> Operation.of(new Call("INCR", key("counter:", i)), visit(i)));
-    pipelined.put("hset", i -> Operation.of(new Call("HSET", "hash:" + i, List.of(FIELDS)), "3"));
-    pipelined.put("hgetall", i -> Operation.of(new Call("HGETALL", "hash:" + i), FIELDS));
-    pipelined.put(
-        "rate-limiter",
-        i -> Operation.of(new Call("EVALSHA", limiter, 1, key("limit:", i)), visit(i)));
-    pipelined.put(
-        "multi",
-        i ->
-            new Operation(
-                Call.transaction(
-                    List.of(
-                        new Call("INCR", key("debit:", i)), new Call("INCR", key("credit:", i)))),
-                List.of(visit(i), visit(i))));
-    Map<String, CostLoad> loads = new LinkedHashMap<>();
-    pipelined.forEach((name, each) -> loads.put(name, new PipelinedLoad(simulation, each)));
-    loads.put("job", new JobQueueLoad(simulation));
-    if (!simulation.isTransactional()) {
-      loads.put("full-cache", new FullCacheLoad(simulation));
+  /** The median of each column, for an odd number of samples. */
+  private static Map<Cost, Double> medians(List<Map<Cost, Double>> samples) {
+    Map<Cost, Double> medians = new EnumMap<>(Cost.class);
+    for (Cost cost : Cost.values()) {
+      List<Double> sorted = samples.stream().map(sample -> sample.get(cost)).sorted().toList();
+      medians.put(cost, sorted.get(sorted.size() / 2));
     }
-    for (ChainedPipeline chained : ChainedPipeline.values()) {
-      loads.put(chained.row, chained.at(simulation, 0));
-    }
-    return loads;
-  }
-
-  /** The warm-up creates these keys, and the measured operations visit them again. */
-  private static String key(String prefix, int operation) {
-    return prefix + operation % PipelinedLoad.OPERATIONS;
-  }
-
-  private static String visit(int operation) {
-    return Integer.toString(1 + operation / PipelinedLoad.OPERATIONS);
+    return medians;
   }
 }

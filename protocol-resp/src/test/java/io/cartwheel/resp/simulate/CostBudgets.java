@@ -48,6 +48,10 @@ final class CostBudgets {
     return rows.computeIfAbsent(name, absent -> new EnumMap<>(Cost.class));
   }
 
+  boolean hasRowMatching(String regex) {
+    return rows.keySet().stream().anyMatch(name -> name.matches(regex));
+  }
+
   /** The counts that exceed their budgets, and the budgets that are due to be lowered. */
   List<String> violations(String name, Map<Cost, Double> counts) {
     List<String> found = new ArrayList<>();

@@ -1,17 +1,18 @@
 package io.cartwheel.resp.simulate;
 
-import org.jspecify.annotations.Nullable;
-
 /** One row of the table of budgets: clients at one node that check each reply. */
 interface CostLoad {
-  /** So often a load is run. The lowest count is taken, which leaves out periodic work. */
+  /** How many runs are measured together. */
   default int runs() {
     return 3;
   }
 
-  /** The same load, to be tried if every run has read from the engine; null for none. */
-  default @Nullable CostLoad onOtherKeys() {
-    return null;
+  /**
+   * How many reads per operation may find no row without being counted. Which absent rows pass a
+   * Bloom filter depends on the times in their names, so any change of timing would move the count.
+   */
+  default double falsePositives() {
+    return 0;
   }
 
   /** The clients share the first node's loops, and are equally far away. */

@@ -33,6 +33,7 @@ final class CostMeter {
 
   private final double[] totals = new double[Cost.values().length];
   private long lastArrivalNanos;
+  private double emptyReads;
 
   void onSent(Message message, int bytes, long nowNanos) {
     if (message instanceof Control) {
@@ -53,10 +54,13 @@ final class CostMeter {
             getClass().getClassLoader(),
             new Class<?>[] {StorageEngine.class},
             (proxy, method, arguments) -> {
-              add(Cost.READS, ENGINE_READS.contains(method.getName()) ? 1 : 0);
+              boolean isRead = ENGINE_READS.contains(method.getName());
+              add(Cost.READS, isRead ? 1 : 0);
               long before = allocated();
               try {
-                return method.invoke(engine, arguments);
+                Object result = method.invoke(engine, arguments);
+                emptyReads += isRead && result == null ? 1 : 0;
+                return result;
               } catch (InvocationTargetException thrown) {
                 throw thrown.getCause();
               } finally {
@@ -88,12 +92,18 @@ final class CostMeter {
   /** What it costs the nodes to serve a load. */
   Map<Cost, Double> measure(Runnable load) {
     Arrays.fill(totals, 0);
+    emptyReads = 0;
     count(load);
     Map<Cost, Double> costs = new EnumMap<>(Cost.class);
     for (Cost cost : Cost.values()) {
       costs.put(cost, totals[cost.ordinal()]);
     }
     return costs;
+  }
+
+  /** How many reads of the last measurement found no row. */
+  double emptyReads() {
+    return emptyReads;
   }
 
   private void add(Cost cost, double amount) {

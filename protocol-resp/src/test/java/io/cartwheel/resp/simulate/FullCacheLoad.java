@@ -33,7 +33,7 @@ final class FullCacheLoad implements CostLoad {
   /** What the evictor allocates varies by a fifth between runs. */
   @Override
   public int runs() {
-    return 24;
+    return 8;
   }
 
   @Override

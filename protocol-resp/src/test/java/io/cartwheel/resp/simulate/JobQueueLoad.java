@@ -7,7 +7,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A job queue as the libraries build it: one script adds a job, and another finishes a job and
@@ -16,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class JobQueueLoad implements CostLoad {
   private static final int WORKERS = 24;
+  private static final int JOBS_PER_RUN = 2 * WORKERS;
+  private static final String PREFIX = "q:";
   private static final int KEPT = 1_000;
   private static final String DATA = "x".repeat(200);
   private static final List<String> KEYS =
@@ -68,8 +69,6 @@ final class JobQueueLoad implements CostLoad {
       """;
 
   private final Simulation simulation;
-  private final String prefix;
-  private final int jobsPerRun;
   private final List<String> keys;
   private final Connection producer;
   private final Connection workers;
@@ -80,14 +79,8 @@ final class JobQueueLoad implements CostLoad {
   private int lastTaken = KEPT;
 
   JobQueueLoad(Simulation simulation) {
-    this(simulation, "q:", 2 * WORKERS);
-  }
-
-  private JobQueueLoad(Simulation simulation, String prefix, int jobsPerRun) {
-    this.jobsPerRun = jobsPerRun;
     this.simulation = simulation;
-    this.prefix = prefix;
-    this.keys = KEYS.stream().map(name -> prefix + name).toList();
+    this.keys = KEYS.stream().map(name -> PREFIX + name).toList();
     this.producer = CostLoad.connect(simulation, 0);
     this.workers = CostLoad.connect(simulation, 1);
     Arrays.fill(jobOfWorker, "");
@@ -99,18 +92,18 @@ final class JobQueueLoad implements CostLoad {
     List<Call> history =
         new ArrayList<>(
             List.of(
-                new Call("SET", prefix + "id", KEPT),
-                new Call("HSET", prefix + "meta", "kept", KEPT)));
+                new Call("SET", PREFIX + "id", KEPT),
+                new Call("HSET", PREFIX + "meta", "kept", KEPT)));
     for (int id = 1; id <= KEPT; id++) {
-      history.add(new Call("XADD", prefix + "events", "*", "event", "completed", "job", id));
+      history.add(new Call("XADD", PREFIX + "events", "*", "event", "completed", "job", id));
     }
     history.add(
         new Call(
             "ZADD",
-            prefix + "done",
+            PREFIX + "done",
             IntStream.rangeClosed(1, KEPT).boxed().flatMap(id -> Stream.of(id, id)).toList()));
-    for (int id = 1; id <= runs() * jobsPerRun + WORKERS; id++) {
-      history.add(new Call("HSET", prefix + id, "data", DATA));
+    for (int id = 1; id <= runs() * JOBS_PER_RUN + WORKERS; id++) {
+      history.add(new Call("HSET", PREFIX + id, "data", DATA));
     }
     simulation.query(history);
     add = simulation.query("SCRIPT", "LOAD", COMMON + ADD).texts().get(0);
@@ -125,20 +118,16 @@ final class JobQueueLoad implements CostLoad {
     return 6;
   }
 
-  /**
-   * A false positive of a Bloom filter costs a read at each replica, and most runs have one. Which
-   * do depends on the names of keys and the times in those of elements. Shorter runs have fewer.
-   */
+  /** A look-up that bypasses the filters would cost at least one read for each job. */
   @Override
-  public @Nullable CostLoad onOtherKeys() {
-    char letter = prefix.charAt(0);
-    return letter == 'z' ? null : new JobQueueLoad(simulation, (char) (letter + 1) + ":", WORKERS);
+  public double falsePositives() {
+    return 0.25;
   }
 
   @Override
   public int run() {
-    work(jobsPerRun);
-    return jobsPerRun;
+    work(JOBS_PER_RUN);
+    return JOBS_PER_RUN;
   }
 
   private void work(int jobs) {
@@ -148,7 +137,7 @@ final class JobQueueLoad implements CostLoad {
   }
 
   private void addJob() {
-    Call call = new Call("EVALSHA", add, KEYS.size(), keys, prefix, DATA);
+    Call call = new Call("EVALSHA", add, KEYS.size(), keys, PREFIX, DATA);
     producer.send(call, () -> assertEquals(List.of("" + ++lastAdded), call.texts()));
   }
 
@@ -159,7 +148,7 @@ final class JobQueueLoad implements CostLoad {
             finishAndTake,
             KEYS.size(),
             keys,
-            prefix,
+            PREFIX,
             jobOfWorker[worker],
             "worker" + worker);
     workers.send(

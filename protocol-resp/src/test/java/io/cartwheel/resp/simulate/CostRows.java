@@ -1,0 +1,93 @@
+package io.cartwheel.resp.simulate;
+
+import io.cartwheel.cluster.ring.Consistency;
+import io.cartwheel.resp.simulate.PipelinedLoad.Operation;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+
+/** The loads of the table of budgets. Each needs only an empty cluster. */
+final class CostRows {
+  private static final String VALUE = "v".repeat(100);
+  private static final String[] FIELDS = {"name", "Ada", "visits", "7", "token", VALUE};
+  private static final String LIMITER =
+      "local n = redis.call('INCR', KEYS[1]) redis.call('EXPIRE', KEYS[1], 600) return n";
+
+  private CostRows() {}
+
+  /** The loads for a consistency level, by name. SET and HSET write new keys. */
+  static Map<String, Function<Simulation, CostLoad>> at(Consistency level) {
+    Map<String, Function<Simulation, CostLoad>> rows = new LinkedHashMap<>();
+    rows.put("set", cluster -> new PipelinedLoad(cluster, CostRows::set));
+    rows.put("get", cluster -> after(cluster, CostRows::set, CostRows::get));
+    rows.put("incr", cluster -> new PipelinedLoad(cluster, CostRows::incr));
+    rows.put("hset", cluster -> new PipelinedLoad(cluster, CostRows::hset));
+    rows.put("hgetall", cluster -> after(cluster, CostRows::hset, CostRows::hgetall));
+    rows.put("rate-limiter", CostRows::rateLimiter);
+    // The writes raise a new node's concurrency limit, which would hold the transactions back.
+    rows.put("multi", cluster -> after(cluster, CostRows::set, CostRows::multi));
+    rows.put("job", JobQueueLoad::new);
+    if (!level.isTransactional()) {
+      rows.put("full-cache", FullCacheLoad::new);
+    }
+    for (ChainedPipeline chained : ChainedPipeline.values()) {
+      rows.put(chained.row, cluster -> chained.at(cluster, 0));
+    }
+    return rows;
+  }
+
+  /** Runs a whole load of writes before the measured one. */
+  private static CostLoad after(
+      Simulation cluster, IntFunction<Operation> write, IntFunction<Operation> measured) {
+    CostLoad writes = new PipelinedLoad(cluster, write);
+    writes.warmUp();
+    for (int run = 0; run < writes.runs(); run++) {
+      writes.run();
+    }
+    return new PipelinedLoad(cluster, measured);
+  }
+
+  private static Operation set(int i) {
+    return Operation.of(new Call("SET", "string:" + i, VALUE), "OK");
+  }
+
+  private static Operation get(int i) {
+    return Operation.of(new Call("GET", "string:" + i), VALUE);
+  }
+
+  private static Operation incr(int i) {
+    return Operation.of(new Call("INCR", key("counter:", i)), visit(i));
+  }
+
+  private static Operation hset(int i) {
+    return Operation.of(new Call("HSET", "hash:" + i, List.of(FIELDS)), "3");
+  }
+
+  private static Operation hgetall(int i) {
+    return Operation.of(new Call("HGETALL", "hash:" + i), FIELDS);
+  }
+
+  private static CostLoad rateLimiter(Simulation cluster) {
+    String sha = cluster.query("SCRIPT", "LOAD", LIMITER).texts().get(0);
+    return new PipelinedLoad(
+        cluster, i -> Operation.of(new Call("EVALSHA", sha, 1, key("limit:", i)), visit(i)));
+  }
+
+  private static Operation multi(int i) {
+    return new Operation(
+        Call.transaction(
+            List.of(new Call("INCR", key("debit:", i)), new Call("INCR", key("credit:", i)))),
+        List.of(visit(i), visit(i)));
+  }
+
+  /** The warm-up creates these keys, and the measured operations visit them again. */
+  private static String key(String prefix, int operation) {
+    return prefix + operation % PipelinedLoad.OPERATIONS;
+  }
+
+  private static String visit(int operation) {
+    return Integer.toString(1 + operation / PipelinedLoad.OPERATIONS);
+  }
+}
