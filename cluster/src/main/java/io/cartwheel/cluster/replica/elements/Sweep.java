@@ -70,7 +70,7 @@ final class Sweep {
 
   void start() {
     // Pages that are not committed yet would not be found.
-    open.ports.rows().then(Durability.BUFFERED, () -> afterReaders(() -> pagesFrom(1)));
+    open.ports.rows().then(Durability.BUFFERED, () -> rest(() -> pagesFrom(1)));
   }
 
   private <T> void read(Consumer<Consumer<T>> reader, ToIntFunction<T> rows, Consumer<T> then) {
@@ -81,11 +81,12 @@ final class Sweep {
     }
   }
 
-  private void rest(int rows, Runnable next) {
+  /** A short slice rests as long as a full one: the engine may have skipped many deletes for it. */
+  private void rest(Runnable next) {
     if (isSmall || isUrgent.getAsBoolean()) {
       afterReaders(next);
     } else {
-      pass.restAfterDeleting(rows, () -> afterReaders(next));
+      pass.restAfterDeleting(Slice.MAX_ROWS, () -> afterReaders(next));
     }
   }
 
@@ -112,7 +113,7 @@ final class Sweep {
     found.forEach(open.pages::remove);
     open.onChanged();
     long next = found.size() < SLICE_PAGES ? abandonedPages : found.get(SLICE_PAGES - 1) + 1;
-    open.ports.rows().then(Durability.BUFFERED, () -> rest(found.size(), () -> pagesFrom(next)));
+    open.ports.rows().then(Durability.BUFFERED, () -> rest(() -> pagesFrom(next)));
   }
 
   /** On an I/O thread. */
@@ -157,8 +158,7 @@ final class Sweep {
         open.layout.sift(found.id(), found.row(), context);
       }
     }
-    IndexRevalidator.sift(
-        open, changed, context, () -> rest(slice.rowsRead(), () -> rowsFrom(slice.until())));
+    IndexRevalidator.sift(open, changed, context, () -> rest(() -> rowsFrom(slice.until())));
   }
 
   private void end(ElementIndex index) {
