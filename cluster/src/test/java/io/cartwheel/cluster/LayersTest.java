@@ -85,6 +85,8 @@ class LayersTest {
         .definedBy("io.cartwheel.cluster.coordinate..")
         .layer("replica")
         .definedBy("io.cartwheel.cluster.replica..")
+        .layer("time")
+        .definedBy("io.cartwheel.cluster.time..")
         .layer("membership")
         .definedBy("io.cartwheel.cluster.membership..")
         .layer("handoff")
@@ -144,6 +146,8 @@ class LayersTest {
             "inspect",
             "eviction",
             "node")
+        .whereLayer("time")
+        .mayOnlyBeAccessedByLayers("membership", "coordinate", "node")
         .whereLayer("membership")
         .mayOnlyBeAccessedByLayers("handoff", "antientropy", "reap", "node")
         .whereLayer("shard")
@@ -163,6 +167,7 @@ class LayersTest {
             "node")
         .whereLayer("message")
         .mayOnlyBeAccessedByLayers(
+            "time",
             "site",
             "transport",
             "shard",

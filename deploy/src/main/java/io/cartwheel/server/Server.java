@@ -10,7 +10,6 @@ import io.cartwheel.cluster.node.KeyspaceAdmin;
 import io.cartwheel.cluster.node.NettyNode;
 import io.cartwheel.cluster.node.SalvageCheck;
 import io.cartwheel.cluster.transport.loop.Io;
-import io.cartwheel.cluster.transport.loop.SystemClock;
 import io.cartwheel.resp.acl.Account;
 import io.cartwheel.resp.command.ServerFacts;
 import io.cartwheel.resp.command.ServerMode;
@@ -216,7 +215,7 @@ final class Server implements AutoCloseable {
                   facts,
                   process,
                   metrics,
-                  new SystemClock(),
+                  node.clusterClock(),
                   memory),
               commands.table(),
               node.loops(),

@@ -1,6 +1,7 @@
 package io.cartwheel.server;
 
 import io.cartwheel.cluster.membership.OldCopyException;
+import io.cartwheel.cluster.time.ClockAheadException;
 import io.cartwheel.server.settings.Settings;
 import io.cartwheel.server.support.UserError;
 import io.cartwheel.storage.StorageException;
@@ -13,9 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a node running in this process. It starts the node again after the two failures that a
- * start can mend: damaged files, which it salvages first, and an old copy of the data directory.
- * Any other failure ends the process.
+ * Keeps a node running in this process. It starts the node again after the failures that a start
+ * can mend: damaged files, which it salvages first; an old copy of the data directory; and a time
+ * that has run far ahead. Any other failure ends the process.
  */
 final class Supervisor implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Supervisor.class);
@@ -67,8 +68,12 @@ final class Supervisor implements AutoCloseable {
     }
   }
 
+  private static boolean needsOnlyRestart(Throwable cause) {
+    return cause instanceof OldCopyException || cause instanceof ClockAheadException;
+  }
+
   private void onFailed(NodeSalvage salvage, Throwable cause) {
-    if (closed || !(cause instanceof OldCopyException || salvage.isDamage(cause))) {
+    if (closed || !(needsOnlyRestart(cause) || salvage.isDamage(cause))) {
       Server.halt(cause);
     } else {
       Thread thread = new Thread(() -> restart(salvage, cause), "restart");
@@ -82,7 +87,7 @@ final class Supervisor implements AutoCloseable {
     try {
       log.error("restarting the node: {}", cause.getMessage());
       abort(cause);
-      if (!(cause instanceof OldCopyException)) {
+      if (!needsOnlyRestart(cause)) {
         salvage.mend(cause);
       }
       start(settings.get());

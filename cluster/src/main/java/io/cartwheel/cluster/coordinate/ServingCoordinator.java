@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.coordinate;
 
+import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.transaction.Transactions;
 import io.cartwheel.cluster.request.CacheTraffic;
 import io.cartwheel.cluster.request.Coordinator;
@@ -16,11 +17,14 @@ import io.cartwheel.cluster.ring.KeyCount;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.ring.PartitionSet;
+import io.cartwheel.cluster.ring.Quorum;
+import io.cartwheel.cluster.ring.QuorumPolicy;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.version.Reading;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +38,7 @@ public final class ServingCoordinator implements Coordinator {
   private final Shard.Node node;
   private final Supplier<@Nullable String> notReadyReason;
   private final WriteHold hold;
+  private final TimeHold time;
   private final CacheTraffic caches;
   private volatile boolean stopping;
 
@@ -45,12 +50,14 @@ public final class ServingCoordinator implements Coordinator {
       Transactions transactions,
       Shard.Node node,
       WriteHold hold,
+      TimeHold time,
       CacheTraffic caches,
       Supplier<@Nullable String> notReadyReason) {
     this.behind = behind;
     this.transactions = transactions;
     this.node = node;
     this.hold = hold;
+    this.time = time;
     this.caches = caches;
     this.notReadyReason = notReadyReason;
   }
@@ -78,6 +85,24 @@ public final class ServingCoordinator implements Coordinator {
       done.accept(new Result<>(null, closed));
     }
     return closed == null;
+  }
+
+  /**
+   * Whether a request has to wait for the time, and has been taken over by the {@link TimeHold}.
+   */
+  private <T extends @Nullable Object> boolean awaitsTime(
+      List<? extends EntryId> keys,
+      Function<QuorumPolicy, Quorum> quorum,
+      Runnable resubmit,
+      Consumer<Result<T>> done) {
+    if (closed() != null) {
+      return false;
+    }
+    int needed = 1;
+    for (EntryId key : keys) {
+      needed = Math.max(needed, quorum.apply(KeyReplicas.of(node.ring(), key).policy()).size());
+    }
+    return time.holds(needed, resubmit, failure -> done.accept(new Result<>(null, failure)));
   }
 
   /** Why no request is let in, or null. */
@@ -112,6 +137,14 @@ public final class ServingCoordinator implements Coordinator {
   }
 
   private void read(GetRequest request, Consumer<Result<Reading>> done) {
+    if (!time.isOpen()
+        && awaitsTime(
+            List.of(request.entry()),
+            it -> it.read(request.r()),
+            () -> read(request, done),
+            done)) {
+      return;
+    }
     Reading seen =
         stopping || node.ring().sites().isFilling() ? null : behind.tryLocalRead(request);
     if (seen != null) {
@@ -158,6 +191,14 @@ public final class ServingCoordinator implements Coordinator {
 
   private <R> void beginWrite(WriteRequest<R> request, Consumer<Result<R>> done) {
     if (!admits(done) || !hasOwnersFor(request.entries(), done)) {
+      return;
+    }
+    if (!time.isOpen()
+        && awaitsTime(
+            request.entries(),
+            it -> it.write(request.w()),
+            () -> beginWrite(request, done),
+            done)) {
       return;
     }
     String readOnly = null;
@@ -218,6 +259,10 @@ public final class ServingCoordinator implements Coordinator {
 
   @Override
   public <R> void query(QueryRequest<R> request, Consumer<Result<R>> done) {
+    if (!time.isOpen()
+        && awaitsTime(request.keys(), QuorumPolicy::read, () -> query(request, done), done)) {
+      return;
+    }
     caches.onRead(request.keys());
     if (!admits(done)) {
       return;
@@ -241,6 +286,14 @@ public final class ServingCoordinator implements Coordinator {
 
   private <R> void beginTransaction(TransactionRequest<R> request, Consumer<Result<R>> done) {
     if (!admits(done) || !hasOwnersFor(request.keys(), done)) {
+      return;
+    }
+    if (!time.isOpen()
+        && awaitsTime(
+            request.keys(),
+            it -> it.write(request.w()),
+            () -> beginTransaction(request, done),
+            done)) {
       return;
     }
     if (hold.tryBegin()) {

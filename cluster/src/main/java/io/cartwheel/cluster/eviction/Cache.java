@@ -98,7 +98,7 @@ final class Cache {
     this.deleted = shards.stream().map(DeletedCollections::new).toList();
     this.shardsToSurvey = home.share().shards();
     this.countedBelow = new int[shardsToSurvey];
-    this.createdMillis = home.hybrid().nowMillis();
+    this.createdMillis = home.hybrid().expiry().nowMillis();
   }
 
   /** From any thread. */

@@ -79,7 +79,9 @@ public enum Feature {
 
   // Release 1.3.0.
   /** Heartbeats that tell whether a node's storage engine has stalled. */
-  HEARTBEAT_STALL(4);
+  HEARTBEAT_STALL(4),
+  /** Heartbeats carry cluster time, and a handshake carries only a time that has been agreed. */
+  CLUSTER_TIME(4);
 
   private final int version;
 

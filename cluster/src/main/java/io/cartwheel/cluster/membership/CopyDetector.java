@@ -1,12 +1,13 @@
 package io.cartwheel.cluster.membership;
 
-import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.environment.Memory;
 import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.message.Control.DiskCounter;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.version.ExpiryClock;
+import io.cartwheel.cluster.version.TimeSource;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
@@ -57,7 +58,7 @@ public final class CopyDetector {
       Memory memory,
       EventLoop loop,
       Executor io,
-      Clock clock,
+      ExpiryClock clock,
       LongSupplier random,
       Consumer<OldCopyException> onCopy) {}
 
@@ -209,8 +210,9 @@ public final class CopyDetector {
     syncedCommits = host.syncedCommits();
     idleTicks = 0;
     MembershipView view = membership.view();
-    if (membership.heartbeats().isInSync(self) || history.inSyncMillis() == 0) {
-      history.onInSync(machine.clock.wallMillis());
+    if (machine.clock.source() == TimeSource.AGREED
+        && (membership.heartbeats().isInSync(self) || history.inSyncMillis() == 0)) {
+      history.onInSync(machine.clock.nowMillis());
     }
     history.retainPeers(peer -> view.seats().stream().anyMatch(seat -> seat.name().equals(peer)));
     return history.advance(directory(), process);

@@ -71,8 +71,8 @@ final class CounterHistory {
     return inSyncMillis;
   }
 
-  void onInSync(long wallMillis) {
-    inSyncMillis = wallMillis;
+  void onInSync(long clusterMillis) {
+    inSyncMillis = clusterMillis;
   }
 
   /** Returns the next value. */

@@ -6,6 +6,7 @@ import io.cartwheel.cluster.message.Control.KeyspaceReport;
 import io.cartwheel.cluster.ring.Intake;
 import io.cartwheel.cluster.ring.Load;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.time.MemberClocks;
 import java.util.BitSet;
 import java.util.Map;
 import java.util.TreeMap;

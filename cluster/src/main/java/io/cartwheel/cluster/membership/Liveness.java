@@ -67,10 +67,9 @@ public final class Liveness {
   }
 
   void onConnected(NodeName peer) {
-    if (heartbeats.isDrained(members.self().name())) {
-      // Until it hears otherwise, the peer sends writes here, where they are held up.
-      sendHeartbeats(new TreeSet<>(Set.of(peer)));
-    }
+    heartbeats.clocks().onConnected(peer);
+    // At once: the peer may be waiting for the time, or sending writes to a drained node.
+    sendHeartbeats(new TreeSet<>(Set.of(peer)));
     deafPeers.onConnected(peer, clock.monotonicNanos());
     announce(reachability.onConnected(peer, clock.monotonicNanos()));
   }
@@ -92,6 +91,8 @@ public final class Liveness {
       sendHeartbeats(new TreeSet<>(Set.of(from)));
     }
     checkEcho(from, heartbeat.clock());
+    announce(
+        reachability.onClock(from, heartbeats.clocks().isOutOfStep(from), clock.monotonicNanos()));
   }
 
   private void checkEcho(NodeName peer, Control.ClockReading reading) {
@@ -256,7 +257,11 @@ public final class Liveness {
       } else {
         members.onGone(change.peer());
       }
-      log.onReachability(change);
+      if (!change.reachable() && heartbeats.clocks().isOutOfStep(change.peer())) {
+        log.onOutOfStep(change.peer());
+      } else {
+        log.onReachability(change);
+      }
       if (before.contains(change.peer()) != views.current().reachable().contains(change.peer())) {
         tellReachability(change.peer());
       }

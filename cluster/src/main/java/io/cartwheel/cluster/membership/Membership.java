@@ -13,12 +13,16 @@ import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.SharedSettings;
+import io.cartwheel.cluster.time.ClockAheadException;
+import io.cartwheel.cluster.time.MemberClocks;
 import io.cartwheel.cluster.transport.Network;
 import io.cartwheel.cluster.version.ExpiryClock;
+import io.cartwheel.cluster.version.HybridClock;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -41,26 +45,30 @@ public final class Membership {
       int heartbeatIntervalMillis,
       int heartbeatTimeoutMillis,
       long clockToleranceMillis,
+      long clockStepDelayMillis,
       SharedSettings shared) {}
 
   /**
    * The machine, as membership sees it.
    *
-   * @param expiry follows the members' clocks
+   * @param hybrid follows the members' clocks
    * @param diskLow whether this node accepts no more values because its disk is low on space; asked
    *     from any thread
    * @param io runs what waits for the disk
+   * @param onClockAhead must restart the node
    */
   public record Machine(
       Clock clock,
-      ExpiryClock expiry,
+      HybridClock hybrid,
       BooleanSupplier diskLow,
       Executor io,
-      VersionStore versions) {}
+      VersionStore versions,
+      Consumer<ClockAheadException> onClockAhead) {}
 
   private final Settings settings;
   private final EventLoop loop;
   private final Clock clock;
+  private final ExpiryClock expiry;
   private final MemberClocks clocks;
   private final Heartbeats heartbeats;
   private final Convergence convergence;
@@ -109,13 +117,18 @@ public final class Membership {
     this.settings = settings;
     this.loop = loop;
     this.clock = machine.clock;
+    this.expiry = machine.hybrid.expiry();
     this.clocks =
         new MemberClocks(
             self.name(),
             clock,
-            machine.expiry,
-            settings.clockToleranceMillis(),
-            settings.heartbeatTimeoutMillis());
+            machine.hybrid,
+            new MemberClocks.Settings(
+                settings.clockToleranceMillis(),
+                settings.clockStepDelayMillis(),
+                settings.heartbeatTimeoutMillis(),
+                CounterHistory.read(memory).inSyncMillis()),
+            machine.onClockAhead);
     this.heartbeats = new Heartbeats(self.name(), machine.diskLow, clocks);
     this.convergence = new Convergence(self.name(), heartbeats);
     this.horizon = new SyncHorizon(self.name(), heartbeats);
@@ -432,7 +445,7 @@ public final class Membership {
     gossip.change(() -> bootstrap.leaveIfEmpty(held.isAllHandedOn()));
     gossip.onTick();
     convergence.onTick(views.current(), held, now);
-    horizon.onTick(views.current(), now, clock.wallMillis());
+    horizon.onTick(views.current(), now, expiry.knownMillis());
     keyspaces.onTick();
     proposals.onTick();
     versions.onTick();

@@ -2,6 +2,7 @@ package io.cartwheel.cluster.membership;
 
 import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.Member;
+import io.cartwheel.cluster.ring.NodeName;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,6 +37,10 @@ final class MembershipLog {
         identity.restoredFrom() == 0 ? "first" : "restored",
         partitions,
         names(members));
+  }
+
+  void onOutOfStep(NodeName peer) {
+    log.warn("node {} is unreachable: its time is over a minute from this node's", peer);
   }
 
   /** A peer has connected with another data directory than before. */

@@ -6,6 +6,8 @@ import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.transport.Network;
+import io.cartwheel.cluster.transport.handshake.LinkClock;
+import io.cartwheel.cluster.version.HybridClock;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps out nodes of other clusters, copies that do not belong here, and names that are taken. */
@@ -52,6 +54,11 @@ final class PeerGate implements Network.Gate {
     }
     reason = reason != null ? reason : restore.rejoinRefusal();
     return reason != null ? reason : members.refuse(peer);
+  }
+
+  @Override
+  public LinkClock linkClock(HybridClock clock) {
+    return LinkClock.withinCluster(clock, () -> versions.own().stored().active());
   }
 
   @Override

@@ -33,6 +33,7 @@ final class Reachability {
   private static final class Peer {
     boolean connected;
     boolean reachable;
+    boolean isOutOfStep;
     long heardNanos;
     long losses;
   }
@@ -71,6 +72,7 @@ final class Reachability {
       return List.of();
     }
     peer.connected = false;
+    peer.isOutOfStep = false;
     if (!peer.reachable) {
       return List.of();
     }
@@ -88,11 +90,26 @@ final class Reachability {
 
   private static List<Change> heard(NodeName name, Peer peer, long nowNanos, boolean byConnection) {
     peer.heardNanos = nowNanos;
-    if (peer.reachable) {
+    if (peer.reachable || peer.isOutOfStep) {
       return List.of();
     }
     peer.reachable = true;
     return List.of(new Change(name, true, byConnection));
+  }
+
+  /** A peer is unreachable while the two hybrid clocks are too far apart to exchange rows. */
+  List<Change> onClock(NodeName name, boolean isOutOfStep, long nowNanos) {
+    Peer peer = peers.get(name);
+    if (peer == null || !peer.connected || peer.isOutOfStep == isOutOfStep) {
+      return List.of();
+    }
+    peer.isOutOfStep = isOutOfStep;
+    if (!isOutOfStep || !peer.reachable) {
+      return heard(name, peer, nowNanos, false);
+    }
+    peer.reachable = false;
+    peer.losses++;
+    return List.of(new Change(name, false, false));
   }
 
   /** Like {@link #onHeard}, for a peer that is reachable: its timeout starts over. */

@@ -28,7 +28,7 @@ final class SyncHorizon {
   }
 
   /** On the control loop. */
-  void onTick(MembershipView view, long nowNanos, long wallMillis) {
+  void onTick(MembershipView view, long nowNanos, long clusterMillis) {
     int absent = 0;
     boolean areInSync = judgementOf(view) != null;
     for (Member member : view.members()) {
@@ -42,7 +42,7 @@ final class SyncHorizon {
     if (!areInSync || nowNanos - inSyncSinceNanos < SETTLE_NANOS) {
       absent = Completeness.UNKNOWN;
     } else if (absent == 0) {
-      syncedTime = HybridClock.ofMillis(Math.max(0, wallMillis - NOTICE_MILLIS));
+      syncedTime = HybridClock.ofMillis(Math.max(0, clusterMillis - NOTICE_MILLIS));
     }
     judged = new Judged(view, completeness(view, absent));
   }

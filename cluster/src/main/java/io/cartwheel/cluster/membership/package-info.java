@@ -1,19 +1,18 @@
 /**
  * Who is there and who is alive: which peers are admitted, how a cluster gets its id and first
- * partition table, which peers can be reached now, and whose clock is wrong.
+ * partition table, and which peers can be reached now.
  *
- * <p>Four classes decide, without ports or time of their own: {@code Members} (names, addresses,
- * data directories), {@code ClusterBootstrap} (seeds, first table, tables of peers), {@code
- * Reachability} (connections, heartbeats, own pauses) and {@code ClockVerdict}. {@code Membership}
- * passes events to them, and {@code Liveness} runs the heartbeats. {@code RingGossip} stores what
- * they decide, and the nodes tell each other through it. {@code Views} sums up what is known, and
- * the shards see that as their ring, through {@code MemberRing}. {@code MembershipLog} tells the
- * operator.
+ * <p>Three classes decide, without ports or time of their own: {@code Members} (names, addresses,
+ * data directories), {@code ClusterBootstrap} (seeds, first table, tables of peers) and {@code
+ * Reachability} (connections, heartbeats, own pauses). {@code Membership} passes events to them,
+ * and {@code Liveness} runs the heartbeats. {@code RingGossip} stores what they decide, and the
+ * nodes tell each other through it. {@code Views} sums up what is known, and the shards see that as
+ * their ring, through {@code MemberRing}. {@code MembershipLog} tells the operator.
  *
  * <p>{@code PeerGate} keeps out nodes of other clusters. A checkpoint does not inherit its cluster:
  * {@code Restore} decides whether it rejoins the original or forms a new one with other copies.
  *
- * <p>May import {@code shard}, {@code transport}'s port and the floors below. Start with {@link
- * io.cartwheel.cluster.membership.Membership}.
+ * <p>May import {@code shard}, {@code time}, {@code transport}'s port and the floors below. Start
+ * with {@link io.cartwheel.cluster.membership.Membership}.
  */
 package io.cartwheel.cluster.membership;

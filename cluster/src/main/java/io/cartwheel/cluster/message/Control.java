@@ -12,6 +12,7 @@ import io.cartwheel.cluster.ring.RowRange;
 import io.cartwheel.cluster.ring.SharedSettings;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
+import io.cartwheel.cluster.version.TimeSource;
 import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -253,6 +254,24 @@ public sealed interface Control extends Message {
    * @param sentNanos of the sender's monotonic clock, to be sent back
    * @param answersNanos {@code sentNanos} of the receiver's last heartbeat, 0 for none
    * @param heldNanos how long ago that heartbeat came
+   * @param time null in the formats that have none
    */
-  record ClockReading(long wallMillis, long sentNanos, long answersNanos, long heldNanos) {}
+  record ClockReading(
+      long wallMillis,
+      long sentNanos,
+      long answersNanos,
+      long heldNanos,
+      @Nullable TimeReport time) {
+    public ClockReading(long wallMillis, long sentNanos, long answersNanos, long heldNanos) {
+      this(wallMillis, sentNanos, answersNanos, heldNanos, null);
+    }
+  }
+
+  /**
+   * The time on which the sender of a heartbeat runs.
+   *
+   * @param clusterMillis since 1970
+   * @param refusesYou whether it drops the receiver's messages, because they are too far ahead
+   */
+  record TimeReport(TimeSource source, long clusterMillis, long hybridTime, boolean refusesYou) {}
 }

@@ -32,6 +32,7 @@ import io.cartwheel.cluster.ring.SharedSettings;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.MalformedException;
+import io.cartwheel.cluster.version.TimeSource;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -51,6 +52,10 @@ final class NodeFormats {
   private static final int FLAGS_OF_4 = FLAGS_OF_3 | STALLED;
 
   private static final byte[] NO_PARTITIONS = {};
+
+  /** By their numbers in a heartbeat. */
+  private static final List<TimeSource> TIME_SOURCES =
+      List.of(TimeSource.NONE, TimeSource.OWN_CLOCK, TimeSource.DISPUTED, TimeSource.AGREED);
 
   /** Tags never change; those of removed types are not used again. */
   static final List<Format<?>> ALL =
@@ -267,15 +272,37 @@ final class NodeFormats {
     return new KeyCount(in.readVarint(Database.SYSTEM), in.readLong(), in.readLong());
   }
 
-  private static void writeClock(ByteWriter out, ClockReading clock) {
+  private static void writeClock(ByteWriter out, ClockReading clock, boolean withTime) {
     out.writeLong(clock.wallMillis())
         .writeLong(clock.sentNanos())
         .writeLong(clock.answersNanos())
         .writeLong(clock.heldNanos());
+    Control.TimeReport time = withTime ? clock.time() : null;
+    if (withTime) {
+      out.writeBoolean(time != null);
+    }
+    if (time != null) {
+      out.writeVarint(TIME_SOURCES.indexOf(time.source())).writeLong(time.clusterMillis());
+      out.writeLong(time.hybridTime()).writeBoolean(time.refusesYou());
+    }
   }
 
-  private static ClockReading readClock(ByteReader in) {
-    return new ClockReading(in.readLong(), in.readLong(), in.readLong(), in.readLong());
+  private static ClockReading readClock(ByteReader in, boolean withTime) {
+    return new ClockReading(
+        in.readLong(),
+        in.readLong(),
+        in.readLong(),
+        in.readLong(),
+        withTime && in.readBoolean() ? readTime(in) : null);
+  }
+
+  private static Control.TimeReport readTime(ByteReader in) {
+
+    return new Control.TimeReport(
+        TIME_SOURCES.get(in.readVarint(TIME_SOURCES.size() - 1)),
+        in.readLong(),
+        in.readLong(),
+        in.readBoolean());
   }
 
   private static void writeSettings(ByteWriter out, SharedSettings settings) {
@@ -301,7 +328,7 @@ final class NodeFormats {
     RingCodec.writeName(out, m.from());
     out.writeLong(m.losses()).writeBytes(m.hintsForYou()).writeBytes(m.handingOn());
     out.writeBoolean(m.diskLow()).writeBoolean(m.stopping()).writeLong(m.ring());
-    writeClock(out, m.clock());
+    writeClock(out, m.clock(), allowedFlags >= FLAGS_OF_4);
     out.writeLong(m.load().keys())
         .writeLong(m.load().bytes())
         .writeLong(m.load().requestsPerSecond());
@@ -338,7 +365,7 @@ final class NodeFormats {
         in.readBoolean(),
         in.readBoolean(),
         in.readLong(),
-        readClock(in),
+        readClock(in, allowedFlags >= FLAGS_OF_4),
         new Load(in.readLong(), in.readLong(), in.readLong()),
         in.readBytes(),
         in.readBoolean() ? KeyspaceCodec.readReport(in) : null,

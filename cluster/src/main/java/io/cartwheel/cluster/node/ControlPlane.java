@@ -22,6 +22,7 @@ import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.site.SiteView;
 import io.cartwheel.cluster.version.HybridClock;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -50,10 +51,11 @@ final class ControlPlane {
       NodeSettings settings,
       NodePorts ports,
       Supplier<SystemDatabase> system,
-      MetricRegistry metrics) {
+      MetricRegistry metrics,
+      Consumer<Throwable> onBroken) {
     this.settings = settings;
     this.ports = ports;
-    this.clock = new HybridClock(ports.clock());
+    this.clock = HybridClock.unset(ports.clock());
     this.space =
         new FreeSpace(
             ports.space().leaving(ports.engine()::compactionRoomBytes),
@@ -73,7 +75,7 @@ final class ControlPlane {
         new Restore(
             settings.restore(), settings.limits().tombstoneGraceMillis(), store, ports.clock());
     this.self = self(store, restore);
-    this.membership = membership(store, restore, versions);
+    this.membership = membership(versions, onBroken);
     store.raiseFormat();
     versions.claim();
     if (restore.isRejoining()) {
@@ -83,7 +85,14 @@ final class ControlPlane {
     metrics.register(NodeMetrics.SALVAGES, (Gauge<Long>) () -> salvages);
     metrics.register(NodeMetrics.CLOCK_AHEAD, (Gauge<Long>) this::clockAheadMillis);
     metrics.register(
-        NodeMetrics.CLOCKS_WRONG, (Gauge<Integer>) () -> membership.heartbeats().clocks().wrong());
+        NodeMetrics.CLOCKS_WRONG,
+        (Gauge<Integer>) () -> membership.heartbeats().clocks().wrong().size());
+    metrics.register(
+        NodeMetrics.CLOCK_WRONG,
+        (Gauge<Integer>)
+            () -> membership.heartbeats().clocks().wrong().contains(self.name()) ? 1 : 0);
+    metrics.register(
+        NodeMetrics.CLOCK_CONFIRMED, (Gauge<Integer>) () -> clock.expiry().isConfirmed() ? 1 : 0);
     metrics.register(
         NodeMetrics.SETTINGS_DIFFERING,
         (Gauge<Integer>) () -> membership.memberSettings().differing().size());
@@ -133,7 +142,7 @@ final class ControlPlane {
         told.tlsAnnounce());
   }
 
-  private Membership membership(NodeStore store, Restore restore, VersionStore versions) {
+  private Membership membership(VersionStore versions, Consumer<Throwable> onBroken) {
     int partitions = settings.partitions();
     return new Membership(
         new Membership.Settings(
@@ -143,11 +152,18 @@ final class ControlPlane {
             settings.timeouts().heartbeatInterval(),
             settings.timeouts().heartbeatTimeout(),
             settings.limits().clockToleranceMillis(),
+            settings.timeouts().clockStepDelay(),
             settings.shared()),
         self,
         store,
         restore,
         ports.control(),
-        new Membership.Machine(ports.clock(), clock.expiry(), space::isLow, ports.io(), versions));
+        new Membership.Machine(
+            ports.clock(),
+            clock,
+            space::isLow,
+            ports.io(),
+            versions,
+            ahead -> ports.io().execute(() -> onBroken.accept(ahead))));
   }
 }

@@ -36,7 +36,7 @@ final class DiskServices implements CopyDetector.Host {
                 control.store,
                 ports.control(),
                 data.disk::execute,
-                ports.clock(),
+                control.clock.expiry(),
                 ports.random().split()::nextLong,
                 onBroken::accept),
             this);

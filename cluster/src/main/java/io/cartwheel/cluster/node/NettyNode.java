@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.node;
 
 import com.codahale.metrics.MetricRegistry;
+import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.environment.DiskSpace;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.inspect.Inspector;
@@ -231,6 +232,11 @@ public final class NettyNode implements AutoCloseable {
   /** What a front end uses; safe for all threads. */
   public Coordinator coordinator() {
     return node.coordinator();
+  }
+
+  /** As {@link Node#clusterClock}. */
+  public Clock clusterClock() {
+    return node.clusterClock();
   }
 
   /** Sets who knows how many requests of clients this node answers per second. */

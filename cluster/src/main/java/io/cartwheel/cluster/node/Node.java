@@ -3,6 +3,7 @@ package io.cartwheel.cluster.node;
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.antientropy.ReplicaSyncState;
 import io.cartwheel.cluster.coordinate.CoordinatorShard;
+import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.handoff.Handoff;
 import io.cartwheel.cluster.inspect.Inspector;
 import io.cartwheel.cluster.membership.MembershipListener;
@@ -65,8 +66,8 @@ public final class Node {
    * @param decoder reads the front end's updates
    * @param metrics where this node's are registered
    * @param onBroken called on any thread, when the disk has failed or has turned out to be an
-   *     {@linkplain io.cartwheel.cluster.membership.OldCopyException old copy}: the node must end
-   *     at once, without {@link #stop}
+   *     {@linkplain io.cartwheel.cluster.membership.OldCopyException old copy}, or the node has run
+   *     far ahead in time: the node must end at once, without {@link #stop}
    * @throws io.cartwheel.cluster.membership.StartRefusedException if the settings contradict what
    *     the directory remembers
    * @throws io.cartwheel.storage.StorageException if the directory was written by other rules
@@ -79,14 +80,14 @@ public final class Node {
       Consumer<Throwable> onBroken) {
     this.settings = settings;
     this.ports = ports;
-    this.control = new ControlPlane(settings, ports, this::system, metrics);
-    this.outbox = new Outbox(control.ring, ports.loops());
     Consumer<Throwable> unlessClosed =
         failure -> {
           if (!closed) {
             onBroken.accept(failure);
           }
         };
+    this.control = new ControlPlane(settings, ports, this::system, metrics, unlessClosed);
+    this.outbox = new Outbox(control.ring, ports.loops());
     this.data = new LocalData(control, outbox, metrics, unlessClosed::accept);
     this.services = new NodeServices(control, data, decoder, metrics);
     this.disk = new DiskServices(control, data, outbox, services.system, unlessClosed);
@@ -124,6 +125,7 @@ public final class Node {
               control.membership.start(
                   opened, new MembershipEvents(), services.maintenance.handoff);
               disk.start();
+              services.timeHold.start();
               events.start();
             });
     shards.start();
@@ -188,6 +190,11 @@ public final class Node {
   /** Sets who knows the conditions of the process around this node. */
   public void includeInState(NodeState process) {
     admin.state.include(process);
+  }
+
+  /** The machine's clock, with cluster time in place of its wall clock; safe for all threads. */
+  public Clock clusterClock() {
+    return control.clock.expiry();
   }
 
   /** For tests that tell the time by it. */

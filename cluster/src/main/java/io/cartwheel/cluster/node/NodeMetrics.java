@@ -28,6 +28,8 @@ public final class NodeMetrics {
   static final String SALVAGES = "storage.salvages";
   static final String CONFLICTS = "conflicting.keys";
   static final String CLOCK_AHEAD = "clock.ahead.ms";
+  static final String CLOCK_WRONG = "clock.wrong";
+  static final String CLOCK_CONFIRMED = "clock.confirmed";
   static final String CLOCKS_WRONG = "clock.wrong.members";
   static final String SETTINGS_DIFFERING = "settings.differing";
   static final String CLUSTER_VERSION = "cluster.version";
@@ -54,6 +56,10 @@ public final class NodeMetrics {
                   CLOCK_AHEAD,
                   "how far this machine's clock is ahead of the time by which keys expire")
               .in(MILLISECONDS),
+          gauge(CLOCK_WRONG, "1 if this machine's clock is off by more than clock.tolerance"),
+          gauge(
+              CLOCK_CONFIRMED,
+              "0 while no peer confirms the time, so that no expired data is removed"),
           gauge(CLOCKS_WRONG, "members whose clocks are off by more than clock.tolerance"),
           gauge(
               SETTINGS_DIFFERING,

@@ -3,6 +3,7 @@ package io.cartwheel.cluster.node;
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.coordinate.ServingCoordinator;
 import io.cartwheel.cluster.coordinate.ShardedCoordinator;
+import io.cartwheel.cluster.coordinate.TimeHold;
 import io.cartwheel.cluster.eviction.Evictor;
 import io.cartwheel.cluster.replica.rows.disk.SystemTable;
 import io.cartwheel.cluster.request.Update;
@@ -24,6 +25,7 @@ final class NodeServices {
   final SystemReplica system;
   final @Nullable Sites sites;
   final SnapshotAdmin snapshots;
+  final TimeHold timeHold;
   final ServingCoordinator coordinator;
 
   private final LocalData data;
@@ -45,12 +47,19 @@ final class NodeServices {
         assembly.evictor(
             requests.coordinators, maintenance.reapers, maintenance.expiries, data.disk);
     data.replica.summaries().enlist(0, evictor.saved());
+    this.timeHold =
+        new TimeHold(
+            control.clock.expiry(),
+            control.membership.heartbeats().clocks(),
+            ports.control(),
+            control.settings.timeouts().request());
     this.coordinator =
         new ServingCoordinator(
             new ShardedCoordinator(requests.coordinators, control.ring, control.clock),
             requests.transactions,
             data.common,
             requests.hold,
+            timeHold,
             evictor,
             () -> control.membership.view().notReadyReason());
   }

@@ -169,9 +169,15 @@ public record NodeSettings(
    *     {@code request}
    * @param heartbeatInterval between two heartbeats to a peer
    * @param heartbeatTimeout a peer that was silent for longer is unreachable
+   * @param clockStepDelay a step of most wall clocks is followed once it has lasted this long
    */
   public record Timeouts(
-      int request, int replica, int attempt, int heartbeatInterval, int heartbeatTimeout) {
+      int request,
+      int replica,
+      int attempt,
+      int heartbeatInterval,
+      int heartbeatTimeout,
+      int clockStepDelay) {
     public static final Timeouts DEFAULTS = new Timeouts(1_000, 150, 300, 200, 1_000);
 
     public Timeouts {
@@ -186,6 +192,12 @@ public record NodeSettings(
                 + " ms: at least twice the interval "
                 + heartbeatInterval);
       }
+    }
+
+    /** With the usual delay for steps of the clocks. */
+    public Timeouts(
+        int request, int replica, int attempt, int heartbeatInterval, int heartbeatTimeout) {
+      this(request, replica, attempt, heartbeatInterval, heartbeatTimeout, 30_000);
     }
 
     /**

@@ -47,7 +47,7 @@ final class OwnLoad {
         control,
         bytes ->
             replica.countLive(
-                expiry.nowMillis(),
+                expiry.knownMillis(),
                 control,
                 keys -> heartbeats.onLoad(new Load(keys, bytes, requestsPerSecond.getAsLong()))));
     control.schedule(LOOK_MILLIS, this::look);

@@ -114,10 +114,11 @@ final class StateCheck implements NodeState {
           counted(
               "does not count for linearizable keys in ", withoutVote.getCount(), " partitions");
       case SETTINGS_DIFFER -> differingSettings();
-      case CLOCKS_DIFFER ->
+      case TIME_DISPUTED ->
           when(
-              membership.heartbeats().clocks().wrong() > 0,
-              "finds a member's clock off by more than clock.tolerance");
+              membership.heartbeats().clocks().isDisputed(),
+              "disagrees with its peers on the time, and removes no expired data");
+      case CLOCKS_DIFFER -> wrongClocks();
       case SITE_LAGGING -> laggingSite();
       case PURGE_WAITING,
           HINTS_WAITING,
@@ -215,6 +216,14 @@ final class StateCheck implements NodeState {
 
   private boolean hasKeys() {
     return members().anyMatch(name -> membership.heartbeats().loadOf(name).keys() > 0);
+  }
+
+  private @Nullable String wrongClocks() {
+    List<String> names =
+        membership.heartbeats().clocks().wrong().stream().map(NodeName::value).toList();
+    return when(
+        !names.isEmpty(),
+        "finds the clock of " + String.join(", ", names) + " off by more than clock.tolerance");
   }
 
   private @Nullable String differingSettings() {

@@ -61,7 +61,7 @@ public final class ExpiryShard implements ShardService, RowStore.Listener {
     this.shard = ports.shard();
     this.ports = ports;
     this.deadRows = deadRows;
-    this.remover = new ValueRemover(deadRows, shard.ring(), metrics);
+    this.remover = new ValueRemover(deadRows, shard, metrics);
     this.index = ports.index();
   }
 
@@ -73,21 +73,15 @@ public final class ExpiryShard implements ShardService, RowStore.Listener {
   @Override
   public void start() {
     ports.rows().listen(this);
-    awaitClocks(deadRows.passMillis());
+    awaitTime();
   }
 
-  /**
-   * A node whose own clock is far ahead would remove live values, and the other replicas would
-   * follow. So it waits until it has compared its clock with enough others. If these stay away, one
-   * connected peer has to do: peers refuse a node whose clock is far ahead.
-   */
-  private void awaitClocks(long patienceMillis) {
-    if (shard.ring().table() != null
-        && (shard.hybrid().expiry().isCompared()
-            || (patienceMillis <= 0 && !shard.ring().reachable().isEmpty()))) {
+  /** A node whose own clock is far ahead would announce the expiry of live keys. */
+  private void awaitTime() {
+    if (shard.ring().table() != null && shard.hybrid().expiry().source().isShared()) {
       step();
     } else {
-      shard.loop().schedule(TICK_MILLIS, () -> awaitClocks(patienceMillis - TICK_MILLIS));
+      shard.loop().schedule(TICK_MILLIS, this::awaitTime);
     }
   }
 

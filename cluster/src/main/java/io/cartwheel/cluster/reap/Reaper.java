@@ -149,7 +149,7 @@ final class Reaper {
     List<NodeName> others = new ArrayList<>(owners.committed());
     others.remove(shard.self());
     List<NodeName> sites = shard.ring().sites().purgePeers(partition);
-    if (sites == null) {
+    if (sites == null || !shard.hybrid().expiry().isConfirmed()) {
       return false;
     }
     others.addAll(sites);

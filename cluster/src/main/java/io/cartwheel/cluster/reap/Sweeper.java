@@ -97,7 +97,7 @@ final class Sweeper {
     this.schedule = schedule;
     this.elements = ports.elements();
     this.reaper = reaper;
-    this.remover = new ValueRemover(deadRows, shard.ring(), metrics);
+    this.remover = new ValueRemover(deadRows, shard, metrics);
     this.metrics = metrics;
   }
 
@@ -121,10 +121,7 @@ final class Sweeper {
     metrics.tombstones.inc(schedule.deadRows() - reportedDeadRows);
     reportedDeadRows = schedule.deadRows();
     PartitionTable table = shard.ring().table();
-    // Peers refuse a node whose clock is far ahead; alone, it would take live values for expired.
-    boolean isClockChecked =
-        shard.hybrid().expiry().isCompared() || !shard.ring().reachable().isEmpty();
-    if (table == null || !isClockChecked) {
+    if (table == null || !shard.hybrid().expiry().isConfirmed()) {
       shard.loop().schedule(deadRows.passMillis(), this::beginPass);
       return;
     }

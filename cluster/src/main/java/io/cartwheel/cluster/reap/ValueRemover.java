@@ -2,6 +2,8 @@ package io.cartwheel.cluster.reap;
 
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.shard.Ring;
+import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.version.ExpiryClock;
 import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
@@ -10,16 +12,21 @@ import io.cartwheel.cluster.version.StoredRow;
 final class ValueRemover {
   private final DeadRows deadRows;
   private final Ring ring;
+  private final ExpiryClock clock;
   private final ReapMetrics metrics;
 
-  ValueRemover(DeadRows deadRows, Ring ring, ReapMetrics metrics) {
+  ValueRemover(DeadRows deadRows, Shard shard, ReapMetrics metrics) {
     this.deadRows = deadRows;
-    this.ring = ring;
+    this.ring = shard.ring();
+    this.clock = shard.hybrid().expiry();
     this.metrics = metrics;
   }
 
   /** The row to store in place of this one; the same object if there is nothing to remove. */
   StoredRow remove(EntryId id, StoredRow stored, long nowMillis) {
+    if (!clock.isConfirmed(nowMillis)) {
+      return stored;
+    }
     if (deadRows.of(stored.row(), nowMillis) == DeadRows.Fate.DROP && mayDrop(id, stored.row())) {
       metrics.dropped.inc();
       return StoredRow.ABSENT;

@@ -282,6 +282,7 @@ public final class ReplicaService {
     for (ShardRows shard : shards) {
       shard.loop.execute(
           () -> {
+            shard.counts.recountIfAhead(shard.survey);
             sum.addAndGet(Math.max(0, shard.counts.live(nowMillis)));
             if (left.decrementAndGet() == 0) {
               loop.execute(() -> done.accept(sum.get()));

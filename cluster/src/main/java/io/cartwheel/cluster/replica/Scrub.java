@@ -87,7 +87,7 @@ public final class Scrub {
     this.scan = replica.scan();
     this.home = shards.get(0).shard;
     this.stored = ScrubCursor.of(storage.memory.get(STORED_AS));
-    this.cursor = stored != null ? stored : ScrubCursor.first(home.clock().wallMillis());
+    this.cursor = stored != null ? stored : ScrubCursor.first(home.hybrid().expiry().nowMillis());
     this.rows = metrics.counter(ROWS);
     this.rounds = metrics.counter(ROUNDS);
     metrics.register(AGE, (Gauge<Long>) this::ageMillis);
@@ -113,7 +113,7 @@ public final class Scrub {
   }
 
   public long ageMillis() {
-    return Math.max(0, home.clock().wallMillis() - cursor.begunMillis());
+    return Math.max(0, home.hybrid().expiry().nowMillis() - cursor.begunMillis());
   }
 
   public boolean isOverdue() {
@@ -151,7 +151,8 @@ public final class Scrub {
     if (isBusy) {
       return;
     }
-    cursor = (isRequested ? cursor.hurried() : cursor).noLaterThan(home.clock().wallMillis());
+    cursor =
+        (isRequested ? cursor.hurried() : cursor).noLaterThan(home.hybrid().expiry().nowMillis());
     isRequested = false;
     long waitMillis = millisToNextStep();
     if (!cursor.equals(stored) && home.ring().isActive(Feature.SCRUB_CURSOR)) {
@@ -208,7 +209,7 @@ public final class Scrub {
     ScrubCursor next = cursor.afterStep(found);
     if (next.step() >= steps()) {
       log.info("the scrub has read all data, with {} findings", next.findings());
-      next = next.afterRound(home.clock().wallMillis());
+      next = next.afterRound(home.hybrid().expiry().nowMillis());
     }
     cursor = next;
     rounds.inc(next.step() == 0 ? 1 : 0);

@@ -1,6 +1,8 @@
 package io.cartwheel.cluster.shard;
 
 import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.version.ExpiryClock;
+import io.cartwheel.cluster.version.TimeSource;
 import java.util.Comparator;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -49,7 +51,8 @@ public final class Alarms {
   }
 
   private void onTick() {
-    long nowMillis = shard.hybrid().expiry().nowMillis();
+    ExpiryClock clock = shard.hybrid().expiry();
+    long nowMillis = clock.source() == TimeSource.NONE ? 0 : clock.nowMillis();
     int rung = 0;
     for (; rung < IN_A_ROW && !alarms.isEmpty() && alarms.first().atMillis <= nowMillis; rung++) {
       ring.accept(alarms.pollFirst());

@@ -85,6 +85,11 @@ public enum Condition {
       "Disk low",
       "low on disk space, and refusing new values",
       "Enlarge the disk, delete keys or an old checkpoint, or add a node."),
+  TIME_DISPUTED(
+      Severity.DEGRADED,
+      "Time disputed",
+      "in disagreement with all peers on the time",
+      "Set the clocks right, or start a third member, whose clock decides."),
   REFILLING(
       Severity.WARNING,
       "Refilling",

@@ -5,10 +5,10 @@ import io.cartwheel.cluster.transport.frame.PeerTls;
 import io.cartwheel.cluster.transport.frame.TransportMetrics;
 import io.cartwheel.cluster.transport.handshake.DialerHandshake;
 import io.cartwheel.cluster.transport.handshake.Handshake;
+import io.cartwheel.cluster.transport.handshake.LinkClock;
 import io.cartwheel.cluster.transport.loop.NettyEventLoop;
 import io.cartwheel.cluster.transport.loop.NettyLoops;
 import io.cartwheel.cluster.transport.tls.TlsHandshakes;
-import io.cartwheel.cluster.version.HybridClock;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOption;
@@ -23,7 +23,7 @@ import java.net.InetSocketAddress;
 record Connector(
     NettyLoops loops,
     TransportSettings settings,
-    HybridClock clock,
+    LinkClock clock,
     TransportMetrics metrics,
     TlsHandshakes tls,
     ChannelGroup channels) {

@@ -2,12 +2,14 @@ package io.cartwheel.cluster.transport;
 
 import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.format.StoredVersion;
+import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.MessageCodec;
 import io.cartwheel.cluster.message.Refusal;
 import io.cartwheel.cluster.transport.frame.Frames;
 import io.cartwheel.cluster.transport.frame.PeerChannel;
 import io.cartwheel.cluster.transport.frame.TransportMetrics;
+import io.cartwheel.cluster.transport.handshake.LinkClock;
 import io.cartwheel.cluster.transport.loop.NettyEventLoop;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
@@ -116,7 +118,7 @@ final class Lane implements PeerChannel.Conversation {
   private final PeerChannel channel;
   private final NettyEventLoop loop;
   private final Owner owner;
-  private final HybridClock clock;
+  private final LinkClock clock;
   private final TransportMetrics metrics;
   private final Budgets budgets;
   private final LaneOutput output;
@@ -131,6 +133,11 @@ final class Lane implements PeerChannel.Conversation {
 
   private long latestTime;
 
+  /** Whether the last frame was too far ahead, so that only a control message may pass. */
+  private boolean isPeerAhead;
+
+  private boolean hasDropped;
+
   /**
    * Takes over a channel whose handshake is done; only on its loop. Nothing flows before {@link
    * #open}.
@@ -138,7 +145,7 @@ final class Lane implements PeerChannel.Conversation {
   Lane(
       LaneTls tls,
       Owner owner,
-      HybridClock clock,
+      LinkClock clock,
       TransportMetrics metrics,
       TransportSettings settings,
       Budgets budgets) {
@@ -292,6 +299,11 @@ final class Lane implements PeerChannel.Conversation {
   /** A long message has its memory already, which is given back with the last of its parts. */
   private void deliver(Message message, int bytes, boolean isLong) {
     metrics.messagesReceived(1);
+    if (isPeerAhead && !(message instanceof Control)) {
+      hasDropped = true;
+      new Arrival(message, bytes, isLong).onTaken();
+      return;
+    }
     List<Message> parts = Transport.split(message, owner.shards());
     for (int i = 0; i < parts.size(); i++) {
       boolean hasCapacity = isLong && i == parts.size() - 1;
@@ -317,13 +329,17 @@ final class Lane implements PeerChannel.Conversation {
     if (lost && !draining) {
       return false;
     }
-    if (hybridTime > latestTime) {
-      latestTime = hybridTime;
-      if (!clock.observe(hybridTime)) {
-        fail("its clock is more than " + HybridClock.MAX_AHEAD_MILLIS / 1000 + " s ahead");
-        return false;
-      }
+    isPeerAhead = hybridTime > latestTime && !clock.onFrame(hybridTime);
+    if (isPeerAhead && !clock.keepsPeersAhead()) {
+      fail("its clock is more than " + HybridClock.MAX_AHEAD_MILLIS / 1000 + " s ahead");
+      return false;
     }
+    if (!isPeerAhead && hasDropped) {
+      // The protocols learn of lost messages from a lost link.
+      fail("its messages were dropped while its clock was ahead");
+      return false;
+    }
+    latestTime = isPeerAhead ? latestTime : Math.max(latestTime, hybridTime);
     return true;
   }
 

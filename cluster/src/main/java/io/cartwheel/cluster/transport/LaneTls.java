@@ -2,9 +2,9 @@ package io.cartwheel.cluster.transport;
 
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.transport.frame.PeerChannel;
+import io.cartwheel.cluster.transport.handshake.LinkClock;
 import io.cartwheel.cluster.transport.handshake.PeerSecurity;
 import io.cartwheel.cluster.transport.tls.TlsContext;
-import io.cartwheel.cluster.version.HybridClock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +16,7 @@ record LaneTls(
     PeerChannel channel,
     Member peer,
     Supplier<PeerSecurity> security,
-    HybridClock clock,
+    LinkClock clock,
     int timeoutMillis) {
 
   /** Asks the peer for TLS if this node requires it; {@code onTimeout} runs if it has not come. */

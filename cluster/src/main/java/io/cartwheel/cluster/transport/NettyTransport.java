@@ -19,6 +19,7 @@ import io.cartwheel.cluster.transport.handshake.ClusterFacts;
 import io.cartwheel.cluster.transport.handshake.DialerHandshake;
 import io.cartwheel.cluster.transport.handshake.Handshake;
 import io.cartwheel.cluster.transport.handshake.Handshake.Hello;
+import io.cartwheel.cluster.transport.handshake.LinkClock;
 import io.cartwheel.cluster.transport.handshake.PeerSecurity;
 import io.cartwheel.cluster.transport.loop.NettyEventLoop;
 import io.cartwheel.cluster.transport.loop.NettyLoops;
@@ -86,7 +87,7 @@ final class NettyTransport implements Network.Links {
   private final NettyLoops loops;
 
   private final NettyEventLoop control;
-  private final HybridClock clock;
+  private final LinkClock clock;
   private final TransportSettings settings;
   private final Lane.Budgets budgets;
   private final TransportMetrics metrics;
@@ -114,7 +115,7 @@ final class NettyTransport implements Network.Links {
     Clock machine = environment.clock();
     this.loops = environment.loops();
     this.control = loops.control();
-    this.clock = hybridClock;
+    this.clock = gate.linkClock(hybridClock);
     this.gate = gate;
     this.settings = environment.settings();
     this.addresses = new Addresses(environment.resolver());
@@ -132,8 +133,7 @@ final class NettyTransport implements Network.Links {
             self,
             gate::identity,
             gate::versions,
-            random.nextLong(),
-            machine);
+            random.nextLong());
     this.table =
         new LinkTable(loops, listener, gate, metrics, machine, settings.formingTimeoutMillis());
     this.dialer =

@@ -4,6 +4,7 @@ import io.cartwheel.cluster.format.NodeVersions;
 import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.transport.handshake.LinkClock;
 import io.cartwheel.cluster.version.HybridClock;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +42,11 @@ public interface Network {
      * @return why the peer may not connect with these, in one line, or null
      */
     @Nullable String admit(NodeName peer, ClusterIdentity identity, NodeVersions theirs);
+
+    /** The rules for the time in these peers' frames. */
+    default LinkClock linkClock(HybridClock clock) {
+      return LinkClock.betweenSites(clock);
+    }
 
     /** A dialled peer has proved who it is, and then refused this node; on the control loop. */
     default void onRefusedBy(ClusterIdentity theirs, String reason) {}

@@ -7,12 +7,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A hybrid logical clock (Kulkarni, Demirbas, Madappa, Avva and Leone, 2014): 48 bits of
- * milliseconds, 16 of counter. Every message carries its time. It never goes back, and it is never
- * far from the wall clocks of the cluster. Safe for use by all threads of a node.
+ * milliseconds, 16 of counter. Every message carries its time. It never goes back, and it runs on
+ * cluster time, so no single wall clock moves it. Safe for use by all threads of a node.
  *
- * <p>Nor does it ever stand still. If the clock that was ahead of all others has been set back, or
- * its node is gone, this one goes on at about half speed until the wall clock has caught up. So
- * deadlines still pass meanwhile, and a node that stood still can tell by them what came too late.
+ * <p>Nor does it ever stand still. If cluster time is behind it, it goes on at about half speed
+ * until cluster time has caught up. So deadlines still pass meanwhile, and a node that stood still
+ * can tell by them what came too late.
  *
  * <p>It orders events and judges deadlines. Expiry depends on the time of day: {@link #expiry}.
  */
@@ -24,7 +24,7 @@ public final class HybridClock {
 
   private static final int COUNTER_BITS = 16;
 
-  /** A smaller lead over the wall clock passes before it matters. */
+  /** A smaller lead over cluster time passes before it matters. */
   private static final long SMALL_LEAD = ofMillis(50);
 
   /** A time of this clock, and what the monotonic clock showed then. */
@@ -33,19 +33,37 @@ public final class HybridClock {
     long goneOn(long nowNanos) {
       return time + ((nowNanos - nanos) >> 5);
     }
+
+    /** Exactly half speed, which no peer's {@link #goneOn} overtakes. */
+    long boundMillis(long nowNanos) {
+      return millisOf(time) + (nowNanos - nanos) / 2_000_000;
+    }
   }
 
   private final Clock clock;
 
-  /** Where this clock goes on from while the wall clock is behind it; else null. */
+  /** Where this clock goes on from while cluster time is behind it; else null. */
   private final AtomicReference<@Nullable Moment> lead = new AtomicReference<>();
 
   private final AtomicLong last = new AtomicLong();
   private final ExpiryClock expiry;
 
+  /** A lead over cluster time that the peers are known to share; null for none. */
+  private volatile @Nullable Moment sharedLead;
+
+  /** A clock that trusts the machine's wall clock. */
   public HybridClock(Clock clock) {
+    this(clock, TimeSource.AGREED);
+  }
+
+  private HybridClock(Clock clock, TimeSource source) {
     this.clock = clock;
-    this.expiry = new ExpiryClock(clock);
+    this.expiry = new ExpiryClock(clock, source);
+  }
+
+  /** The clock of a starting node. It stays near 0 until cluster time is known. */
+  public static HybridClock unset(Clock clock) {
+    return new HybridClock(clock, TimeSource.NONE);
   }
 
   /** A time later than any returned or observed before. */
@@ -55,8 +73,7 @@ public final class HybridClock {
 
   /**
    * A time later than {@code seen}, and than any returned or observed before. If {@code seen} is
-   * more than {@link #MAX_AHEAD_MILLIS} ahead of this machine, so is the time returned, but this
-   * clock does not follow it.
+   * too far ahead to be credible, so is the time returned, but this clock does not follow it.
    */
   public long tickAfter(long seen) {
     boolean follow = observe(seen);
@@ -74,11 +91,11 @@ public final class HybridClock {
 
   private long present() {
     long known = last.get();
-    long wall = ofMillis(clock.wallMillis());
+    long wall = ofMillis(expiry.knownMillis());
     if (known - wall < SMALL_LEAD && lead.get() == null) {
       return Math.max(known, wall);
     }
-    long nanos = clock.monotonicNanos();
+    long nanos = expiry.steadyNanos();
     Moment from =
         lead.updateAndGet(m -> m == null || m.goneOn(nanos) < known ? new Moment(known, nanos) : m);
     long goneOn = from.goneOn(nanos);
@@ -107,18 +124,35 @@ public final class HybridClock {
   /**
    * Takes note of a peer's time.
    *
-   * @return false if it is later than all that was seen before and more than {@link
-   *     #MAX_AHEAD_MILLIS} ahead of this machine, and was ignored
+   * @return false if it is not {@linkplain #isCredible credible}, and was ignored
    */
   public boolean observe(long remote) {
-    if (remote >= 0 && remote <= last.get()) {
+    boolean isCredible = isCredible(remote);
+    if (isCredible && remote > last.get()) {
+      last.accumulateAndGet(remote, Math::max);
+    }
+    return isCredible;
+  }
+
+  /**
+   * Whether a time is at most {@link #MAX_AHEAD_MILLIS} ahead. That is not measured from this clock
+   * itself, which a series of small leads could then pull along without limit.
+   */
+  public boolean isCredible(long remote) {
+    long millis = millisOf(remote);
+    if ((remote >= 0 && remote <= last.get()) || millis - expiry.nowMillis() <= MAX_AHEAD_MILLIS) {
       return true;
     }
-    if (millisOf(remote) - clock.wallMillis() > MAX_AHEAD_MILLIS) {
-      return false;
-    }
-    last.accumulateAndGet(remote, Math::max);
-    return true;
+    Moment shared = sharedLead;
+    // A peer that agrees with this machine's wall clock is the first to follow a step of both.
+    return Math.abs(millis - clock.wallMillis()) <= MAX_AHEAD_MILLIS
+        || (shared != null
+            && millis - shared.boundMillis(expiry.steadyNanos()) <= MAX_AHEAD_MILLIS);
+  }
+
+  /** Takes over a time on which the cluster runs, however far ahead it is. */
+  public void catchUp(long time) {
+    sharedLead = new Moment(last.accumulateAndGet(time, Math::max), expiry.steadyNanos());
   }
 
   public static long millisOf(long hybridTime) {

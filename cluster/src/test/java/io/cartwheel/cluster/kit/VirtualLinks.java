@@ -4,6 +4,7 @@ import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.environment.EventLoop.Phase;
 import io.cartwheel.cluster.format.NodeVersions;
+import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.MessageCodec;
 import io.cartwheel.cluster.ring.ClusterIdentity;
@@ -12,6 +13,7 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.transport.Network;
 import io.cartwheel.cluster.transport.Transport;
+import io.cartwheel.cluster.transport.handshake.LinkClock;
 import io.cartwheel.cluster.version.HybridClock;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,6 +50,7 @@ final class VirtualLinks implements Network.Links {
   private final VirtualNetwork network;
   private final Member self;
   private final HybridClock clock;
+  private final LinkClock linkClock;
   private final Transport.Listener listener;
   private final Network.Gate gate;
   private final EventLoop control;
@@ -62,6 +65,10 @@ final class VirtualLinks implements Network.Links {
   private final SortedMap<String, Member> answers = new TreeMap<>();
   private final SortedSet<String> dialled = new TreeSet<>();
   private final SortedMap<String, String> refusals = new TreeMap<>();
+
+  /** Peers whose messages were too far ahead on the present link. */
+  private final SortedSet<NodeName> dropped = new TreeSet<>();
+
   private boolean closed;
 
   VirtualLinks(
@@ -75,6 +82,7 @@ final class VirtualLinks implements Network.Links {
     this.network = network;
     this.self = self;
     this.clock = clock;
+    this.linkClock = gate.linkClock(clock);
     this.listener = listener;
     this.gate = gate;
     this.control = control;
@@ -142,8 +150,8 @@ final class VirtualLinks implements Network.Links {
     if (links.containsKey(target.self.name()) || target.links.containsKey(self.name())) {
       return;
     }
-    boolean believed = clock.observe(target.clock.now());
-    boolean clocksAgree = target.clock.observe(clock.now()) && believed;
+    boolean believed = linkClock.onHandshake(target.linkClock.handshakeTime());
+    boolean clocksAgree = target.linkClock.onHandshake(linkClock.handshakeTime()) && believed;
     if (refusal != null && gate.refuse(target.self, target.gate.identity()) == null) {
       gate.onRefusedBy(target.gate.identity(), refusal);
     }
@@ -170,6 +178,7 @@ final class VirtualLinks implements Network.Links {
 
   private void join(VirtualLinks peer, Link link) {
     links.put(peer.self.name(), link);
+    dropped.remove(peer.self.name());
     link.identities.put(self.name(), gate.identity());
     refusals.remove(peer.self.peerAddress());
     peers.put(peer.self.name(), peer);
@@ -365,8 +374,14 @@ final class VirtualLinks implements Network.Links {
     if (closed) {
       return;
     }
-    if (!clock.observe(hybrid)) {
+    boolean isAhead = !linkClock.onFrame(hybrid);
+    boolean isControl = message instanceof Control;
+    if (isAhead ? !linkClock.keepsPeersAhead() : !isControl && dropped.remove(from.name())) {
       disconnect(from.name(), "its clock is too far ahead");
+      return;
+    }
+    if (isAhead && !isControl) {
+      dropped.add(from.name());
       return;
     }
     if (links.containsKey(from.name())) {

@@ -83,6 +83,7 @@ class HeartbeatCostTest {
             200,
             1_000,
             5_000,
+            30_000,
             SharedSettings.UNSPECIFIED),
         self,
         memory,
@@ -90,10 +91,13 @@ class HeartbeatCostTest {
         loop,
         new Membership.Machine(
             time,
-            new HybridClock(time).expiry(),
+            new HybridClock(time),
             () -> false,
             Runnable::run,
-            new VersionStore(memory, Build.UNMARKED)));
+            new VersionStore(memory, Build.UNMARKED),
+            ahead -> {
+              throw ahead;
+            }));
   }
 
   /** All that surrounds the membership: peers that are never silent, and a node without hints. */

@@ -99,13 +99,27 @@ final class SimulatedMember {
     Membership started =
         new Membership(
             new Membership.Settings(
-                seeds, PARTITIONS, KEYSPACES, 200, 1_000, 5_000, SharedSettings.UNSPECIFIED),
+                seeds,
+                PARTITIONS,
+                KEYSPACES,
+                200,
+                1_000,
+                5_000,
+                30_000,
+                SharedSettings.UNSPECIFIED),
             self,
             memory,
             restore,
             loop,
             new Membership.Machine(
-                time, new HybridClock(time).expiry(), () -> false, Runnable::run, versions));
+                time,
+                new HybridClock(time),
+                () -> false,
+                Runnable::run,
+                versions,
+                ahead -> {
+                  throw ahead;
+                }));
     membership = started;
     Network.Links links =
         network

@@ -167,7 +167,7 @@ class MessageCodecTest {
   @Test
   void smallMessages_areSmall() {
     assertEquals(
-        84,
+        85,
         encode(
                 new Heartbeat(
                     new NodeName("n1"),

@@ -153,6 +153,9 @@ class InspectorTest {
   void conflicts_areFoundAfterARestart_andWhileAnOwnerIsSilent() {
     start(3);
     List<Key> keys = conflicts("cart:", 12);
+    cluster.await(
+        () -> IntStream.range(0, 3).allMatch(i -> cluster.machine(i).row("cart:11").count() == 2),
+        "last copy");
     IntStream.range(0, 3).forEach(i -> cluster.machine(i).kill());
     cluster.startAll();
 

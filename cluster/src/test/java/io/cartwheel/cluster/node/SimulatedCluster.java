@@ -8,6 +8,7 @@ import io.cartwheel.cluster.environment.ReadLimiter;
 import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.format.VersionRange;
 import io.cartwheel.cluster.kit.FakeEventLoop;
+import io.cartwheel.cluster.kit.MachineClock;
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.kit.TestUpdates;
@@ -171,6 +172,9 @@ final class SimulatedCluster implements AutoCloseable {
     /** How far its wall clock is ahead of true time. */
     long aheadMillis;
 
+    /** For faults that are drawn, and those of the monotonic clock. */
+    final MachineClock clock = new MachineClock(time);
+
     private Machine(int index, List<String> seeds) {
       this.index = index;
       this.seeds = seeds;
@@ -274,12 +278,12 @@ final class SimulatedCluster implements AutoCloseable {
       return new Clock() {
         @Override
         public long wallMillis() {
-          return time.wallMillis() + aheadMillis;
+          return clock.wallMillis() + aheadMillis;
         }
 
         @Override
         public long monotonicNanos() {
-          return time.monotonicNanos();
+          return clock.monotonicNanos();
         }
       };
     }

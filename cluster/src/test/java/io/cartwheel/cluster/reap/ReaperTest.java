@@ -64,7 +64,7 @@ class ReaperTest {
   void start() {
     ring.isWhole = true;
     part = shard.in(ring, this::send);
-    part.hybrid().expiry().setCompared(true);
+
     reaper =
         new ReapShard(
             new DeadRows(1_000, GRACE_MILLIS, FLOOR_MILLIS),

@@ -8,6 +8,7 @@ import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.format.VersionRange;
 import io.cartwheel.cluster.kit.CacheWrite;
 import io.cartwheel.cluster.kit.FakeEventLoop;
+import io.cartwheel.cluster.kit.MachineClock;
 import io.cartwheel.cluster.kit.Salvages;
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.kit.VirtualNetwork;
@@ -37,6 +38,8 @@ import java.util.stream.Stream;
 
 /** A machine with its disk and its clock; processes on it come and go. */
 final class Machine {
+  private static final int SHORT_STEP_DELAY_MILLIS = 500;
+
   private static final int IO_MILLIS = 2;
 
   /** What a process needs to know of the rest. */
@@ -312,6 +315,20 @@ final class Machine {
     }
   }
 
+  /** Where all clocks jump, the usual delay would outlast each storm, and time would never step. */
+  private NodeSettings.Timeouts timeouts() {
+    NodeSettings.Timeouts usual = around.plan.timeouts();
+    return around.plan.clocksAreRight()
+        ? usual
+        : new NodeSettings.Timeouts(
+            usual.request(),
+            usual.replica(),
+            usual.attempt(),
+            usual.heartbeatInterval(),
+            usual.heartbeatTimeout(),
+            SHORT_STEP_DELAY_MILLIS);
+  }
+
   private NodeSettings settings() {
     return new NodeSettings(
         "simulated",
@@ -325,7 +342,7 @@ final class Machine {
             address() + "0",
             address() + "1"),
         new NodeSettings.Peering(List.of(), 0, seeds, ""),
-        around.plan.timeouts(),
+        timeouts(),
         around.plan.limits().withPacking(PackedChanges.limits(around.plan.seed(), index, starts++)),
         repair());
   }

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.simulate;
 
+import io.cartwheel.cluster.kit.MachineClock;
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.message.ForwardMessages.Write.Kind;
 import io.cartwheel.cluster.node.NodeProbe;
@@ -135,8 +136,10 @@ final class Requests {
       return;
     }
     long[] clocks = members.stream().mapToLong(m -> m.clock.wallMillis()).sorted().toArray();
-    long median = clocks[(clocks.length - 1) / 2];
-    long offMillis = at.node.coordinator().nowMillis() - median;
+    long nowMillis = at.node.coordinator().nowMillis();
+    long median =
+        Math.max(clocks[(clocks.length - 1) / 2], Math.min(clocks[clocks.length / 2], nowMillis));
+    long offMillis = nowMillis - median;
     if (Math.abs(offMillis) > MAX_OFF_MILLIS) {
       throw new Violation("expiry at " + at + " is judged " + offMillis + " ms off the median");
     }

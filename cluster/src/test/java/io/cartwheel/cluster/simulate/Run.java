@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.simulate;
 
+import io.cartwheel.cluster.kit.MachineClock;
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.kit.Wire;

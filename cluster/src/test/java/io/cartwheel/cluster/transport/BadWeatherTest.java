@@ -12,7 +12,6 @@ import io.cartwheel.cluster.transport.handshake.ClusterFacts;
 import io.cartwheel.cluster.transport.handshake.Handshake;
 import io.cartwheel.cluster.transport.handshake.Handshake.Role;
 import io.cartwheel.cluster.transport.handshake.PeerSecurity;
-import io.cartwheel.cluster.transport.loop.SystemClock;
 import io.cartwheel.cluster.version.ByteReader;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -177,8 +176,7 @@ class BadWeatherTest {
               member,
               () -> ClusterIdentity.NONE,
               () -> NodeVersions.FRESH,
-              System.nanoTime(),
-              new SystemClock());
+              System.nanoTime());
       byte[] hello = handshake.hello(1, 0, 1);
       frame(Frames.HELLO, 0, hello);
       byte[] welcome = new ByteReader(read(in)).readBytes();

@@ -11,6 +11,7 @@ import io.cartwheel.cluster.transport.handshake.AcceptorHandshake;
 import io.cartwheel.cluster.transport.handshake.ClusterFacts;
 import io.cartwheel.cluster.transport.handshake.DialerHandshake;
 import io.cartwheel.cluster.transport.handshake.Handshake;
+import io.cartwheel.cluster.transport.handshake.LinkClock;
 import io.cartwheel.cluster.transport.handshake.PeerSecurity;
 import io.cartwheel.cluster.transport.loop.NettyEventLoop;
 import io.cartwheel.cluster.transport.loop.SystemClock;
@@ -46,8 +47,7 @@ public final class HandshakeFuzzer {
         FuzzedConnection.member(name),
         () -> ClusterIdentity.NONE,
         () -> NodeVersions.FRESH,
-        name.hashCode(),
-        new SystemClock());
+        name.hashCode());
   }
 
   public static void fuzzerInitialize(String[] corpus) throws IOException {
@@ -94,7 +94,7 @@ public final class HandshakeFuzzer {
     byte[] rest = Arrays.copyOfRange(input, 1, input.length);
     boolean dials = (input[0] & DIALS) != 0;
     Handshake own = (input[0] & REQUIRES_TLS) != 0 ? STRICT : PLAIN;
-    HybridClock clock = new HybridClock(new SystemClock());
+    LinkClock clock = LinkClock.betweenSites(new HybridClock(new SystemClock()));
     Node node = new Node();
     FuzzedConnection.run(
         dials,

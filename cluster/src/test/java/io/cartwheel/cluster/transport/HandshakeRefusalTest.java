@@ -14,7 +14,6 @@ import io.cartwheel.cluster.transport.frame.Frames;
 import io.cartwheel.cluster.transport.handshake.ClusterFacts;
 import io.cartwheel.cluster.transport.handshake.Handshake;
 import io.cartwheel.cluster.transport.handshake.PeerSecurity;
-import io.cartwheel.cluster.transport.loop.SystemClock;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -236,8 +235,7 @@ class HandshakeRefusalTest {
             a.self,
             () -> ClusterIdentity.NONE,
             () -> NodeVersions.FRESH,
-            99,
-            new SystemClock());
+            99);
     // The node's own card but another process: it must not get past the first frame either.
     byte[] hello = stranger.hello(1, 0, 1);
     byte[] first = frame(Frames.HELLO, hello);
@@ -307,8 +305,7 @@ class HandshakeRefusalTest {
             peer.self,
             () -> ClusterIdentity.NONE,
             () -> NodeVersions.FRESH,
-            7,
-            new SystemClock());
+            7);
     for (int i = 0; i < 300; i++) {
       byte[] body = genuine.hello(1, 0, 1);
       int flips = 1 + random.nextInt(4);

@@ -9,6 +9,7 @@ import io.cartwheel.cluster.message.MessageCodec;
 import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.transport.frame.Frames;
 import io.cartwheel.cluster.transport.frame.PeerChannel;
+import io.cartwheel.cluster.transport.handshake.LinkClock;
 import io.cartwheel.cluster.transport.handshake.PeerSecurity;
 import io.cartwheel.cluster.transport.loop.SystemClock;
 import io.cartwheel.cluster.version.ByteReader;
@@ -87,7 +88,7 @@ public final class PeerProtocolFuzzer {
   }
 
   private static void open(PeerChannel channel, Lane.Budgets budgets) {
-    HybridClock clock = new HybridClock(new SystemClock());
+    LinkClock clock = LinkClock.betweenSites(new HybridClock(new SystemClock()));
     LaneTls tls =
         new LaneTls(channel, FuzzedConnection.member("b"), () -> PeerSecurity.of(""), clock, 1);
     new Lane(tls, new Receiver(), clock, FuzzedConnection.METRICS, SETTINGS, budgets).open();

@@ -53,7 +53,7 @@ class WrongClockTest {
       Await.quietly(
           node.port() + " warns",
           30_000,
-          () -> node.log().contains(" ms " + words + " the others', more than clock.tolerance"));
+          () -> node.log().contains(" ms " + words + " cluster time, more than clock.tolerance"));
     }
     for (TestNode at : faulty.cluster().nodes()) {
       String key = "k" + at.port() + words;

@@ -102,6 +102,7 @@ final class LocalNode {
                 + ConfigUtil.quoteString(directory.resolve("data").toString())
                 + "\n  resp.port = "
                 + port
+                + "\n  # A laptop that wakes up has the right time.\n  clock.step-delay = 0s"
                 + "\n  # The nodes share the cores of this machine, and leave one to clients.\n  node.loops = "
                 + Math.max(1, (Runtime.getRuntime().availableProcessors() - 1) / seeds.size())
                 + "\n}\n");

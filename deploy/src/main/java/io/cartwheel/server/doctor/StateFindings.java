@@ -43,7 +43,7 @@ final class StateFindings {
       case SITE_FILLING, SITE_INCOMPLETE, SITE_REMOVED, SITE_LAGGING -> "sites";
       case HINTS_WAITING -> "hints";
       case SETTINGS_DIFFER -> "settings";
-      case CLOCKS_DIFFER -> "clocks";
+      case CLOCKS_DIFFER, TIME_DISPUTED -> "clocks";
       default -> "members";
     };
   }

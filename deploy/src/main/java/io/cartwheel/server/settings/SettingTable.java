@@ -256,6 +256,12 @@ public final class SettingTable {
                   60_000,
                   "how far the nodes' clocks may differ; a clock that is further off is reported")),
           duration(
+              "clock.step-delay",
+              "30s",
+              0,
+              3_600_000,
+              "how long a step of most members' clocks must last before the cluster follows it"),
+          duration(
               "heartbeat.interval", "200ms", 10, 60_000, "time between two heartbeats to a peer"),
           duration(
               "heartbeat.timeout",

@@ -268,7 +268,8 @@ public final class Settings {
             number("replica-timeout"),
             number("attempt-timeout"),
             number("heartbeat.interval"),
-            number("heartbeat.timeout")),
+            number("heartbeat.timeout"),
+            number("clock.step-delay")),
         new NodeSettings.Limits(
             number("max-value-size"),
             number("version.vector-limit"),

@@ -12,6 +12,7 @@ import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
+import io.cartwheel.cluster.version.ExpiryClock;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.ArrayList;
@@ -130,6 +131,17 @@ public final class LiveCounts implements RowStore.Listener, Summarizer {
   public boolean hasNoLiveKeys(int database, int partition, long millis) {
     PartitionCounts count = isOwn(partition) ? complete(share.placeOf(partition)) : null;
     return count != null && count.hasNoLiveKeys(database, millis);
+  }
+
+  /** Counts again where keys were written off as expired before the time was set back. */
+  public void recountIfAhead(RowSurvey survey) {
+    long nowMillis = expiryClock.getAsLong() + ExpiryClock.STEP_MILLIS;
+    for (int place = 0; place < counts.length; place++) {
+      PartitionCounts count = complete(place);
+      if (count != null && count.isAheadOf(nowMillis)) {
+        survey.show(share.partitionAt(place), List.of(this), () -> {});
+      }
+    }
   }
 
   /** The setting {@code conflicts} has changed for some keys. */

@@ -130,7 +130,7 @@ public final class LiveKeys {
     }
 
     private long nowMillis() {
-      return shard.hybrid().expiry().nowMillis();
+      return shard.hybrid().expiry().knownMillis();
     }
   }
 }

@@ -8,7 +8,6 @@ import io.cartwheel.cluster.transport.loop.NettyEventLoop;
 import io.cartwheel.cluster.transport.tls.TlsContext;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
-import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.MalformedException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -43,7 +42,7 @@ public final class AcceptorHandshake implements PeerChannel.Conversation {
 
   private final PeerChannel channel;
   private final Handshake handshake;
-  private final HybridClock clock;
+  private final LinkClock clock;
   private final Host host;
   private State state = State.AWAITS_HELLO;
   private boolean ended;
@@ -57,7 +56,7 @@ public final class AcceptorHandshake implements PeerChannel.Conversation {
   @SuppressWarnings("NullAway.Init")
   private byte[] welcomeBytes;
 
-  public AcceptorHandshake(PeerChannel channel, Handshake handshake, HybridClock clock, Host host) {
+  public AcceptorHandshake(PeerChannel channel, Handshake handshake, LinkClock clock, Host host) {
     this.channel = channel;
     this.handshake = handshake;
     this.clock = clock;
@@ -72,7 +71,7 @@ public final class AcceptorHandshake implements PeerChannel.Conversation {
   public void onFrame(int type, long hybridTime, byte[] body) {
     try {
       if (type == Frames.HELLO && state == State.AWAITS_HELLO) {
-        onHello(hybridTime, body);
+        onHello(body);
       } else if (type == Frames.PROOF && state == State.AWAITS_PROOF && hello != null) {
         onProof(hello, hybridTime, body);
       } else if (type == Frames.START_TLS && hasAskedForTls && !channel.tls().hasBegun()) {
@@ -91,7 +90,7 @@ public final class AcceptorHandshake implements PeerChannel.Conversation {
     }
   }
 
-  private void onHello(long hybridTime, byte[] body) {
+  private void onHello(byte[] body) {
     String unreadable = handshake.unreadable(body);
     if (unreadable != null) {
       refuse(unreadable);
@@ -100,12 +99,12 @@ public final class AcceptorHandshake implements PeerChannel.Conversation {
     if (handshake.security().requiresTls() && !channel.tls().isEncrypted()) {
       // The dialer repeats its hello inside TLS.
       hasAskedForTls = true;
-      channel.askForTls(clock.now());
+      channel.askForTls(clock.handshakeTime());
       return;
     }
     hello = handshake.readHello(body);
     String reason = channel.tls().identityProblem(hello.card().member());
-    reason = reason != null ? reason : handshake.refusal(hello.card(), hybridTime);
+    reason = reason != null ? reason : handshake.refusal(hello.card());
     if (reason != null) {
       refuse(reason);
       return;
@@ -139,7 +138,7 @@ public final class AcceptorHandshake implements PeerChannel.Conversation {
     byte[] mac = handshake.mac(Role.ACCEPTOR, helloBytes, welcomeBytes);
     channel.send(
         Frames.WELCOME,
-        clock.now(),
+        clock.handshakeTime(),
         new ByteWriter().writeBytes(welcomeBytes).writeRaw(mac).toByteArray());
   }
 
@@ -149,7 +148,7 @@ public final class AcceptorHandshake implements PeerChannel.Conversation {
       refuse(handshake.secretReason(proved.card()));
       return;
     }
-    if (!clock.observe(hybridTime)) {
+    if (!clock.onHandshake(hybridTime)) {
       refuse(handshake.clockReason(proved.card().member().name().value()));
       return;
     }
@@ -162,7 +161,7 @@ public final class AcceptorHandshake implements PeerChannel.Conversation {
     String reason = PeerChannel.printable(why);
     state = State.DONE;
     host.onRefused("refused peer " + peer() + ": " + reason);
-    channel.refuse(clock.now(), reason);
+    channel.refuse(clock.handshakeTime(), reason);
   }
 
   /** The handshake has succeeded; on the channel's loop. */

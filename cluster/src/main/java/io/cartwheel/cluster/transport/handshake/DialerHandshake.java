@@ -6,7 +6,6 @@ import io.cartwheel.cluster.transport.handshake.Handshake.Card;
 import io.cartwheel.cluster.transport.handshake.Handshake.Role;
 import io.cartwheel.cluster.transport.tls.TlsContext;
 import io.cartwheel.cluster.version.ByteReader;
-import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.MalformedException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +53,7 @@ public final class DialerHandshake implements PeerChannel.Conversation {
 
   private final PeerChannel channel;
   private final Handshake handshake;
-  private final HybridClock clock;
+  private final LinkClock clock;
   private final String address;
   private final Caller caller;
   private State state = State.AWAITS_WELCOME;
@@ -69,7 +68,7 @@ public final class DialerHandshake implements PeerChannel.Conversation {
    * @param address that was dialled, for the log
    */
   public DialerHandshake(
-      PeerChannel channel, Handshake handshake, HybridClock clock, String address, Caller caller) {
+      PeerChannel channel, Handshake handshake, LinkClock clock, String address, Caller caller) {
     this.channel = channel;
     this.handshake = handshake;
     this.clock = clock;
@@ -95,7 +94,7 @@ public final class DialerHandshake implements PeerChannel.Conversation {
   }
 
   private void sayHello() {
-    channel.send(Frames.HELLO, clock.now(), helloBytes);
+    channel.send(Frames.HELLO, clock.handshakeTime(), helloBytes);
   }
 
   private void onAskedForTls() {
@@ -103,7 +102,7 @@ public final class DialerHandshake implements PeerChannel.Conversation {
     if (tls == null) {
       refuse(PeerSecurity.lacksCertificate(handshake.own().member().name()));
     } else {
-      channel.askForTls(clock.now());
+      channel.askForTls(clock.handshakeTime());
       channel.beginTls(tls);
     }
   }
@@ -161,11 +160,11 @@ public final class DialerHandshake implements PeerChannel.Conversation {
     Card answer = handshake.readWelcome(welcomeBytes).card();
     card = answer;
     String reason = channel.tls().identityProblem(answer.member());
-    reason = reason != null ? reason : handshake.refusal(answer, hybridTime);
+    reason = reason != null ? reason : handshake.refusal(answer);
     if (reason == null && !handshake.isGenuine(mac, Role.ACCEPTOR, helloBytes, welcomeBytes)) {
       reason = handshake.secretReason(answer);
     }
-    if (reason == null && !clock.observe(hybridTime)) {
+    if (reason == null && !clock.onHandshake(hybridTime)) {
       reason = handshake.clockReason(answer.member().name().value());
     }
     if (reason != null) {
@@ -174,14 +173,17 @@ public final class DialerHandshake implements PeerChannel.Conversation {
     }
     state = State.AWAITS_VERDICT;
     if (caller.onAnswered(answer, this)) {
-      channel.send(Frames.PROOF, clock.now(), handshake.mac(Role.DIALER, helloBytes, welcomeBytes));
+      channel.send(
+          Frames.PROOF,
+          clock.handshakeTime(),
+          handshake.mac(Role.DIALER, helloBytes, welcomeBytes));
     }
   }
 
   /** Refuses the peer, and tells both sides' logs why. */
   public void refuse(String why) {
     String reason = PeerChannel.printable(why);
-    channel.refuse(clock.now(), reason);
+    channel.refuse(clock.handshakeTime(), reason);
     state = State.DONE;
     caller.onFailed("refused peer " + peer() + ": " + reason);
   }

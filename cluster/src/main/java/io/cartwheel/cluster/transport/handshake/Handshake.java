@@ -1,6 +1,5 @@
 package io.cartwheel.cluster.transport.handshake;
 
-import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.format.NodeVersions;
 import io.cartwheel.cluster.message.MessageCodec;
 import io.cartwheel.cluster.message.RingCodec;
@@ -82,7 +81,6 @@ public final class Handshake {
   private final Supplier<NodeVersions> versions;
   private final long process;
   private final PeerSecurity security;
-  private final Clock clock;
   private final SecureRandom random = new SecureRandom();
 
   /**
@@ -95,15 +93,13 @@ public final class Handshake {
       Member self,
       Supplier<ClusterIdentity> identity,
       Supplier<NodeVersions> versions,
-      long process,
-      Clock clock) {
+      long process) {
     this.facts = facts;
     this.self = self;
     this.identity = identity;
     this.versions = versions;
     this.process = process;
     this.security = security;
-    this.clock = clock;
     int bytes = hello(0, 0, 1).length;
     if (bytes > Frames.MAX_HANDSHAKE_FRAME_BYTES / 2) {
       throw new IllegalArgumentException("a handshake of " + bytes + " bytes");
@@ -112,7 +108,7 @@ public final class Handshake {
 
   /** The same node with other secrets or certificates. */
   public Handshake with(PeerSecurity other) {
-    return new Handshake(facts, other, self, identity, versions, process, clock);
+    return new Handshake(facts, other, self, identity, versions, process);
   }
 
   public PeerSecurity security() {
@@ -233,10 +229,8 @@ public final class Handshake {
 
   /**
    * Why these two nodes cannot be in one cluster, in words that both understand; null if they can.
-   *
-   * @param hybridTime the peer's
    */
-  @Nullable String refusal(Card theirs, long hybridTime) {
+  @Nullable String refusal(Card theirs) {
     Card own = own();
     String here = self.name().value();
     String there = theirs.member().name().value();
@@ -262,9 +256,6 @@ public final class Handshake {
     }
     if (self.dataId() == theirs.member().dataId()) {
       return here + " and " + there + " run on copies of one data directory";
-    }
-    if (HybridClock.millisOf(hybridTime) - clock.wallMillis() > HybridClock.MAX_AHEAD_MILLIS) {
-      return clockReason(there);
     }
     return null;
   }

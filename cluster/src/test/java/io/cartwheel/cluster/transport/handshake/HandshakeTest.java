@@ -12,7 +12,6 @@ import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.transport.handshake.Handshake.Hello;
 import io.cartwheel.cluster.transport.handshake.Handshake.Role;
-import io.cartwheel.cluster.transport.loop.SystemClock;
 import io.cartwheel.cluster.version.MalformedException;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -35,8 +34,7 @@ class HandshakeTest {
         member,
         () -> ClusterIdentity.NONE,
         () -> NodeVersions.FRESH,
-        name.hashCode() * 7L,
-        new SystemClock());
+        name.hashCode() * 7L);
   }
 
   @Test
@@ -47,7 +45,7 @@ class HandshakeTest {
     assertEquals(2, hello.lane());
     assertEquals(4, hello.lanes());
     assertEquals(b.own(), a.readWelcome(b.welcome()).card());
-    assertNull(b.refusal(hello.card(), 0));
+    assertNull(b.refusal(hello.card()));
   }
 
   @Test
@@ -121,7 +119,7 @@ class HandshakeTest {
   @Test
   void ownAnswer_isRecognizedAndIsNoReasonToRefuse() {
     assertTrue(a.isSelf(a.own()));
-    assertNull(a.refusal(a.own(), 0));
+    assertNull(a.refusal(a.own()));
     assertFalse(a.isSelf(b.own()));
   }
 
@@ -137,7 +135,7 @@ class HandshakeTest {
       }
       try {
         if (b.unreadable(damaged) == null) {
-          b.refusal(b.readHello(damaged).card(), random.nextLong());
+          b.refusal(b.readHello(damaged).card());
         }
       } catch (MalformedException e) {
         assertFalse(e.getMessage().isEmpty());

@@ -64,7 +64,7 @@ public final class CollectionMaintenance {
 
   /** A key may have to be settled from this time of expiry on; 0 for now. */
   public void settleAt(EntryId key, long millis) {
-    if (millis <= shard.hybrid().expiry().nowMillis()) {
+    if (millis <= shard.hybrid().expiry().knownMillis()) {
       if (readyBytes < MAX_BYTES && isCoordinator(key) && ready.add(key)) {
         readyBytes += sizeOf(key);
         shard.loop().execute(this::settleNext);
@@ -117,6 +117,10 @@ public final class CollectionMaintenance {
 
   private void settle(EntryId key) {
     if (isStopped || !isCoordinator(key)) {
+      return;
+    }
+    if (!shard.hybrid().expiry().isConfirmed()) {
+      settleAt(key, shard.hybrid().expiry().knownMillis() + AGAIN_MILLIS);
       return;
     }
     boolean isCurrent = shard.freshness().isCurrent(shard.ring().ownersOf(key).partition());

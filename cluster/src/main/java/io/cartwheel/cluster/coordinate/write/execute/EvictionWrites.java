@@ -15,6 +15,7 @@ import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.cluster.version.StoredRow;
+import io.cartwheel.cluster.version.TimeSource;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -81,6 +82,7 @@ public final class EvictionWrites {
             || ring.coordinatorOf(replicas.owners()).equals(ring.self()))
         // The former level can apply until the change to a cache is done.
         && !ring.keyspaces().of(key).consistency().isTransactional()
+        && shard.hybrid().expiry().source() != TimeSource.NONE
         && !shard.isMomentAgo(ring.metNanos())
         && ring.reachable().size() + 1 >= replicas.policy().w();
   }

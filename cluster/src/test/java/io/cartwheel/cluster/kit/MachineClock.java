@@ -1,40 +1,45 @@
-package io.cartwheel.cluster.simulate;
+package io.cartwheel.cluster.kit;
 
 import io.cartwheel.cluster.environment.Clock;
-import io.cartwheel.cluster.kit.SimulatedTime;
 
 /** The clock of one machine: wrong by an offset, running at a rate of its own, and jumping. */
-final class MachineClock implements Clock {
+public final class MachineClock implements Clock {
   private static final long NANOS_PER_MILLI = 1_000_000;
 
   private final SimulatedTime time;
   private long offsetMillis;
+  private long monotonicOffsetNanos;
   private double rate = 1;
 
-  MachineClock(SimulatedTime time) {
+  public MachineClock(SimulatedTime time) {
     this.time = time;
   }
 
-  void set(long newOffsetMillis, double newRate) {
+  public void set(long newOffsetMillis, double newRate) {
     offsetMillis = newOffsetMillis;
     rate = newRate;
   }
 
-  void jumpTo(long newOffsetMillis) {
+  public void jumpTo(long newOffsetMillis) {
     offsetMillis = newOffsetMillis;
   }
 
-  double rate() {
+  /** Moves the monotonic clock alone. Back only by as long as the process has been paused. */
+  public void shiftMonotonic(long millis) {
+    monotonicOffsetNanos += millis * NANOS_PER_MILLI;
+  }
+
+  public double rate() {
     return rate;
   }
 
   /** Whether its time of day is not the true one. */
-  boolean isWrong() {
+  public boolean isWrong() {
     return offsetMillis != 0;
   }
 
   /** Right again; the monotonic reading stays as it runs. */
-  void correct() {
+  public void correct() {
     offsetMillis = 0;
   }
 
@@ -45,11 +50,11 @@ final class MachineClock implements Clock {
 
   @Override
   public long monotonicNanos() {
-    return (long) (time.monotonicNanos() * rate);
+    return (long) (time.monotonicNanos() * rate) + monotonicOffsetNanos;
   }
 
   /** How long in true time. */
-  static long millis(long nanos) {
+  public static long millis(long nanos) {
     return nanos / NANOS_PER_MILLI;
   }
 }

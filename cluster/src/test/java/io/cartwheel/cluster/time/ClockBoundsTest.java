@@ -1,4 +1,4 @@
-package io.cartwheel.cluster.membership;
+package io.cartwheel.cluster.time;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 

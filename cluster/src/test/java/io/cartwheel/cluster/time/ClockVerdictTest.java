@@ -1,11 +1,14 @@
-package io.cartwheel.cluster.membership;
+package io.cartwheel.cluster.time;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.message.Control.ClockReading;
 import io.cartwheel.cluster.ring.NodeName;
 import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -13,7 +16,6 @@ import org.junit.jupiter.api.Test;
 class ClockVerdictTest {
   private static final long TOLERANCE = 5_000;
   private static final long[] OFFSETS = {-60_000, -5_001, -40, 0, 3, 5_000, 20_000};
-  private static final NodeName SELF = new NodeName("n0");
 
   private static SortedMap<NodeName, ClockBounds> clocks(long... aheadMillis) {
     SortedMap<NodeName, ClockBounds> clocks = new TreeMap<>();
@@ -28,7 +30,17 @@ class ClockVerdictTest {
   }
 
   private static ClockVerdict judge(SortedMap<NodeName, ClockBounds> clocks, ClockVerdict before) {
-    return ClockVerdict.of(clocks, clocks.get(SELF), TOLERANCE, before);
+    return before.next(clocks, 0, TOLERANCE);
+  }
+
+  /** Where the first node, which runs on the true time, is told to go. */
+  private static Long target(int members, long... aheadMillis) {
+    List<PeerClock> peers =
+        clocks(aheadMillis).values().stream()
+            .skip(1)
+            .map(wall -> new PeerClock(wall, new ClockReading(0, 0, 0, 0)))
+            .toList();
+    return new ClockVotes(aheadMillis[0], peers, members, TOLERANCE).target(0);
   }
 
   private static long count(Collection<Long> ahead, long fromMillis, long toMillis) {
@@ -53,7 +65,8 @@ class ClockVerdictTest {
   }
 
   private static void check(long[] ahead) {
-    ClockVerdict verdict = judge(ahead);
+    long median = Objects.requireNonNullElse(target(ahead.length, ahead), 0L);
+    ClockVerdict verdict = ClockVerdict.NONE.next(clocks(ahead), median, TOLERANCE);
     String world = java.util.Arrays.toString(ahead) + ": " + verdict;
     assertEquals(ahead.length, verdict.aheadMillis().size());
     // Counted, not sorted: no more than half are earlier, and no more than half are later.
@@ -61,15 +74,25 @@ class ClockVerdictTest {
         2 * count(verdict.aheadMillis().values(), Long.MIN_VALUE, -1) <= ahead.length, world);
     assertTrue(2 * count(verdict.aheadMillis().values(), 1, Long.MAX_VALUE) <= ahead.length, world);
     for (int i = 0; i < ahead.length; i++) {
-      boolean isOff = Math.abs(ahead[i] - verdict.medianMillis()) > TOLERANCE;
+      boolean isOff = Math.abs(ahead[i] - median) > TOLERANCE;
       assertEquals(isOff, verdict.wrong().contains(new NodeName("n" + i)), world);
     }
   }
 
   @Test
-  void ofTwo_nobodyKnowsWhoIsWrong_andEachGoesByItsOwn() {
+  void halfOfTheClocks_orAMinorityOfTwo_cannotMoveTheTime() {
+    assertEquals(0, target(4, -60_000, -60_000, 0, 0));
+    assertNull(target(5, 20_000, 20_000));
+    assertNull(target(3, 20_000));
+    assertNull(target(3, 20_000, 60_000));
+    assertEquals(20_000, target(3, 20_000, 20_003));
+  }
+
+  @Test
+  void ofTwo_theOneThatLeavesClusterTime_isWrong() {
     ClockVerdict verdict = judge(0, 20_000);
-    assertNull(verdict.medianMillis());
+    assertEquals(0, target(2, 0, 20_000));
+    assertEquals(0, target(2, -20_000, 0));
     assertEquals("{n0=0, n1=20000}", verdict.aheadMillis().toString());
     assertEquals("[n1]", verdict.wrong().toString());
   }

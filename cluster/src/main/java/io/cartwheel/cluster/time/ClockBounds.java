@@ -1,4 +1,4 @@
-package io.cartwheel.cluster.membership;
+package io.cartwheel.cluster.time;
 
 /**
  * Bounds on how far a peer's time of day is ahead of this machine's monotonic clock, in
@@ -45,6 +45,15 @@ record ClockBounds(long leastMillis, long mostMillis, long atNanos) {
     // safer.
     boolean isFarAhead = otherMillis - mostMillis > mostMillis - leastMillis;
     return isFarAhead ? leastMillis : Math.max(leastMillis, Math.min(mostMillis, otherMillis));
+  }
+
+  /** The other clock if it may be equal to this one, and else the earliest that this one can be. */
+  long orEarliest(long otherMillis) {
+    return leastMillis <= otherMillis && otherMillis <= mostMillis ? otherMillis : leastMillis;
+  }
+
+  ClockBounds plus(long millis) {
+    return new ClockBounds(leastMillis + millis, mostMillis + millis, atNanos);
   }
 
   /** The best guess. */

@@ -1,4 +1,4 @@
-package io.cartwheel.cluster.membership;
+package io.cartwheel.cluster.time;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -31,8 +31,17 @@ class MemberClocksTest {
         }
       };
 
-  private final ExpiryClock expiry = new HybridClock(clock).expiry();
-  private final MemberClocks clocks = new MemberClocks(SELF, clock, expiry, 5_000, 1_000);
+  private final HybridClock hybrid = HybridClock.unset(clock);
+  private final ExpiryClock expiry = hybrid.expiry();
+  private final MemberClocks clocks =
+      new MemberClocks(
+          SELF,
+          clock,
+          hybrid,
+          new MemberClocks.Settings(5_000, 30_000, 1_000, 0),
+          ahead -> {
+            throw ahead;
+          });
 
   /** Its clock says that it held our heartbeat for longer than the whole round trip took here. */
   @Test

@@ -1,0 +1,72 @@
+package io.cartwheel.cluster.transport.handshake;
+
+import io.cartwheel.cluster.format.Feature;
+import io.cartwheel.cluster.version.HybridClock;
+import io.cartwheel.cluster.version.TimeSource;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** The rules for the hybrid time in frames. Safe for use by all threads. */
+public final class LinkClock {
+  private final HybridClock clock;
+
+  /** Null on links to other sites. */
+  private final @Nullable IntSupplier clusterVersion;
+
+  private LinkClock(HybridClock clock, @Nullable IntSupplier clusterVersion) {
+    this.clock = clock;
+    this.clusterVersion = clusterVersion;
+  }
+
+  public static LinkClock withinCluster(HybridClock clock, IntSupplier clusterVersion) {
+    return new LinkClock(clock, clusterVersion);
+  }
+
+  /** Other sites have no say in this cluster's time, and are refused if they are far ahead. */
+  public static LinkClock betweenSites(HybridClock clock) {
+    return new LinkClock(clock, null);
+  }
+
+  /** The time for a frame after the handshake. */
+  public long now() {
+    return clock.now();
+  }
+
+  /** A starting peer adopts the time in a handshake, so that is 0 unless it has been agreed. */
+  public long handshakeTime() {
+    return sharesTime() && clock.expiry().source() != TimeSource.AGREED ? 0 : clock.now();
+  }
+
+  /** Takes note of an authenticated peer's time; returns false if the peer is to be refused. */
+  public boolean onHandshake(long hybridTime) {
+    if (sharesTime() && isStarting()) {
+      clock.catchUp(hybridTime);
+    }
+    return onFrame(hybridTime) || keepsPeersAhead();
+  }
+
+  /** Takes note of a frame's time; returns false if it is too far ahead, and was ignored. */
+  public boolean onFrame(long hybridTime) {
+    boolean isCredible = clock.observe(hybridTime);
+    if (isCredible && isStarting()) {
+      clock.expiry().assume(HybridClock.millisOf(hybridTime));
+    }
+    return isCredible;
+  }
+
+  /**
+   * Whether the link to a peer that is too far ahead stays open for control messages. Only its
+   * heartbeats can show which of the two nodes is wrong.
+   */
+  public boolean keepsPeersAhead() {
+    return sharesTime() || isStarting();
+  }
+
+  private boolean isStarting() {
+    return clusterVersion != null && clock.expiry().source() == TimeSource.NONE;
+  }
+
+  private boolean sharesTime() {
+    return clusterVersion != null && Feature.CLUSTER_TIME.isActiveAt(clusterVersion.getAsInt());
+  }
+}
