@@ -21,16 +21,19 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * The rolling upgrade from the latest release, which already has every consistency level, a cache,
- * JSON documents and incremental backups: of one cluster, and of two linked sites.
+ * The rolling upgrade from the latest releases, which already have every consistency level, a
+ * cache, JSON documents and incremental backups: of one cluster, and of two linked sites.
  */
 @Tag("long")
 @Tag("upgrade")
 @Timeout(1_800)
+@ParameterizedClass
+@EnumSource(value = PreviousRelease.class, from = "V1_1_0")
 class LatestReleaseUpgradeTest {
-  private static final PreviousRelease RELEASE = PreviousRelease.V1_1_0;
   private static final int VISITS_PER_CYCLE = 4;
 
   /** After each restart, the sites compare partitions over the slow link. */
@@ -41,16 +44,22 @@ class LatestReleaseUpgradeTest {
 
   @TempDir private Path place;
 
-  private final Path oldJars = RELEASE.jars();
+  private final PreviousRelease release;
+  private final Path oldJars;
   private final AtomicInteger visits = new AtomicInteger();
   private RollingUpgrade rolling;
   private KeyspaceClients clients;
   private BackupSeries backups;
 
+  LatestReleaseUpgradeTest(PreviousRelease release) {
+    this.release = release;
+    this.oldJars = release.jars();
+  }
+
   @Test
   void oneCluster_failsNoRequest_andContinuesItsBackups() throws Exception {
     try (TestCluster cluster = TestCluster.prepare(3, KillTest.PATIENT)) {
-      RELEASE.start(cluster);
+      release.start(cluster);
       KeyspaceClients.createKeyspaces(cluster);
       fillAndBackUp(cluster);
 
@@ -115,7 +124,7 @@ class LatestReleaseUpgradeTest {
   }
 
   private void fillAndBackUp(TestCluster cluster) throws Exception {
-    rolling = new RollingUpgrade(cluster, RELEASE, KeyspaceClients.PREFIXES);
+    rolling = new RollingUpgrade(cluster, release, KeyspaceClients.PREFIXES);
     clients = new KeyspaceClients(cluster.node(0));
     backups = new BackupSeries(place, cluster.node(0), clients);
     rolling.addClients(clients::addTo);

@@ -3,6 +3,7 @@ package io.cartwheel.conformance.upgrade;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.node.Node;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.conformance.backup.BackupTool;
@@ -47,6 +48,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ReleaseDataTest {
   private static final int WRITERS = 24;
   private static final int MAX_KILLS = 5;
+  private static final int STOPPED_KEYS = 2_000;
 
   /** The first byte of a packed collection's record. */
   private static final int PACKED = 2;
@@ -91,6 +93,42 @@ class ReleaseDataTest {
       assertEquals(List.of(), job.differencesFrom(source));
       assertEquals(1, MigrationKit.statistic(source, "sync_full"), "a resync would hide lost keys");
     }
+  }
+
+  /** Summaries must be understood in both directions, or ignored by a release without them. */
+  @Test
+  void directoryOfACleanStop_opensAfterAnUpgrade_andAfterARollback() {
+    try (TestCluster cluster = TestCluster.prepare(1, KillTest.PATIENT)) {
+      release.start(cluster);
+      TestNode node = cluster.node(0);
+      addKeys(node, "old:");
+
+      assertRestartKeeps(node.withOwnClasses(), "old:", STOPPED_KEYS);
+      addKeys(node, "new:");
+      assertRestartKeeps(node.withJars(release.jars()), "new:", 2 * STOPPED_KEYS);
+    }
+  }
+
+  private static void addKeys(TestNode node, String prefix) {
+    String script =
+        "for i = 1, ARGV[2] do redis.call('SET', ARGV[1] .. i, i, 'EX', 86400) end return 1";
+    assertEquals(":1", node.ask("EVAL", script, "0", prefix, Integer.toString(STOPPED_KEYS)));
+  }
+
+  private void assertRestartKeeps(TestNode node, String prefix, int keys) {
+    node.stop();
+    node.start().awaitServing();
+    if (Feature.SUMMARIES.isActiveAt(release.clusterVersion)) {
+      Await.until("no scan is left", 60_000, () -> metric(node, "ring_partitions_unscanned") == 0);
+      assertTrue(metric(node, "storage_walked_rows") < keys, "the summaries were not used");
+    }
+    Await.until("all keys are counted", 60_000, () -> node.ask("DBSIZE").equals(":" + keys));
+    assertEquals("$1 7", node.ask("GET", prefix + 7));
+  }
+
+  private static long metric(TestNode node, String name) {
+    return Long.parseLong(
+        node.ask("INFO", "everything").replaceFirst("(?s).* " + name + ":(\\d+).*", "$1"));
   }
 
   @Test
