@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * need none. For one thread.
  */
 public final class ElementIndex {
+  /** Earlier releases refuse an index with more counts, so further ones are stored only if used. */
+  private static final int ALWAYS_STORED_COUNTS = 8;
+
   /** Empty while {@link #pack} is set; {@link #tree()} fills it. */
   private final CountedTree tree;
 
@@ -379,10 +382,14 @@ public final class ElementIndex {
     out.writeVarint(rows)
         .writeVarint(doubtfulTime())
         .writeVarint(abandonedPages)
-        .writeBoolean(isSwept)
-        .writeVarint(counts.length);
-    for (long count : counts) {
-      out.writeVarint(count);
+        .writeBoolean(isSwept);
+    int kinds = counts.length;
+    while (kinds > ALWAYS_STORED_COUNTS && counts[kinds - 1] == 0) {
+      kinds--;
+    }
+    out.writeVarint(kinds);
+    for (int code = 0; code < kinds; code++) {
+      out.writeVarint(counts[code]);
     }
   }
 
