@@ -5,6 +5,7 @@ import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.Deadlines;
 import io.cartwheel.cluster.version.ElementContext;
 import io.cartwheel.cluster.version.Frontier;
+import io.cartwheel.cluster.version.MergeRule;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
 import java.util.Arrays;
@@ -13,8 +14,7 @@ import java.util.Arrays;
  * The value of a collection's own row, after what {@link Deadlines} keeps there.
  *
  * @param bornMillis when it got its first element
- * @param note a few bytes that are the front end's; of concurrent ones the latest stays, but of a
- *     stream's the greatest
+ * @param note a few bytes that are the front end's
  */
 public record CollectionMetadata(long bornMillis, byte[] note) {
   /**
@@ -27,19 +27,17 @@ public record CollectionMetadata(long bornMillis, byte[] note) {
   }
 
   /**
-   * What the next write inherits from concurrent heads. A stream's note starts with its last ID,
-   * which must not go back: the tombstone of the newest entry can arrive before the rest of its
-   * deletion, and the ID would be generated again.
+   * What the next write inherits from concurrent heads, by the type's {@link MergeRule}.
    *
    * @param latest the head in {@code row} that the key shows
    */
   static CollectionMetadata merged(Sibling latest, Row row, long nowMillis) {
     CollectionMetadata merged = of(latest.value());
-    if (row.count() == 1 || latest.type() != Sibling.STREAM) {
+    if (row.count() == 1 || MergeRule.of(latest) != MergeRule.BY_ELEMENT_WITH_GREATEST_NOTE) {
       return merged;
     }
     for (Sibling head : row.siblings()) {
-      if (head.type() == Sibling.STREAM && head.isLive(nowMillis)) {
+      if (head.type() == latest.type() && head.isLive(nowMillis)) {
         byte[] note = of(head.value()).note;
         if (Arrays.compareUnsigned(note, merged.note) > 0) {
           merged = new CollectionMetadata(merged.bornMillis, note);

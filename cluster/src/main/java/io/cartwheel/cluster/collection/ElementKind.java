@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.collection;
 
 import com.dynatrace.hash4j.hashing.Hashing;
+import io.cartwheel.cluster.version.KeyType;
 import io.cartwheel.cluster.version.Notation;
 import io.cartwheel.cluster.version.Sibling;
 import java.lang.invoke.MethodHandles;
@@ -11,28 +12,29 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The kinds of elements. Each has names of its own within a key, and belongs to one type.
+ * The kinds of elements. Each has names of its own within a key, and belongs to one type. Their
+ * codes rise with those of their types.
  *
  * <p>An element is stored under the kind's code, four bytes of a hash of its name if the kind is
  * scattered, and the name.
  */
 public enum ElementKind {
   /** The members of a set; they have no values. */
-  MEMBER(0, Sibling.SET),
+  MEMBER(0, KeyType.SET),
   /** The fields of a hash. */
-  FIELD(1, Sibling.HASH),
+  FIELD(1, KeyType.HASH),
   /** The members of a sorted set, with their scores. */
-  SCORE(2, Sibling.SORTED_SET),
+  SCORE(2, KeyType.SORTED_SET),
   /** The items of a list, named by their positions. */
-  ITEM(3, Sibling.LIST),
+  ITEM(3, KeyType.LIST),
   /** The entries of a stream; ranked by the first 16 bytes of their values. */
-  ENTRY(4, Sibling.STREAM),
+  ENTRY(4, KeyType.STREAM),
   /** What a stream knows of itself, its groups and their consumers. */
-  STREAM_STATE(5, Sibling.STREAM),
+  STREAM_STATE(5, KeyType.STREAM),
   /** The entries that consumers have not acknowledged; ranked without the last 16 bytes. */
-  PENDING(6, Sibling.STREAM),
+  PENDING(6, KeyType.STREAM),
   /** Where entries have been deleted from the middle of a stream. */
-  GAP(7, Sibling.STREAM);
+  GAP(7, KeyType.STREAM);
 
   /** In the order of their codes. */
   static final List<ElementKind> ALL = List.of(values());
@@ -43,9 +45,9 @@ public enum ElementKind {
   private final int code;
   private final byte type;
 
-  ElementKind(int code, byte type) {
+  ElementKind(int code, KeyType type) {
     this.code = code;
-    this.type = type;
+    this.type = type.code();
   }
 
   /** As it is stored: never given another meaning. */

@@ -11,12 +11,11 @@ import org.jspecify.annotations.Nullable;
  * read-modify-write. A tombstone or an expired value beside a live one is not shown. Siblings whose
  * values were left out are shown separately, because nobody knows whether they are equal. A
  * collection is never a conflict, and hides the strings beside it. Concurrent counters are shown as
- * their sum, see {@link StringCounters}. Of concurrent JSON documents the latest is shown, and
- * hides the others and any strings.
+ * their sum, see {@link StringCounters}. The type's {@link MergeRule} decides the rest.
  *
  * @param context what a reader has seen; the token is made from it
  * @param live the live siblings, in order of their dots; more than one if writes were concurrent
- * @param hidden the live values that a JSON document hides
+ * @param hidden the live values that the merge rule hides
  * @param instantMillis the time at which a read of replicas has found this; 0 for any other
  *     reading, or if nothing in it expires
  */
@@ -80,10 +79,12 @@ public record Reading(
     Row row = merged.withoutEmptiedHeads();
     Row standing = newest ? CounterResets.resolved(row) : row;
     Reading reading = ofResolved(Derivations.resolved(standing), newest, nowMillis);
-    return newest && merged.count() > 1 && reading.exists()
-        ? new Reading(
-            reading.context, List.of(HyperLogLogs.united(reading.live.get(0), merged, nowMillis)))
-        : reading;
+    if (!newest || merged.count() < 2 || !reading.exists()) {
+      return reading;
+    }
+    Sibling shown = reading.live.get(0);
+    return new Reading(
+        reading.context, List.of(MergeRule.of(shown).showNewest(shown, merged, nowMillis)));
   }
 
   private static Reading ofResolved(Row row, boolean newest, long nowMillis) {
@@ -117,16 +118,15 @@ public record Reading(
     if (values.size() < 2) {
       return new Reading(context, values);
     }
-    List<Sibling> documents =
-        values.stream().filter(value -> value.type() == Sibling.JSON).toList();
-    if (documents.isEmpty()) {
-      return new Reading(context, values);
+    Sibling leading = values.get(0);
+    for (Sibling value : values) {
+      leading = outranks(value, leading) ? value : leading;
     }
-    Sibling latest = latestOf(documents);
-    return new Reading(
-        context,
-        List.of(latest),
-        values.stream().filter(value -> value.compareDots(latest) != 0).toList());
+    return MergeRule.of(leading).showConcurrent(context, values, leading);
+  }
+
+  private static boolean outranks(Sibling a, Sibling b) {
+    return a.type() == b.type() ? a.isLaterThan(b) : a.type() > b.type();
   }
 
   private static Sibling latestOf(List<Sibling> siblings) {
@@ -155,8 +155,7 @@ public record Reading(
     boolean lasts = false;
     for (Sibling s : row.siblings()) {
       if (s.isCollection() && s.isLive(nowMillis)) {
-        if (shown == null
-            || (s.type() == shown.type() ? s.isLaterThan(shown) : s.type() > shown.type())) {
+        if (shown == null || outranks(s, shown)) {
           shown = s;
         }
         lasts |= s.expiryMillis() == Sibling.NO_EXPIRY;

@@ -18,15 +18,15 @@ public final class Sibling {
   /** The {@link #importMark} of a client's write. */
   public static final int NOT_IMPORTED = 0;
 
-  /** The types of keys. Of several that were written concurrently, the greatest is shown. */
-  public static final byte STRING = 1;
+  /** Shorthands for the codes of {@link KeyType}; a further type needs none. */
+  public static final byte STRING = KeyType.STRING.code();
 
-  public static final byte JSON = 2;
-  public static final byte SET = 16;
-  public static final byte HASH = 17;
-  public static final byte SORTED_SET = 18;
-  public static final byte LIST = 19;
-  public static final byte STREAM = 20;
+  public static final byte JSON = KeyType.JSON.code();
+  public static final byte SET = KeyType.SET.code();
+  public static final byte HASH = KeyType.HASH.code();
+  public static final byte SORTED_SET = KeyType.SORTED_SET.code();
+  public static final byte LIST = KeyType.LIST.code();
+  public static final byte STREAM = KeyType.STREAM.code();
 
   /**
    * Of the dead sibling that a collection leaves when it is emptied or expires. It deletes no
@@ -75,7 +75,7 @@ public final class Sibling {
    * @param dot the write's name
    * @param time hybrid time of the write, see {@link HybridClock}
    * @param expiryMillis milliseconds since 1970 from which it is dead, or {@link #NO_EXPIRY}
-   * @param type what the value is: {@link #STRING}, or another of the constants here
+   * @param type what the value is: for a key's own row, a {@link KeyType#code} or {@link #EMPTIED}
    * @param form how much of the value is here
    * @param value the bytes for {@link Form#VALUE}, else null
    * @param request the request that wrote it
@@ -200,7 +200,7 @@ public final class Sibling {
 
   /** Whether keys of this type have elements. */
   public static boolean isCollection(byte type) {
-    return type >= SET && type <= STREAM;
+    return KeyType.layoutOf(type) == KeyType.Layout.ELEMENTS;
   }
 
   public Form form() {

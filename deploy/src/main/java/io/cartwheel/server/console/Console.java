@@ -2,12 +2,15 @@ package io.cartwheel.server.console;
 
 import io.cartwheel.cluster.inspect.Inspector;
 import io.cartwheel.resp.command.Services;
+import io.cartwheel.resp.command.type.DataType;
+import io.cartwheel.resp.command.type.DataTypes;
 import io.cartwheel.resp.server.RespServer;
 import io.cartwheel.server.http.Access;
 import io.cartwheel.server.http.Handler;
 import io.cartwheel.server.http.Request;
 import io.cartwheel.server.http.Router;
 import io.cartwheel.server.http.Workers;
+import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -64,10 +67,11 @@ public final class Console {
   }
 
   /** What the frame around the pages needs to know, and any user may. */
-  record Session(int databases, boolean seesCluster) {}
+  record Session(int databases, boolean seesCluster, List<String> types) {}
 
   private Session session(Request request) {
-    return new Session(node.config().databases(), request.visitor().may("INFO"));
+    List<String> types = DataTypes.ALL.stream().map(DataType::name).toList();
+    return new Session(node.config().databases(), request.visitor().may("INFO"), types);
   }
 
   /** For a page that runs no command: its user must have the right to one that shows the same. */

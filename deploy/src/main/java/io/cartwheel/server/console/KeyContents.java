@@ -3,6 +3,11 @@ package io.cartwheel.server.console;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.version.MergeRule;
+import io.cartwheel.resp.command.type.CollectionType;
+import io.cartwheel.resp.command.type.DataType;
+import io.cartwheel.resp.command.type.DataTypes;
+import io.cartwheel.resp.command.type.ValueType;
 import io.cartwheel.resp.rdb.ValueKind;
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.http.Request;
@@ -13,10 +18,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads a key of any type: the siblings of a string or a JSON document, or one page of a
- * collection.
- */
+/** Reads a key of any type: the siblings of a single value, or one page of a collection. */
 final class KeyContents {
   private static final int MAX_VALUE_BYTES = 64 << 10;
   private static final int MAX_ELEMENT_BYTES = 2 << 10;
@@ -33,6 +35,8 @@ final class KeyContents {
   /**
    * @param ttlMillis negative if it does not expire
    * @param size bytes of a string, or elements of a collection
+   * @param nouns for one element and for several; null unless it is a collection
+   * @param showsFirst whether clients see only the first of its siblings
    * @param token of a string
    * @param cursor of the next page of rows; null after the last
    */
@@ -40,14 +44,15 @@ final class KeyContents {
       String type,
       long ttlMillis,
       long size,
+      @Nullable List<String> nouns,
+      boolean showsFirst,
       @Nullable String token,
       List<Sibling> siblings,
       List<String> columns,
       List<List<Bytes>> rows,
       @Nullable String cursor) {}
 
-  private record Page(
-      long size, List<String> columns, List<List<Bytes>> rows, @Nullable String cursor) {}
+  private record Page(List<List<Bytes>> rows, @Nullable String cursor) {}
 
   KeyContents(RespPort port) {
     this.port = port;
@@ -59,23 +64,23 @@ final class KeyContents {
         request,
         key.database(),
         client -> {
-          String type = Preview.whole(client, "TYPE", key.bytes()).text();
+          String name = Preview.whole(client, "TYPE", key.bytes()).text();
           long ttl = Preview.whole(client, "PTTL", key.bytes()).number();
-          if (type.equals("string") || type.equals(ValueKind.JSON.text())) {
-            return siblings(client, type, key.bytes(), ttl);
+          DataType type = DataTypes.of(ValueKind.named(name));
+          if (type instanceof ValueType single) {
+            return siblings(client, single, key.bytes(), ttl);
+          } else if (type instanceof CollectionType collection) {
+            return elements(client, collection, key.bytes(), ttl, request);
           }
-          Page page = page(client, type, key.bytes(), request);
           return new Contents(
-              type, ttl, page.size, null, List.of(), page.columns, page.rows, page.cursor);
+              name, ttl, 0, null, false, null, List.of(), List.of(), List.of(), null);
         });
   }
 
-  private static Contents siblings(RedisConnection client, String type, byte[] key, long ttl)
+  private static Contents siblings(RedisConnection client, ValueType type, byte[] key, long ttl)
       throws IOException {
     List<RespValue> reply =
-        new Preview(MAX_VALUE_BYTES)
-            .call(client, type.equals("string") ? "GET" : "JSON.GET", key, "CONTEXT")
-            .items();
+        new Preview(MAX_VALUE_BYTES).call(client, type.readCommand(), key, "CONTEXT").items();
     List<RespValue> values = reply.subList(1, reply.size());
     List<Long> times = values.size() > 1 ? writeTimes(client, key, values) : List.of();
     List<Sibling> siblings = new ArrayList<>();
@@ -83,7 +88,10 @@ final class KeyContents {
       siblings.add(new Sibling(values.get(i).bytes(), times.isEmpty() ? null : times.get(i)));
     }
     long size = values.stream().mapToLong(RespValue::length).sum();
-    return new Contents(type, ttl, size, reply.get(0).text(), siblings, List.of(), List.of(), null);
+    boolean showsFirst = type.keyType().mergeRule() == MergeRule.LATEST;
+    String token = reply.get(0).text();
+    return new Contents(
+        type.name(), ttl, size, null, showsFirst, token, siblings, List.of(), List.of(), null);
   }
 
   /** RING EXPLAIN lists the versions in the order of GET. Empty if they do not match the values. */
@@ -103,64 +111,69 @@ final class KeyContents {
     return versions.stream().map(one -> Instant.parse(one.get("time")).toEpochMilli()).toList();
   }
 
-  private static Page page(RedisConnection client, String type, byte[] key, Request request)
+  private static Contents elements(
+      RedisConnection client, CollectionType type, byte[] key, long ttl, Request request)
       throws IOException {
+    long size = Preview.whole(client, type.clientCommands().count(), key).number();
+    CollectionType.ConsoleView view = type.view();
     String cursor = request.parameter("cursor", FIRST_PAGE);
-    return switch (type) {
-      case "hash" -> scan(client, "HLEN", "HSCAN", key, cursor, List.of("Field", "Value"));
-      case "set" -> scan(client, "SCARD", "SSCAN", key, cursor, List.of("Member"));
-      case "list" -> list(client, key, Parameters.number(request, "cursor", Long.MAX_VALUE));
-      case "zset" -> sortedSet(client, key, Parameters.number(request, "cursor", Long.MAX_VALUE));
-      case "stream" -> stream(client, key, cursor);
-      default -> new Page(0, List.of(), List.of(), null);
-    };
+    Page page =
+        switch (view.paging()) {
+          case CURSOR -> scan(client, type, key, cursor);
+          case INDEX, RANK ->
+              range(client, type, key, Parameters.number(request, "cursor", Long.MAX_VALUE), size);
+          case ENTRY_ID -> entries(client, type, key, cursor);
+        };
+    List<String> nouns = List.of(view.noun(), view.plural());
+    return new Contents(
+        type.name(),
+        ttl,
+        size,
+        nouns,
+        false,
+        null,
+        List.of(),
+        view.columns(),
+        page.rows,
+        page.cursor);
   }
 
-  private static Page scan(
-      RedisConnection client,
-      String countCommand,
-      String scanCommand,
-      byte[] key,
-      String cursor,
-      List<String> columns)
+  private static Page scan(RedisConnection client, CollectionType type, byte[] key, String cursor)
       throws IOException {
-    long size = Preview.whole(client, countCommand, key).number();
     RespValue reply =
         new Preview(MAX_ELEMENT_BYTES)
-            .call(client, scanCommand, key, cursor, "COUNT", PAGE_ELEMENTS);
+            .call(client, type.clientCommands().page(), key, cursor, "COUNT", PAGE_ELEMENTS);
     String next = reply.item(0).text();
     return new Page(
-        size, columns, rows(reply.item(1), columns.size()), next.equals(FIRST_PAGE) ? null : next);
+        rows(reply.item(1), type.view().columns().size()), next.equals(FIRST_PAGE) ? null : next);
   }
 
-  private static Page list(RedisConnection client, byte[] key, long from) throws IOException {
-    long size = Preview.whole(client, "LLEN", key).number();
+  private static Page range(
+      RedisConnection client, CollectionType type, byte[] key, long from, long size)
+      throws IOException {
+    String command = type.clientCommands().page();
     long to = from + PAGE_ELEMENTS;
+    String next = to < size ? Long.toString(to) : null;
+    Preview page = new Preview(MAX_ELEMENT_BYTES);
+    if (type.view().paging() == CollectionType.Paging.RANK) {
+      return new Page(rows(page.call(client, command, key, from, to - 1, "WITHSCORES"), 2), next);
+    }
     List<List<Bytes>> rows = new ArrayList<>();
-    for (RespValue item :
-        new Preview(MAX_ELEMENT_BYTES).call(client, "LRANGE", key, from, to - 1).items()) {
+    for (RespValue item : page.call(client, command, key, from, to - 1).items()) {
       byte[] index = Long.toString(from + rows.size()).getBytes(ISO_8859_1);
       rows.add(List.of(Bytes.of(index, index.length), item.bytes()));
     }
-    return new Page(size, List.of("Index", "Item"), rows, to < size ? Long.toString(to) : null);
-  }
-
-  private static Page sortedSet(RedisConnection client, byte[] key, long from) throws IOException {
-    long size = Preview.whole(client, "ZCARD", key).number();
-    long to = from + PAGE_ELEMENTS;
-    RespValue reply =
-        new Preview(MAX_ELEMENT_BYTES).call(client, "ZRANGE", key, from, to - 1, "WITHSCORES");
-    return new Page(
-        size, List.of("Member", "Score"), rows(reply, 2), to < size ? Long.toString(to) : null);
+    return new Page(rows, next);
   }
 
   /** One row for each field of each entry. */
-  private static Page stream(RedisConnection client, byte[] key, String cursor) throws IOException {
-    long size = Preview.whole(client, "XLEN", key).number();
+  private static Page entries(
+      RedisConnection client, CollectionType type, byte[] key, String cursor) throws IOException {
     String from = cursor.equals(FIRST_PAGE) ? "-" : "(" + cursor;
     Preview page = new Preview(MAX_ELEMENT_BYTES);
     List<RespValue> entries =
-        page.call(client, "XRANGE", key, from, "+", "COUNT", PAGE_ELEMENTS).items();
+        page.call(client, type.clientCommands().page(), key, from, "+", "COUNT", PAGE_ELEMENTS)
+            .items();
     List<List<Bytes>> rows = new ArrayList<>();
     String last = null;
     for (RespValue entry : entries) {
@@ -173,7 +186,7 @@ final class KeyContents {
       }
     }
     boolean isAll = entries.size() < PAGE_ELEMENTS && !page.hasDroppedItems();
-    return new Page(size, List.of("ID", "Field", "Value"), rows, isAll ? null : last);
+    return new Page(rows, isAll ? null : last);
   }
 
   private static List<List<Bytes>> rows(RespValue array, int width) {

@@ -65,7 +65,7 @@
  * @property {Sample[]} samples
  */
 
-/** @typedef {{databases: number, seesCluster: boolean}} Session What any user may know. */
+/** @typedef {{databases: number, seesCluster: boolean, types: string[]}} Session What any user may know. */
 /** @typedef {{nodes: string[], owners: number[][], moving: number[]}} Ring Owners by partition, as indexes. */
 /** @typedef {{database: number, key: Bytes, type: string | null}} ListedKey */
 /** @typedef {{keys: ListedKey[], cursor: string}} KeyPage */
@@ -76,6 +76,8 @@
  * @property {string} type
  * @property {number} ttlMillis
  * @property {number} size
+ * @property {[string, string] | null} nouns
+ * @property {boolean} showsFirst
  * @property {string | null} token
  * @property {Sibling[]} siblings
  * @property {string[]} columns

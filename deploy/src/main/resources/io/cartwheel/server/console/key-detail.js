@@ -11,15 +11,6 @@ import { badge, button, emptyState, failure, muted, notice, table } from "./widg
 
 /** @import {Bytes, KeyContents, KeyId} from "./api.js" */
 
-/** @type {Record<string, [string, string]>} */
-const ELEMENT_NOUNS = {
-  hash: ["field", "fields"],
-  list: ["item", "items"],
-  set: ["member", "members"],
-  zset: ["member", "members"],
-  stream: ["entry", "entries"],
-};
-
 /**
  * @param {Node} placeholder shown while no key is selected
  * @param {() => void} onMerged
@@ -87,11 +78,10 @@ const mergeOutcome = ({ siblings }) =>
     : notice("ok", "The siblings are merged.");
 
 /** @type {(id: KeyId, contents: KeyContents) => HTMLElement | null} */
-function facts(id, { type, ttlMillis, siblings, size: amount }) {
+function facts(id, { type, ttlMillis, siblings, nouns, size: amount }) {
   if (type === "none") {
     return null;
   }
-  const nouns = ELEMENT_NOUNS[type];
   return h(
     "p",
     { class: "facts" },
@@ -106,7 +96,7 @@ function facts(id, { type, ttlMillis, siblings, size: amount }) {
 /** @type {(id: KeyId, contents: KeyContents, afterMerge: () => void) => HTMLElement} */
 function body(id, contents, afterMerge) {
   const [first, second] = contents.siblings;
-  if (first && contents.type === "ReJSON-RL") {
+  if (first && contents.showsFirst) {
     return documents(contents);
   }
   if (second) {

@@ -6,8 +6,6 @@ import { keyDetail } from "./key-detail.js";
 import { keyList } from "./key-list.js";
 import { emptyState, pageHeading } from "./widgets.js";
 
-const TYPES = ["string", "hash", "list", "set", "zset", "stream", "ReJSON-RL"];
-
 /** @returns {import("./route.js").Page} */
 export function keysPage() {
   const text = h("input", {
@@ -16,12 +14,7 @@ export function keysPage() {
     "aria-label": "Key or pattern",
     spellcheck: "false",
   });
-  const type = h(
-    "select",
-    { "aria-label": "Type" },
-    h("option", { value: "" }, "All types"),
-    TYPES.map((name) => h("option", {}, name)),
-  );
+  const type = h("select", { "aria-label": "Type" }, typeOptions([]));
   const database = h("select", { "aria-label": "Database" }, databaseOptions(1));
   const form = h(
     "form",
@@ -68,9 +61,13 @@ export function keysPage() {
     },
     onSession(session) {
       patch(database, databaseOptions(session.databases));
+      patch(type, typeOptions(session.types));
     },
   };
 }
+
+/** @param {string[]} types */
+const typeOptions = (types) => [h("option", { value: "" }, "All types"), ...types.map((name) => h("option", {}, name))];
 
 /** @param {number} databases */
 const databaseOptions = (databases) =>

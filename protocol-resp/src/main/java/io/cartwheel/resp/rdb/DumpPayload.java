@@ -60,6 +60,19 @@ public final class DumpPayload {
     return new ValueReader(body, type);
   }
 
+  /**
+   * The kind of value that any bytes claim to hold; {@link ValueKind#OTHER} if they make no sense.
+   */
+  public static ValueKind claimedKind(byte[] payload) {
+    try {
+      return payload.length > FOOTER_BYTES
+          ? value(payload, body(payload, 0)).kind()
+          : ValueKind.OTHER;
+    } catch (IOException e) {
+      return ValueKind.OTHER;
+    }
+  }
+
   private static int version(byte[] payload) {
     return Short.toUnsignedInt(footerOf(payload).getShort());
   }
@@ -75,6 +88,7 @@ public final class DumpPayload {
 
   /** By what factor the string of a module's value can grow when it is decoded. */
   public static int expansionOfModule(long id) {
-    return id == ModuleData.CBOR_JSON_ID ? CborDocument.MAX_EXPANSION : 1;
+    ModuleCodec codec = ModuleData.kindOf(id).moduleCodec();
+    return codec == null ? 1 : codec.expansion(ModuleData.encodingOf(id));
   }
 }

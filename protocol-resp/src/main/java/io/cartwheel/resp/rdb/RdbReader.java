@@ -134,7 +134,7 @@ public final class RdbReader {
         hasMetadata
             ? value.followedBy(Parts.of(List.of(new Part.Unsupported("a module's key metadata"))))
             : value;
-    RdbRecord key = new RdbRecord.Key(database, name, expiryMillis, value.type().kind(), parts);
+    RdbRecord key = new RdbRecord.Key(database, name, expiryMillis, value.kind(), parts);
     expiryMillis = Part.NO_EXPIRY;
     hasMetadata = false;
     return key;

@@ -10,9 +10,8 @@ public enum RdbType {
   ZSET_TEXT_SCORES(3, ValueKind.ZSET),
   HASH(4, ValueKind.HASH),
   ZSET(5, ValueKind.ZSET),
+  /** The ID that follows tells the kind; see {@link ValueReader#kind}. */
   MODULE(7, ValueKind.OTHER),
-  /** Only {@link ValueReader} can tell it from {@link #MODULE}, by the ID that follows. */
-  JSON(7, ValueKind.JSON),
   HASH_ZIPMAP(9, ValueKind.HASH),
   LIST_ZIPLIST(10, ValueKind.LIST),
   SET_INTSET(11, ValueKind.SET),

@@ -1,28 +1,43 @@
 package io.cartwheel.resp.rdb;
 
-import java.util.Locale;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** The data types of Redis, whatever their encoding. */
+/** The data types in the RDB format, whatever their encoding. */
 public enum ValueKind {
-  STRING,
-  LIST,
-  SET,
-  ZSET,
-  HASH,
-  STREAM,
-  JSON,
+  STRING("string", null),
+  LIST("list", null),
+  SET("set", null),
+  ZSET("zset", null),
+  HASH("hash", null),
+  STREAM("stream", null),
+  JSON("ReJSON-RL", new JsonCodec()),
   /** A type that Cartwheel lacks: the array of Redis 8.8, or another module's type. */
-  OTHER;
+  OTHER("other", null);
+
+  private final String text;
+
+  @SuppressWarnings("ImmutableEnumChecker") // Codecs have no state.
+  private final @Nullable ModuleCodec moduleCodec;
+
+  ValueKind(String text, @Nullable ModuleCodec moduleCodec) {
+    this.text = text;
+    this.moduleCodec = moduleCodec;
+  }
 
   /** Whether a value is one {@link Part.Text}, and cannot be read or written in pieces. */
   public boolean isSingleText() {
     return this == STRING || this == JSON;
   }
 
-  /** As the command TYPE names it. */
+  /** Null unless Redis has the type in a module. */
+  @Nullable ModuleCodec moduleCodec() {
+    return moduleCodec;
+  }
+
+  /** As the command TYPE names it, and a module's ID. */
   public String text() {
-    return this == JSON ? ModuleData.JSON_NAME : name().toLowerCase(Locale.ROOT);
+    return text;
   }
 
   /** The kind that the command TYPE means by this word. */

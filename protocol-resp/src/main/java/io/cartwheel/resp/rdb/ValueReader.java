@@ -33,7 +33,9 @@ public final class ValueReader implements Parts {
 
   private final RdbInput in;
   private final RdbType type;
+  private final ValueKind kind;
   private final long moduleId;
+  private final @Nullable Parts moduleParts;
   private final @Nullable StreamDecoder stream;
   private final Queue<Part> ahead = new ArrayDeque<>();
   private final long leastExpiryMillis;
@@ -46,8 +48,11 @@ public final class ValueReader implements Parts {
   public ValueReader(RdbInput in, RdbType type) throws IOException {
     this.in = in;
     this.moduleId = type == RdbType.MODULE ? in.length() : 0;
-    this.type = ModuleData.isJson(moduleId) ? RdbType.JSON : type;
-    this.stream = type.kind() == ValueKind.STREAM ? new StreamDecoder(in, type) : null;
+    this.type = type;
+    this.kind = type == RdbType.MODULE ? ModuleData.kindOf(moduleId) : type.kind();
+    ModuleCodec codec = kind.moduleCodec();
+    this.moduleParts = codec == null ? null : codec.reader(ModuleData.encodingOf(moduleId), in);
+    this.stream = kind == ValueKind.STREAM ? new StreamDecoder(in, type) : null;
     this.leastExpiryMillis =
         type == RdbType.EXPIRING_HASH || type == RdbType.EXPIRING_HASH_LISTPACK
             ? in.signed(Long.BYTES)
@@ -58,6 +63,10 @@ public final class ValueReader implements Parts {
           case EXPIRING_HASH, VALKEY_EXPIRING_HASH -> in.count();
           default -> 1;
         };
+  }
+
+  public ValueKind kind() {
+    return kind;
   }
 
   public RdbType type() {
@@ -91,6 +100,9 @@ public final class ValueReader implements Parts {
   private boolean readUnit() throws IOException {
     if (stream != null) {
       return stream.readUnit(ahead);
+    } else if (moduleParts != null) {
+      Part part = moduleParts.next();
+      return part != null && ahead.add(part);
     } else if (unitsLeft == 0) {
       return false;
     }
@@ -116,7 +128,6 @@ public final class ValueReader implements Parts {
         in.require(node == PLAIN_NODE || node == PACKED_NODE, "an unknown kind of list node");
         unpack(node == PLAIN_NODE ? List.of(in.string()) : in.packed(Listpack::decode));
       }
-      case JSON -> ahead.add(ModuleData.readJson(moduleId, in));
       case MODULE ->
           ahead.add(new Part.Unsupported("the module type " + ModuleData.skip(moduleId, in)));
       case ARRAY -> skipArray();
@@ -144,7 +155,7 @@ public final class ValueReader implements Parts {
 
   private void unpack(List<byte[]> entries) throws IOException {
     int width =
-        switch (type.kind()) {
+        switch (kind) {
           case HASH -> type == RdbType.EXPIRING_HASH_LISTPACK ? 3 : 2;
           case ZSET -> 2;
           default -> 1;
@@ -154,7 +165,7 @@ public final class ValueReader implements Parts {
       byte[] first = entries.get(i);
       if (width == 1) {
         ahead.add(new Part.Text(first));
-      } else if (type.kind() == ValueKind.ZSET) {
+      } else if (kind == ValueKind.ZSET) {
         addScored(first, RedisNumbers.parseDouble(entries.get(i + 1)).orElse(Double.NaN));
       } else {
         addField(

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ValueWriter implements Closeable {
   private final ValueKind kind;
+  private final @Nullable ModuleCodec module;
   private final Spool elements;
   private final StreamTrailer trailer = new StreamTrailer();
   private long count;
@@ -22,6 +23,7 @@ final class ValueWriter implements Closeable {
    */
   ValueWriter(ValueKind kind, @Nullable Path spoolDirectory) {
     this.kind = kind;
+    this.module = kind.moduleCodec();
     this.elements = new Spool(spoolDirectory);
   }
 
@@ -33,8 +35,8 @@ final class ValueWriter implements Closeable {
 
   private void add(Part part) throws IOException {
     RdbOutput out = elements.output();
-    if (part instanceof Part.Text text && kind == ValueKind.JSON) {
-      ModuleData.writeJson(text.bytes(), out);
+    if (module != null) {
+      module.write(part, out);
     } else if (part instanceof Part.Text text) {
       out.string(text.bytes());
     } else if (part instanceof Part.Scored scored) {
@@ -63,13 +65,13 @@ final class ValueWriter implements Closeable {
   RdbType type() {
     return switch (kind) {
       case STRING -> RdbType.STRING;
-      case JSON -> RdbType.JSON;
       case LIST -> RdbType.LIST;
       case SET -> RdbType.SET;
       case ZSET -> RdbType.ZSET;
       case HASH -> leastExpiryMillis == Long.MAX_VALUE ? RdbType.HASH : RdbType.EXPIRING_HASH;
       case STREAM -> RdbType.STREAM_2;
       case OTHER -> throw new IllegalStateException("a type that has no encoding here");
+      default -> RdbType.MODULE;
     };
   }
 
@@ -79,7 +81,9 @@ final class ValueWriter implements Closeable {
     if (type() == RdbType.EXPIRING_HASH) {
       head.signed(leastExpiryMillis, Long.BYTES);
     }
-    if (!kind.isSingleText()) {
+    if (module != null) {
+      head.length(ModuleData.idOf(kind.text(), module.writtenEncoding()));
+    } else if (kind != ValueKind.STRING) {
       head.length(count);
     }
     head.drainTo(out);
@@ -90,6 +94,8 @@ final class ValueWriter implements Closeable {
     }
     if (kind == ValueKind.STREAM) {
       trailer.encode().drainTo(out);
+    } else if (module != null) {
+      out.write(ModuleData.END);
     }
   }
 

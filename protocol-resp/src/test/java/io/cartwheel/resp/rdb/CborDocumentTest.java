@@ -21,7 +21,7 @@ class CborDocumentTest {
     byte[] payload =
         new RdbOutput()
             .u8(RdbType.MODULE.code())
-            .length(ModuleData.CBOR_JSON_ID)
+            .length(ModuleData.idOf("ReJSON-RL", JsonCodec.CBOR))
             .u8(5)
             .string(HexFormat.of().parseHex(hex.replace(" ", "")))
             .u8(0)

@@ -1,11 +1,11 @@
 package io.cartwheel.server.migration.live;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
 import com.dynatrace.hash4j.hashing.HashStream64;
 import com.dynatrace.hash4j.hashing.Hashing;
-import io.cartwheel.resp.json.JsonException;
-import io.cartwheel.resp.json.JsonText;
+import io.cartwheel.resp.command.type.CollectionType;
+import io.cartwheel.resp.command.type.DataType;
+import io.cartwheel.resp.command.type.DataTypes;
+import io.cartwheel.resp.command.type.ValueType;
 import io.cartwheel.resp.rdb.Part;
 import io.cartwheel.resp.rdb.RdbRecord;
 import io.cartwheel.resp.rdb.ValueKind;
@@ -15,7 +15,6 @@ import io.cartwheel.server.migration.report.SkippedKeyException;
 import io.cartwheel.server.migration.sink.Transfer;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,13 +34,6 @@ record Digest(
   private static final String NONE = "none";
   private static final String UNREADABLE = "unreadable";
   static final Digest ABSENT = new Digest(NONE, "", 0, 0, 0, Part.NO_EXPIRY);
-
-  private static final byte[] HYPERLOGLOG = "HYLL".getBytes(US_ASCII);
-
-  /** Where Redis caches the result of PFCOUNT, which Cartwheel does not. */
-  private static final int CACHE_FROM = 8;
-
-  private static final int CACHE_TO = 16;
 
   static Digest of(RdbRecord.Key key) throws IOException {
     Sums sums = new Sums(key.kind());
@@ -94,7 +86,9 @@ record Digest(
 
   /** Adds up one hash for each element. In a list or a stream, that includes its position. */
   private static final class Sums {
-    private final ValueKind kind;
+    /** Null for a type that Cartwheel lacks. */
+    private final @Nullable DataType type;
+
     private final long nowMillis = System.currentTimeMillis();
     private final HashStream64 hash = Hashing.xxh3_64().hashStream();
     private long count;
@@ -105,18 +99,16 @@ record Digest(
     private long groups;
 
     Sums(ValueKind kind) {
-      this.kind = kind;
+      this.type = DataTypes.of(kind);
     }
 
     void add(Part part) throws SkippedKeyException {
       hash.reset();
-      if (part instanceof Part.Text text && kind == ValueKind.STRING) {
-        bytes = text.bytes().length;
-        addElement(hash.putBytes(withoutCachedCount(text.bytes())));
-      } else if (part instanceof Part.Text text && kind == ValueKind.JSON) {
-        addDocument(text.bytes());
-      } else if (part instanceof Part.Text text) {
-        addElement(hash.putLong(kind == ValueKind.LIST ? count : 0).putBytes(text.bytes()));
+      if (part instanceof Part.Text text && type instanceof ValueType single) {
+        addValue(single, text.bytes());
+      } else if (part instanceof Part.Text text && type instanceof CollectionType collection) {
+        long position = collection.identity() == CollectionType.Identity.POSITION ? count : 0;
+        addElement(hash.putLong(position).putBytes(text.bytes()));
       } else if (part instanceof Part.Scored scored) {
         // Adding 0 turns -0 into 0, as some of Redis's encodings do.
         addElement(hash.putDouble(scored.score() + 0.0).putBytes(scored.member()));
@@ -131,23 +123,21 @@ record Digest(
       } else if (part instanceof Part.StreamTotals totals) {
         value += hash.putString(totals.lastId().toString()).getAsLong();
         exists = true;
-      } else if (part instanceof Part.Unsupported lost && kind == ValueKind.OTHER) {
+      } else if (part instanceof Part.Unsupported lost && type == null) {
         throw new SkippedKeyException(Problem.Reason.UNSUPPORTED_TYPE, lost.what());
       } else {
         addGroupState(part);
       }
     }
 
-    /** Servers spell the same numbers and strings differently. */
-    private void addDocument(byte[] json) throws SkippedKeyException {
-      try {
-        byte[] canonical = JsonText.canonical(json, Integer.MAX_VALUE);
-        bytes = canonical.length;
-        addElement(hash.putBytes(canonical));
-      } catch (JsonException e) {
+    private void addValue(ValueType single, byte[] text) throws SkippedKeyException {
+      byte[] digested = single.digestedForm(text);
+      if (digested == null) {
         throw new SkippedKeyException(
-            Problem.Reason.REFUSED, "a JSON document that Cartwheel cannot store");
+            Problem.Reason.REFUSED, "a " + single.noun() + " that Cartwheel cannot store");
       }
+      bytes = digested.length;
+      addElement(hash.putBytes(digested));
     }
 
     private void addElement(HashStream64 element) {
@@ -181,16 +171,6 @@ record Digest(
 
     String size() {
       return bytes >= 0 ? bytes + " bytes" : count + " elements";
-    }
-
-    private static byte[] withoutCachedCount(byte[] string) {
-      int magic = HYPERLOGLOG.length;
-      if (string.length < CACHE_TO || !Arrays.equals(string, 0, magic, HYPERLOGLOG, 0, magic)) {
-        return string;
-      }
-      byte[] copy = string.clone();
-      Arrays.fill(copy, CACHE_FROM, CACHE_TO, (byte) 0);
-      return copy;
     }
   }
 }

@@ -113,8 +113,7 @@ record KeyDump(KeyName key, byte[] payload, long expiryMillis, StreamOffset at) 
             DumpPayload.value(payload, DumpPayload.body(payload, options.limits().maxValueBytes()));
         new Transfer(sink, outcome)
             .copy(
-                new RdbRecord.Key(
-                    key.database(), key.bytes(), expiryMillis, value.type().kind(), value),
+                new RdbRecord.Key(key.database(), key.bytes(), expiryMillis, value.kind(), value),
                 OnConflict.KEEP);
       } else {
         return "its dump has an unknown version";

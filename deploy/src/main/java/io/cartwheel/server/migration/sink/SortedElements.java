@@ -1,6 +1,8 @@
 package io.cartwheel.server.migration.sink;
 
 import io.cartwheel.cluster.collection.ElementKind;
+import io.cartwheel.resp.command.type.CollectionType;
+import io.cartwheel.resp.command.type.DataTypes;
 import io.cartwheel.resp.rdb.Part;
 import io.cartwheel.resp.rdb.Parts;
 import io.cartwheel.resp.rdb.ValueKind;
@@ -55,7 +57,8 @@ final class SortedElements implements Parts, Closeable {
 
   /** Whether the order of such a value's elements is free. */
   static boolean canSort(ValueKind kind) {
-    return kind == ValueKind.SET || kind == ValueKind.HASH || kind == ValueKind.ZSET;
+    return DataTypes.of(kind) instanceof CollectionType type
+        && type.identity() == CollectionType.Identity.NAME;
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
+import io.cartwheel.cluster.version.KeyType;
 import io.cartwheel.cluster.version.MalformedException;
 import io.cartwheel.cluster.version.Sibling;
 import java.nio.ByteBuffer;
@@ -34,7 +35,7 @@ public record KeyPart(
 
   /** Whether it is a whole value, without elements. */
   public boolean isValue() {
-    return type == Sibling.STRING || type == Sibling.JSON;
+    return KeyType.layoutOf(type) == KeyType.Layout.VALUE;
   }
 
   public byte[] encode() {

@@ -16,14 +16,16 @@ import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.Handler;
 import io.cartwheel.resp.command.Help;
 import io.cartwheel.resp.command.argument.Arguments;
-import io.cartwheel.resp.command.json.JsonPlans;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
+import io.cartwheel.resp.command.type.DataType;
+import io.cartwheel.resp.command.type.DataTypes;
+import io.cartwheel.resp.command.type.ValueType;
 import io.cartwheel.resp.command.update.Opcode;
-import io.cartwheel.resp.json.JsonText;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 
 /** RESTORER and its subcommands. */
 public final class RestorerCommands {
@@ -99,12 +101,11 @@ public final class RestorerCommands {
     if (longestValue(part) > call.maxValueSizeBytes()) {
       throw new ReplyException(Reply.err("a value is longer than max-value-size"));
     }
-    if (part.type() == Sibling.JSON) {
-      JsonPlans.requireActive(call);
-      if (!JsonText.isCanonical(part.value())) {
-        throw new ReplyException(
-            Reply.err("this is no part of a backup: a malformed JSON document"));
-      }
+    DataType type = Objects.requireNonNull(DataTypes.ofCode(part.type()));
+    type.requireActive(call);
+    if (type instanceof ValueType single && !single.isStoredForm(part.value())) {
+      throw new ReplyException(
+          Reply.err("this is no part of a backup: a malformed " + single.noun()));
     }
     return new LoadUpdate(part, keeps && part.isFirst()).on(call.key());
   }

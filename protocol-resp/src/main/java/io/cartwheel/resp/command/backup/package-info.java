@@ -4,8 +4,8 @@
  * with {@link io.cartwheel.resp.command.backup.KeyPart}, the unit in which keys are stored and
  * restored.
  *
- * <p>May import {@code command} and its packages {@code argument}, {@code plan}, {@code ring} and
- * {@code update}, and {@code acl}, {@code protocol} and {@code push}.
+ * <p>May import {@code command} and its packages {@code argument}, {@code plan}, {@code ring},
+ * {@code type} and {@code update}, and {@code acl}, {@code protocol} and {@code push}.
  */
 @NullMarked
 package io.cartwheel.resp.command.backup;

@@ -4,7 +4,6 @@ import static io.cartwheel.resp.command.CommandSpec.command;
 
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.request.SingleStep;
-import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
@@ -12,10 +11,12 @@ import io.cartwheel.resp.command.Handler;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.argument.Expiry;
 import io.cartwheel.resp.command.collection.CollectionCommand;
-import io.cartwheel.resp.command.json.JsonPlans;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
-import io.cartwheel.resp.command.strings.StringViews;
+import io.cartwheel.resp.command.type.CollectionType;
+import io.cartwheel.resp.command.type.DataType;
+import io.cartwheel.resp.command.type.DataTypes;
+import io.cartwheel.resp.command.type.ValueType;
 import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.List;
@@ -23,9 +24,6 @@ import java.util.List;
 /** DUMP, RESTORE, and RESTORE-ASKING, which the MIGRATE of a Redis Cluster sends in its place. */
 public final class DumpCommands {
   private static final int MAX_FREQUENCY = 255;
-  private static final Plan.View DUMPED =
-      StringViews.ofOne(
-          value -> value == null ? Reply.NULL : new Reply.Bulk(Payload.encode(value.value())));
 
   private DumpCommands() {}
 
@@ -63,12 +61,8 @@ public final class DumpCommands {
   }
 
   private static Reply dump(Draft key) {
-    return switch (key.type()) {
-      case Sibling.HASH, Sibling.SET, Sibling.SORTED_SET, Sibling.LIST, Sibling.STREAM ->
-          Reply.bulk(ElementWriter.payload(key));
-      case Sibling.JSON -> Reply.bulk(Payload.encodeJson(key.reading().live().get(0).value()));
-      default -> DUMPED.of(key.key(), key.reading());
-    };
+    DataType type = DataTypes.ofCode(key.type());
+    return type == null ? Reply.NULL : type.dump(key);
   }
 
   private static final class Restore implements Handler {
@@ -82,7 +76,7 @@ public final class DumpCommands {
 
     @Override
     public int amplification(byte[][] argv) {
-      return Payload.isOfCollection(argv[3]) ? ELEMENT_AMPLIFICATION : 1;
+      return Payload.claimedType(argv[3]) instanceof CollectionType ? ELEMENT_AMPLIFICATION : 1;
     }
   }
 
@@ -102,10 +96,11 @@ public final class DumpCommands {
 
   private static Plan write(Call call, boolean replaces, long expiryMillis) throws ReplyException {
     int maxBytes = Math.toIntExact(call.maxValueSizeBytes());
-    if (Payload.isOfModule(call.arg(3))) {
-      JsonPlans.requireActive(call);
+    DataType type = Payload.claimedType(call.arg(3));
+    if (type != null) {
+      type.requireActive(call);
     }
-    if (!Payload.isOfCollection(call.arg(3))) {
+    if (type instanceof ValueType) {
       return new Plan.Write(
           call.key(), new RestoreUpdate(replaces, expiryMillis, call.arg(3), maxBytes));
     }

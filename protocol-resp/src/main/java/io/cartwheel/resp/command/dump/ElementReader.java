@@ -1,16 +1,14 @@
 package io.cartwheel.resp.command.dump;
 
 import io.cartwheel.cluster.collection.Element;
-import io.cartwheel.cluster.collection.ElementKind;
-import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.argument.Name;
 import io.cartwheel.resp.command.collection.StepSize;
 import io.cartwheel.resp.command.plan.ReplyException;
-import io.cartwheel.resp.command.sortedset.SortedSets;
-import io.cartwheel.resp.command.stream.StreamReader;
+import io.cartwheel.resp.command.type.CollectionType;
+import io.cartwheel.resp.command.type.DataTypes;
+import io.cartwheel.resp.command.type.StreamType;
 import io.cartwheel.resp.rdb.DumpPayload;
-import io.cartwheel.resp.rdb.Part;
 import io.cartwheel.resp.rdb.RdbInput;
 import io.cartwheel.resp.rdb.ValueKind;
 import io.cartwheel.resp.rdb.ValueReader;
@@ -27,16 +25,11 @@ import org.jspecify.annotations.Nullable;
  * names. Each method throws the client's error if the bytes make no sense.
  */
 final class ElementReader {
-  /** Yields null at the end. */
-  @FunctionalInterface
-  private interface Source {
-    @Nullable Element next() throws IOException;
-  }
 
   private final RdbInput in;
   private final int maxValueBytes;
-  private final ElementKind kind;
-  private final Source source;
+  private final CollectionType type;
+  private final CollectionType.ElementSource source;
   private @Nullable Element ahead;
   private long takenBytes;
 
@@ -48,17 +41,17 @@ final class ElementReader {
     this.in = Payload.body(payload, maxValueBytes);
     this.maxValueBytes = maxValueBytes;
     try {
-      if (payload[0] == (byte) ElementWriter.STREAM_PIECES) {
+      if (payload[0] == (byte) StreamType.PIECES) {
         in.u8();
-        this.kind = ElementKind.ENTRY;
+        this.type = DataTypes.collection(ValueKind.STREAM);
         this.source = this::nextPiece;
       } else {
         ValueReader value = DumpPayload.value(payload, in);
-        this.kind = kindOf(value.type().kind());
-        this.source =
-            kind == ElementKind.ENTRY
-                ? new StreamReader(value, clusterVersion)::next
-                : () -> elementOf(value.next());
+        if (!(DataTypes.of(value.kind()) instanceof CollectionType collection)) {
+          throw Payload.badFormat();
+        }
+        this.type = collection;
+        this.source = collection.decoder(value, clusterVersion);
       }
     } catch (IOException e) {
       throw Payload.refusal(e);
@@ -68,19 +61,8 @@ final class ElementReader {
     }
   }
 
-  private static ElementKind kindOf(ValueKind kind) throws ReplyException {
-    return switch (kind) {
-      case LIST -> ElementKind.ITEM;
-      case SET -> ElementKind.MEMBER;
-      case ZSET -> ElementKind.SCORE;
-      case HASH -> ElementKind.FIELD;
-      case STREAM -> ElementKind.ENTRY;
-      case STRING, JSON, OTHER -> throw Payload.badFormat();
-    };
-  }
-
-  ElementKind kind() {
-    return kind;
+  CollectionType type() {
+    return type;
   }
 
   /** Of the names and values so far. */
@@ -110,7 +92,8 @@ final class ElementReader {
       ahead = null;
       if (Math.max(next.name().length, next.value().length) > maxValueBytes) {
         throw new ReplyException(Arguments.TOO_LARGE);
-      } else if (kind != ElementKind.ITEM && !names.add(new Name(next.name()))) {
+      } else if (type.identity() != CollectionType.Identity.POSITION
+          && !names.add(new Name(next.name()))) {
         throw Payload.badFormat();
       }
       takenBytes += next.name().length + next.value().length;
@@ -123,20 +106,5 @@ final class ElementReader {
     Element piece = in.remaining() == 0 ? null : new Element(in.string(), in.string());
     in.endValue();
     return piece;
-  }
-
-  private @Nullable Element elementOf(@Nullable Part part) {
-    if (part instanceof Part.Text text) {
-      return kind == ElementKind.ITEM
-          ? new Element(Element.NO_VALUE, text.bytes())
-          : new Element(text.bytes(), Element.NO_VALUE);
-    } else if (part instanceof Part.Scored scored) {
-      return SortedSets.member(scored.member(), scored.score());
-    } else if (part instanceof Part.Field field) {
-      long millis = field.expiryMillis();
-      return new Element(
-          field.name(), field.value(), millis == Part.NO_EXPIRY ? Sibling.NO_EXPIRY : millis);
-    }
-    return null;
   }
 }

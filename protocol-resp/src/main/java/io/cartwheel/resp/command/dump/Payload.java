@@ -1,18 +1,20 @@
 package io.cartwheel.resp.command.dump;
 
+import io.cartwheel.cluster.request.Update;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.plan.ReplyException;
-import io.cartwheel.resp.json.JsonException;
-import io.cartwheel.resp.json.JsonText;
+import io.cartwheel.resp.command.type.DataType;
+import io.cartwheel.resp.command.type.DataTypes;
+import io.cartwheel.resp.command.type.ValueType;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.rdb.DumpPayload;
 import io.cartwheel.resp.rdb.Part;
 import io.cartwheel.resp.rdb.RdbInput;
 import io.cartwheel.resp.rdb.RdbType;
 import io.cartwheel.resp.rdb.TooLargeException;
-import io.cartwheel.resp.rdb.ValueKind;
+import io.cartwheel.resp.rdb.ValueReader;
 import java.io.IOException;
-import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** A {@link DumpPayload} as RESTORE sees it: with its limits, and with Redis's errors. */
 final class Payload {
@@ -23,23 +25,9 @@ final class Payload {
 
   private Payload() {}
 
-  /** That of a string. */
-  static byte[] encode(byte[] value) {
-    return DumpPayload.encode(ValueKind.STRING, List.of(new Part.Text(value)));
-  }
-
-  static byte[] encodeJson(byte[] document) {
-    return DumpPayload.encode(ValueKind.JSON, List.of(new Part.Text(document)));
-  }
-
-  /** Whether it claims to be a module's value. Of those, only a JSON document can be decoded. */
-  static boolean isOfModule(byte[] payload) {
-    return payload.length > 0 && payload[0] == RdbType.MODULE.code();
-  }
-
-  /** Whether it claims to be of a type with elements. */
-  static boolean isOfCollection(byte[] payload) {
-    return payload.length > 0 && payload[0] != RdbType.STRING.code() && !isOfModule(payload);
+  /** Null if the payload is malformed, or of a type that Cartwheel lacks. */
+  static @Nullable DataType claimedType(byte[] payload) {
+    return DataTypes.of(DumpPayload.claimedKind(payload));
   }
 
   static void requireSealed(byte[] payload) throws ReplyException {
@@ -55,29 +43,32 @@ final class Payload {
   }
 
   /**
-   * The string in a payload, or the canonical text of its JSON document.
+   * The write that stores the payload of a {@link ValueType}.
    *
-   * @throws ReplyException if it is damaged, or holds no string of up to {@code maxBytes}
+   * @throws ReplyException if it is damaged, or holds no such value of up to {@code maxBytes}
    */
-  static byte[] decode(byte[] payload, int maxBytes) throws ReplyException {
+  static Update.Change.Put decode(byte[] payload, int maxBytes, long expiryMillis)
+      throws ReplyException {
     requireSealed(payload);
     RdbInput in = body(payload, maxBytes);
     try {
-      if (!isOfCollection(payload)
-          && DumpPayload.value(payload, in).next() instanceof Part.Text value
+      ValueReader reader = DumpPayload.value(payload, in);
+      if (DataTypes.of(reader.kind()) instanceof ValueType type
+          && reader.next() instanceof Part.Text text
           && in.remaining() == 0) {
-        return isOfModule(payload) ? JsonText.canonical(value.bytes(), maxBytes) : value.bytes();
+        byte[] value = type.storedForm(text.bytes(), maxBytes);
+        if (value != null) {
+          return new Update.Change.Put(value, type.keyType().code(), expiryMillis);
+        }
       }
       throw badFormat();
     } catch (IOException e) {
       throw refusal(e);
-    } catch (JsonException e) {
-      throw badFormat();
     }
   }
 
   /**
-   * How much memory that of a string or a document takes when it is opened, at most, if no more
+   * How much memory the payload of a {@link ValueType} takes when it is opened, at most, if no more
    * than {@code maxBytes} are let out.
    */
   static int openedBytes(byte[] payload, int maxBytes) {
@@ -88,7 +79,7 @@ final class Payload {
         factor = DumpPayload.expansionOfModule(in.length());
         in.u8(); // The tag of its first item.
       }
-      int bytes = Math.max(payload.length, isOfCollection(payload) ? 0 : in.claimedExpansion());
+      int bytes = Math.max(payload.length, in.claimedExpansion());
       return (int) Math.max(bytes, Math.min(maxBytes, factor * bytes));
     } catch (IOException e) {
       return payload.length; // It will be refused unopened.

@@ -6,6 +6,7 @@ import io.cartwheel.resp.command.collection.StepSize;
 import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
+import io.cartwheel.resp.command.type.StreamType;
 import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.List;
@@ -47,7 +48,7 @@ final class Restoration {
   Plan plan(byte[] payload, long maxBytes, int clusterVersion, boolean isOneStep)
       throws ReplyException {
     Payload.requireSealed(payload);
-    if (payload[0] == (byte) ElementWriter.STREAM_PIECES) {
+    if (payload[0] == (byte) StreamType.PIECES) {
       throw Payload.badFormat();
     }
     ElementReader trial = new ElementReader(payload, terms.maxValueBytes(), clusterVersion);
@@ -69,7 +70,7 @@ final class Restoration {
   }
 
   private Plan nextSlice(ElementReader rest, long bornMillis) throws ReplyException {
-    byte[] slice = ElementWriter.payload(rest.kind(), rest.take(StepSize.ofSlice(key)));
+    byte[] slice = rest.type().encode(rest.take(StepSize.ofSlice(key)));
     return new Plan.Steps(
         write(slice, bornMillis, !rest.hasMore()),
         result -> after(result, rest, bornMillis != 0),

@@ -2,7 +2,6 @@ package io.cartwheel.resp.command.dump;
 
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Element;
-import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.StepTooLarge;
 import io.cartwheel.cluster.request.Trait;
 import io.cartwheel.cluster.request.Traits;
@@ -11,12 +10,7 @@ import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.EncodingLimits;
 import io.cartwheel.resp.command.collection.StepSize;
-import io.cartwheel.resp.command.hash.Hashes;
-import io.cartwheel.resp.command.list.Lists;
 import io.cartwheel.resp.command.plan.ReplyException;
-import io.cartwheel.resp.command.set.Sets;
-import io.cartwheel.resp.command.sortedset.SortedSets;
-import io.cartwheel.resp.command.stream.Streams;
 import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.command.update.UpdateResult;
@@ -76,7 +70,8 @@ record RestoreElementsUpdate(Terms terms, byte[] payload, long bornMillis, boole
         new ElementReader(
             payload, terms.maxValueBytes, key.execution().coordinator().clusterVersion());
     List<Element> elements = reader.take(ALL);
-    if (bornMillis != 0 && (key.bornMillis() != bornMillis || key.type() != reader.kind().type())) {
+    if (bornMillis != 0
+        && (key.bornMillis() != bornMillis || key.type() != reader.type().keyType().code())) {
       throw new ReplyException(GONE);
     }
     if (isInTheWay) {
@@ -85,7 +80,7 @@ record RestoreElementsUpdate(Terms terms, byte[] payload, long bornMillis, boole
     boolean isOver = hasPassed(terms.expiryMillis, key);
     elements.removeIf(element -> isOver || hasPassed(element.expiryMillis(), key));
     if (!elements.isEmpty()) {
-      add(key, reader.kind(), elements);
+      reader.type().add(key, elements, terms.limits);
     }
     boolean exists = key.type() != Draft.NONE;
     if (exists && bornMillis == 0) {
@@ -103,16 +98,6 @@ record RestoreElementsUpdate(Terms terms, byte[] payload, long bornMillis, boole
 
   private static boolean hasPassed(long expiryMillis, Draft key) {
     return expiryMillis != Sibling.NO_EXPIRY && expiryMillis <= key.execution().expiredUpToMillis();
-  }
-
-  private void add(Draft key, ElementKind kind, List<Element> elements) throws ReplyException {
-    switch (kind) {
-      case ENTRY -> Streams.add(key, elements, terms.limits);
-      case ITEM -> Lists.append(key, elements.stream().map(Element::value).toList());
-      case MEMBER -> Sets.add(key, elements.stream().map(Element::name).toList(), terms.limits);
-      case SCORE -> SortedSets.add(key, elements, terms.limits);
-      default -> Hashes.add(key, elements, terms.limits);
-    }
   }
 
   @Override

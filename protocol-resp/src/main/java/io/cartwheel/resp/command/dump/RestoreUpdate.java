@@ -16,9 +16,9 @@ import io.cartwheel.resp.push.KeyEvent;
 import java.util.List;
 
 /**
- * RESTORE of a string or a JSON document. The payload is opened only here, at the key's
- * coordinator: expanded it may be many times as long as the command, and room was made for no more
- * than that while it waits.
+ * RESTORE of a type without elements. The payload is opened only here, at the key's coordinator:
+ * expanded it may be many times as long as the command, and room was made for no more than that
+ * while it waits.
  *
  * @param replaces whether it overwrites whatever is there; else it is refused if anything is
  * @param expiryMillis absolute, relative, or {@link Sibling#NO_EXPIRY}; if it has passed, no key is
@@ -48,12 +48,11 @@ public record RestoreUpdate(boolean replaces, long expiryMillis, byte[] payload,
       return KeyUpdate.Outcome.reply(BUSY_KEY);
     }
     try {
-      byte[] value = Payload.decode(payload, maxBytes);
+      Change put = Payload.decode(payload, maxBytes, expiryMillis);
       if (expiryMillis != Sibling.NO_EXPIRY && expiryMillis <= nowMillis) {
         return new KeyUpdate.Outcome(exists ? Change.DELETE : Change.NONE, Reply.OK);
       }
-      byte type = Payload.isOfModule(payload) ? Sibling.JSON : Sibling.STRING;
-      return new KeyUpdate.Outcome(new Change.Put(value, type, expiryMillis), Reply.OK);
+      return new KeyUpdate.Outcome(put, Reply.OK);
     } catch (ReplyException e) {
       return KeyUpdate.Outcome.reply(e.reply());
     }

@@ -3,13 +3,12 @@ package io.cartwheel.resp.command.json;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.cartwheel.cluster.format.Feature;
-import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.ring.Key;
-import io.cartwheel.cluster.state.Condition;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.cluster.version.Token;
 import io.cartwheel.resp.command.Call;
+import io.cartwheel.resp.command.FeatureGate;
 import io.cartwheel.resp.command.Handler;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.argument.Expiry;
@@ -26,12 +25,9 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /** Turns calls of the commands into reads and updates. */
-public final class JsonPlans {
-  private static final Reply NOT_ACTIVE =
-      Reply.err("JSON needs cluster version 2; upgrade all nodes, then run RING UPGRADE FINALIZE");
+final class JsonPlans {
 
   /** Only in capitals, because {@code context} is a likely legacy path. */
   private static final byte[] CONTEXT = "CONTEXT".getBytes(US_ASCII);
@@ -40,33 +36,6 @@ public final class JsonPlans {
   static final int MSET_STEP = 3;
 
   private JsonPlans() {}
-
-  /**
-   * @throws ReplyException if the cluster may still have nodes that do not know documents
-   */
-  public static void requireActive(Call call) throws ReplyException {
-    if (isActive(call)) {
-      return;
-    }
-    String starting = call.isInScript() ? null : startingReason(call.services().ring());
-    if (starting != null) {
-      throw new ReplyException(new Reply.Error("CLUSTERDOWN " + starting));
-    }
-    // The start may have ended just now.
-    if (!isActive(call)) {
-      throw new ReplyException(NOT_ACTIVE);
-    }
-  }
-
-  private static boolean isActive(Call call) {
-    return Feature.JSON.isActiveAt(call.clusterVersion());
-  }
-
-  /** Why this node does not have its cluster's version yet, or null. */
-  private static @Nullable String startingReason(RingView ring) {
-    String noRing = ring.state().reason(Condition.NO_RING);
-    return noRing != null ? noRing : ring.state().reason(Condition.FOUNDING);
-  }
 
   static Handler reading(Invocation.Action action) {
     return call -> new Plan.Read(call.key(), view(call, action));
@@ -158,7 +127,7 @@ public final class JsonPlans {
   private static Plan plan(
       Call call, JsonWrite write, List<Key> keys, List<JsonUpdate.Target> targets)
       throws ReplyException {
-    requireActive(call);
+    FeatureGate.require(Feature.JSON, call);
     return new Plan.Write(
         keys,
         new JsonUpdate(write, call.protocolVersion(), call.maxValueSizeBytes(), targets),

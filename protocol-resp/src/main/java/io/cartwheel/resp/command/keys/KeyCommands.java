@@ -8,6 +8,7 @@ import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.Plan.Join;
+import io.cartwheel.resp.command.type.DataTypes;
 import io.cartwheel.resp.command.update.DeleteUpdate;
 import io.cartwheel.resp.command.update.ExpireUpdate;
 import io.cartwheel.resp.command.update.Opcode;
@@ -93,6 +94,6 @@ public final class KeyCommands {
     if (!reading.exists()) {
       return NONE;
     }
-    return new Reply.Simple(TypeNames.of(reading.live().get(0).type()));
+    return new Reply.Simple(DataTypes.nameOf(reading.live().get(0).type()));
   }
 }

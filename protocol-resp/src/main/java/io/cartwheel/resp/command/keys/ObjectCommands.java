@@ -13,13 +13,9 @@ import io.cartwheel.resp.command.EncodingLimits;
 import io.cartwheel.resp.command.Handler;
 import io.cartwheel.resp.command.Help;
 import io.cartwheel.resp.command.collection.CollectionCommand;
-import io.cartwheel.resp.command.hash.Hashes;
-import io.cartwheel.resp.command.list.Lists;
 import io.cartwheel.resp.command.plan.Plan;
-import io.cartwheel.resp.command.set.Sets;
-import io.cartwheel.resp.command.sortedset.SortedSets;
-import io.cartwheel.resp.command.stream.Streams;
-import io.cartwheel.resp.protocol.RedisNumbers;
+import io.cartwheel.resp.command.type.DataType;
+import io.cartwheel.resp.command.type.DataTypes;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.Comparator;
 import java.util.List;
@@ -28,8 +24,6 @@ import java.util.function.Function;
 
 /** OBJECT. Each subcommand answers null for a key without a value. */
 final class ObjectCommands {
-  /** Redis keeps strings up to this length in one piece with their header. */
-  private static final int MAX_EMBEDDED_BYTES = 44;
 
   private static final Reply NO_FREQUENCY =
       Reply.err(
@@ -100,22 +94,8 @@ final class ObjectCommands {
   }
 
   private static Reply encoding(Draft key, EncodingLimits limits) {
-    return switch (key.type()) {
-      case Sibling.HASH -> Reply.bulk(Hashes.encoding(key));
-      case Sibling.SET -> Reply.bulk(Sets.encoding(key));
-      case Sibling.SORTED_SET -> Reply.bulk(SortedSets.encoding(key));
-      case Sibling.LIST -> Reply.bulk(Lists.encoding(key, limits));
-      case Sibling.STREAM -> Reply.bulk(Streams.encoding(key));
-      case Sibling.JSON -> Reply.bulk("raw");
-      default -> ofLatest(key.reading(), ObjectCommands::stringEncoding);
-    };
-  }
-
-  private static Reply stringEncoding(Sibling value) {
-    if (value.value().length > MAX_EMBEDDED_BYTES) {
-      return Reply.bulk("raw");
-    }
-    return Reply.bulk(RedisNumbers.parseLong(value.value()).isPresent() ? "int" : "embstr");
+    DataType type = DataTypes.ofCode(key.type());
+    return type == null ? Reply.NULL : Reply.bulk(type.encoding(key, limits));
   }
 
   private static Plan idleTime(Call call) {

@@ -98,12 +98,11 @@ record Sort(
 
   /** The elements within the LIMIT, in order. */
   private List<byte[]> chosen(Step step) throws ReplyException {
+    byte type = step.key(0).type();
     ElementKind kind =
-        switch (step.key(0).type()) {
-          case Sibling.SET -> ElementKind.MEMBER;
-          case Sibling.SORTED_SET -> ElementKind.SCORE;
-          default -> ElementKind.ITEM;
-        };
+        type == Sibling.SET || type == Sibling.SORTED_SET
+            ? ElementKind.ofType(type).get(0)
+            : ElementKind.ITEM;
     Elements elements = step.elements(0, kind);
     Ranking all = kind == ElementKind.SCORE ? elements.byValue() : elements.byName();
     long from = Math.min(offset, all.size());

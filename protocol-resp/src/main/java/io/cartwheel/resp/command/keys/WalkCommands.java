@@ -17,6 +17,7 @@ import io.cartwheel.resp.command.collection.ElementScan;
 import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
+import io.cartwheel.resp.command.type.DataTypes;
 import io.cartwheel.resp.command.walk.KeyspaceScan;
 import io.cartwheel.resp.protocol.GlobPattern;
 import io.cartwheel.resp.protocol.Reply;
@@ -96,7 +97,7 @@ final class WalkCommands {
       } else if (Args.is(call.arg(i), "MATCH")) {
         matches = new GlobPattern(value)::matches;
       } else if (Args.is(call.arg(i), "TYPE")) {
-        types = type -> Args.is(value, TypeNames.of(type));
+        types = type -> Args.is(value, DataTypes.nameOf(type));
       } else {
         throw new ReplyException(Arguments.SYNTAX_ERROR);
       }

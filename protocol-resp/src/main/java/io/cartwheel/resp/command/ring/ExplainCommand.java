@@ -9,11 +9,11 @@ import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.collection.Action;
 import io.cartwheel.resp.command.collection.CollectionCommand;
 import io.cartwheel.resp.command.plan.ReplyException;
+import io.cartwheel.resp.command.type.DataTypes;
 import io.cartwheel.resp.command.update.KeyUpdate;
 import io.cartwheel.resp.protocol.Reply;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -22,24 +22,6 @@ import java.util.stream.Stream;
  * of it or of an element.
  */
 final class ExplainCommand {
-  private static final Map<Byte, String> TYPES =
-      Map.of(
-          Draft.NONE,
-          "none",
-          Sibling.STRING,
-          "string",
-          Sibling.JSON,
-          "ReJSON-RL",
-          Sibling.SET,
-          "set",
-          Sibling.HASH,
-          "hash",
-          Sibling.SORTED_SET,
-          "zset",
-          Sibling.LIST,
-          "list",
-          Sibling.STREAM,
-          "stream");
 
   /** The kinds whose names clients choose. */
   private static final List<ElementKind> NAMED =
@@ -85,7 +67,7 @@ final class ExplainCommand {
   private static Reply explain(Draft key, List<Sibling> versions) {
     StringBuilder text = new StringBuilder();
     new Line(text)
-        .pair("type", nameOf(key.type()))
+        .pair("type", DataTypes.nameOf(key.type()))
         .pair("hidden-types", hiddenTypes(key))
         .pair("versions", versions.size())
         .end();
@@ -104,12 +86,8 @@ final class ExplainCommand {
   private static String hiddenTypes(Draft key) {
     return Stream.of(ElementKind.values())
         .filter(kind -> kind.type() != key.type() && key.elements(kind).size() > 0)
-        .map(kind -> nameOf(kind.type()))
+        .map(kind -> DataTypes.nameOf(kind.type()))
         .distinct()
         .collect(Collectors.joining(","));
-  }
-
-  private static String nameOf(byte type) {
-    return TYPES.getOrDefault(type, "unknown");
   }
 }

@@ -3,29 +3,34 @@ package io.cartwheel.resp.command.server;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.Handler;
 import io.cartwheel.resp.command.Help;
+import io.cartwheel.resp.command.type.DataType;
+import io.cartwheel.resp.command.type.DataTypes;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.List;
+import java.util.Objects;
 
-/**
- * MODULE LIST, with which libraries find out whether a server has JSON. No module can be loaded.
- */
+/** MODULE LIST, with which libraries find out which types a server has. No module can be loaded. */
 final class ModuleCommand {
   private static final String LIST = "Lists the modules of Redis whose commands are built in.";
 
-  /** 8.0.0, as modules number their versions. */
-  private static final int JSON_VERSION = 80_000;
-
   private static final Reply MODULES =
       new Reply.Array(
-          List.of(
-              new Reply.Map(
-                  List.of(
-                      Reply.bulk("name"), Reply.bulk("ReJSON"),
-                      Reply.bulk("ver"), Reply.integer(JSON_VERSION),
-                      Reply.bulk("path"), Reply.bulk(""),
-                      Reply.bulk("args"), Reply.EMPTY_ARRAY))));
+          DataTypes.ALL.stream()
+              .map(DataType::module)
+              .filter(Objects::nonNull)
+              .map(ModuleCommand::describe)
+              .toList());
 
   private ModuleCommand() {}
+
+  private static Reply describe(DataType.RedisModule module) {
+    return new Reply.Map(
+        List.of(
+            Reply.bulk("name"), Reply.bulk(module.name()),
+            Reply.bulk("ver"), Reply.integer(module.version()),
+            Reply.bulk("path"), Reply.bulk(""),
+            Reply.bulk("args"), Reply.EMPTY_ARRAY));
+  }
 
   static CommandSpec spec() {
     return CommandSpec.command("module", -2, "server", "4.0.0")

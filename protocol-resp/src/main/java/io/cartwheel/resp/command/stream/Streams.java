@@ -12,11 +12,6 @@ import java.util.List;
 public final class Streams {
   private Streams() {}
 
-  /** For OBJECT ENCODING. */
-  public static String encoding(Draft stream) {
-    return "stream";
-  }
-
   /** An element whose name tells its kind; the value of an entry is only its fields. */
   static Element piece(ElementKind kind, Element element) {
     return new Element(kind.stored(element.name()), element.value());

@@ -4,10 +4,13 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.rdb.DumpPayload;
+import io.cartwheel.resp.rdb.Part;
+import io.cartwheel.resp.rdb.ValueKind;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -68,8 +71,8 @@ class PayloadTest {
     for (String length : List.of("43e9", "807fffffff", "81ffffffffffffffff")) {
       assertEquals(error, decoded(DumpPayload.seal(HEX.parseHex("00c302" + length + "0061"), 9)));
     }
-    assertEquals(error, decoded(Payload.encode(new byte[MAX_BYTES + 1])));
-    assertEquals(MAX_BYTES, decoded(Payload.encode(new byte[MAX_BYTES])).length());
+    assertEquals(error, decoded(payloadOf(new byte[MAX_BYTES + 1])));
+    assertEquals(MAX_BYTES, decoded(payloadOf(new byte[MAX_BYTES])).length());
   }
 
   @Test
@@ -86,7 +89,7 @@ class PayloadTest {
   /** The value, or the error. */
   private static String decoded(byte[] payload) {
     try {
-      return new String(Payload.decode(payload, MAX_BYTES), ISO_8859_1);
+      return new String(Payload.decode(payload, MAX_BYTES, Sibling.NO_EXPIRY).value(), ISO_8859_1);
     } catch (ReplyException e) {
       return ((Reply.Error) e.reply()).text();
     }
@@ -98,5 +101,9 @@ class PayloadTest {
         30,
         new RestoreUpdate(true, 0, DumpPayload.seal(HEX.parseHex(COMPRESSED), 9), MAX_BYTES)
             .valueBytes());
+  }
+
+  private static byte[] payloadOf(byte[] string) {
+    return DumpPayload.encode(ValueKind.STRING, List.of(new Part.Text(string)));
   }
 }

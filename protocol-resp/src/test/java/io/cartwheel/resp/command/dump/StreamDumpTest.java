@@ -6,10 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
+import io.cartwheel.resp.command.type.DataTypes;
 import io.cartwheel.resp.fake.Console;
 import io.cartwheel.resp.fake.RealRedis;
 import io.cartwheel.resp.rdb.DumpPayload;
 import io.cartwheel.resp.rdb.RdbOutput;
+import io.cartwheel.resp.rdb.ValueKind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -115,7 +117,7 @@ class StreamDumpTest {
   void piecesAsBetweenNodes_areRefusedFromAClient() {
     Element piece = new Element(ElementKind.ENTRY.stored(new byte[1]), new byte[1]);
 
-    byte[] payload = ElementWriter.payload(ElementKind.ENTRY, List.of(piece));
+    byte[] payload = DataTypes.collection(ValueKind.STREAM).encode(List.of(piece));
 
     assertEquals(BAD_FORMAT, console.run("RESTORE", "s", "0", new String(payload, ISO_8859_1)));
   }

@@ -1,0 +1,102 @@
+package io.cartwheel.resp.command.type;
+
+import io.cartwheel.cluster.collection.Draft;
+import io.cartwheel.cluster.collection.Element;
+import io.cartwheel.cluster.collection.Ranking;
+import io.cartwheel.cluster.version.KeyType;
+import io.cartwheel.resp.command.EncodingLimits;
+import io.cartwheel.resp.command.plan.ReplyException;
+import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.rdb.DumpPayload;
+import io.cartwheel.resp.rdb.Part;
+import io.cartwheel.resp.rdb.ValueKind;
+import io.cartwheel.resp.rdb.ValueReader;
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A type whose keys consist of elements. It converts between those and the parts of the RDB format.
+ */
+public abstract non-sealed class CollectionType extends DataType {
+  /** What tells elements apart. */
+  public enum Identity {
+    /** Elements have unique names, and may be added in any order. */
+    NAME,
+    /** Elements have no names, so a digest covers their positions. */
+    POSITION,
+    /** Elements have unique IDs, and must be added in order. */
+    ID
+  }
+
+  /** The names of the commands with which a client counts, adds and lists elements. */
+  public record ClientCommands(String count, String add, String page) {}
+
+  /** The arguments and the reply of {@link ClientCommands#page}. */
+  public enum Paging {
+    /** As HSCAN, with one string for each column. */
+    CURSOR,
+    /** As LRANGE. */
+    INDEX,
+    /** As ZRANGE WITHSCORES. */
+    RANK,
+    /** As XRANGE. */
+    ENTRY_ID
+  }
+
+  /** How the console lists the elements, and what it calls one and several of them. */
+  public record ConsoleView(Paging paging, String noun, String plural, List<String> columns) {}
+
+  /** Yields null at the end. */
+  @FunctionalInterface
+  public interface ElementSource {
+    @Nullable Element next() throws IOException;
+  }
+
+  private final Identity identity;
+  private final ClientCommands clientCommands;
+  private final ConsoleView view;
+
+  CollectionType(
+      KeyType keyType,
+      ValueKind rdbKind,
+      Identity identity,
+      ClientCommands clientCommands,
+      ConsoleView view) {
+    super(keyType, rdbKind);
+    this.identity = identity;
+    this.clientCommands = clientCommands;
+    this.view = view;
+  }
+
+  public final Identity identity() {
+    return identity;
+  }
+
+  public final ClientCommands clientCommands() {
+    return clientCommands;
+  }
+
+  public final ConsoleView view() {
+    return view;
+  }
+
+  /** Decodes a value into elements for {@link #add}, in the formats of a cluster version. */
+  public abstract ElementSource decoder(ValueReader value, int clusterVersion);
+
+  /** The payload of some decoded elements. RESTORE sends a large value in such slices. */
+  public abstract byte[] encode(List<Element> elements);
+
+  /** Adds decoded elements to a key that has this type, or does not exist. */
+  public abstract void add(Draft key, List<Element> elements, EncodingLimits limits)
+      throws ReplyException;
+
+  final byte[] payloadOf(Stream<? extends Part> parts) {
+    return DumpPayload.encode(rdbKind(), parts.toList());
+  }
+
+  final Reply dumpInOrder(Ranking elements) {
+    return Reply.bulk(encode(elements.range(0, elements.size())));
+  }
+}

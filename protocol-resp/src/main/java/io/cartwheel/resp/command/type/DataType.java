@@ -1,0 +1,74 @@
+package io.cartwheel.resp.command.type;
+
+import io.cartwheel.cluster.collection.Draft;
+import io.cartwheel.cluster.format.Feature;
+import io.cartwheel.cluster.version.KeyType;
+import io.cartwheel.resp.command.Call;
+import io.cartwheel.resp.command.CommandSpec;
+import io.cartwheel.resp.command.EncodingLimits;
+import io.cartwheel.resp.command.FeatureGate;
+import io.cartwheel.resp.command.plan.ReplyException;
+import io.cartwheel.resp.command.update.Opcode;
+import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.rdb.ValueKind;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The front end's descriptor of a data type. There is one subclass for each {@link KeyType.Layout}.
+ */
+public abstract sealed class DataType permits ValueType, CollectionType {
+  /** An entry of MODULE LIST; version 8.0.0 is 80,000. */
+  public record RedisModule(String name, int version) {}
+
+  private final KeyType keyType;
+  private final ValueKind rdbKind;
+
+  DataType(KeyType keyType, ValueKind rdbKind) {
+    this.keyType = keyType;
+    this.rdbKind = rdbKind;
+  }
+
+  /** How the cluster stores and merges it. */
+  public final KeyType keyType() {
+    return keyType;
+  }
+
+  /** Selects its codec for RDB files and DUMP. */
+  public final ValueKind rdbKind() {
+    return rdbKind;
+  }
+
+  /** As TYPE answers. */
+  public final String name() {
+    return rdbKind.text();
+  }
+
+  public abstract List<CommandSpec> commands();
+
+  /** Of the updates that its commands make. A {@code CollectionCommand} needs none. */
+  public List<Opcode> opcodes() {
+    return List.of();
+  }
+
+  /** Null unless Redis has the type in a module. */
+  public @Nullable RedisModule module() {
+    return null;
+  }
+
+  /** What OBJECT ENCODING answers for an existing key of this type. */
+  public abstract String encoding(Draft key, EncodingLimits limits);
+
+  /** What DUMP answers for an existing key of this type. */
+  public abstract Reply dump(Draft key);
+
+  /**
+   * @throws ReplyException if the cluster version does not allow such keys yet
+   */
+  public final void requireActive(Call call) throws ReplyException {
+    Feature feature = keyType.feature();
+    if (feature != null) {
+      FeatureGate.require(feature, call);
+    }
+  }
+}

@@ -1,0 +1,64 @@
+package io.cartwheel.resp.command.type;
+
+import io.cartwheel.cluster.collection.Draft;
+import io.cartwheel.cluster.collection.Element;
+import io.cartwheel.cluster.collection.ElementKind;
+import io.cartwheel.cluster.version.KeyType;
+import io.cartwheel.resp.command.CommandSpec;
+import io.cartwheel.resp.command.EncodingLimits;
+import io.cartwheel.resp.command.geo.GeoCommands;
+import io.cartwheel.resp.command.sortedset.SortedSetCommands;
+import io.cartwheel.resp.command.sortedset.SortedSets;
+import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.rdb.Part;
+import io.cartwheel.resp.rdb.ValueKind;
+import io.cartwheel.resp.rdb.ValueReader;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Sorted sets, which include geospatial indexes. */
+final class SortedSetType extends CollectionType {
+
+  SortedSetType() {
+    super(
+        KeyType.SORTED_SET,
+        ValueKind.ZSET,
+        Identity.NAME,
+        new ClientCommands("ZCARD", "ZADD", "ZRANGE"),
+        new ConsoleView(Paging.RANK, "member", "members", List.of("Member", "Score")));
+  }
+
+  @Override
+  public List<CommandSpec> commands() {
+    return Stream.of(SortedSetCommands.specs(), GeoCommands.specs()).flatMap(List::stream).toList();
+  }
+
+  @Override
+  public String encoding(Draft key, EncodingLimits limits) {
+    return SortedSets.encoding(key);
+  }
+
+  @Override
+  public Reply dump(Draft key) {
+    return dumpInOrder(key.elements(ElementKind.SCORE).byValue());
+  }
+
+  @Override
+  public ElementSource decoder(ValueReader value, int clusterVersion) {
+    return () ->
+        value.next() instanceof Part.Scored one
+            ? SortedSets.member(one.member(), one.score())
+            : null;
+  }
+
+  @Override
+  public byte[] encode(List<Element> elements) {
+    return payloadOf(
+        elements.stream().map(one -> new Part.Scored(one.name(), SortedSets.score(one))));
+  }
+
+  @Override
+  public void add(Draft key, List<Element> elements, EncodingLimits limits) {
+    SortedSets.add(key, elements, limits);
+  }
+}
