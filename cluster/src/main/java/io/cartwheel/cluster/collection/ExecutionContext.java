@@ -1,6 +1,6 @@
 package io.cartwheel.cluster.collection;
 
-import io.cartwheel.cluster.format.Feature;
+import io.cartwheel.cluster.version.Derivation;
 import io.cartwheel.cluster.version.DotAllocator;
 import io.cartwheel.cluster.version.HeldExpiry;
 import io.cartwheel.cluster.version.HybridClock;
@@ -64,7 +64,7 @@ public final class ExecutionContext {
     }
 
     boolean recordsSources() {
-      return isLinked() && Feature.DERIVATION_SOURCE.isActiveAt(sharedVersion);
+      return isLinked() && Derivation.hasSourceAt(sharedVersion);
     }
 
     /** Tells it from the key's other coordinators, at all sites. */

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.version;
 
+import io.cartwheel.cluster.format.Feature;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +22,11 @@ public record Derivation(
   /** One without a source. */
   public Derivation(long bornTime, long valueTime, long expiryTime) {
     this(bornTime, valueTime, expiryTime, null);
+  }
+
+  /** Whether writers record a source while all sites have activated this cluster version. */
+  public static boolean hasSourceAt(int sharedVersion) {
+    return Feature.DERIVATION_SOURCE.isActiveAt(sharedVersion);
   }
 
   int sizeBytes() {

@@ -1,6 +1,5 @@
 package io.cartwheel.cluster.version;
 
-import io.cartwheel.cluster.format.Feature;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +17,7 @@ public final class Derivations {
       Sibling fresh, @Nullable Sibling shown, VersionVector seen, int sharedVersion) {
     Derivation times = timesOf(fresh, shown, seen);
     Tally tally = fresh.tally();
-    return tally != null && Feature.DERIVATION_SOURCE.isActiveAt(sharedVersion)
+    return tally != null && Derivation.hasSourceAt(sharedVersion)
         ? CounterResets.withSource(times, tally)
         : times;
   }
