@@ -67,10 +67,15 @@ spec:
                 fieldRef: {fieldPath: metadata.namespace}
             - name: PODS_DOMAIN
               value: cartwheel-nodes.$(POD_NAMESPACE).svc.cluster.local
-            # Without a CPU limit, the node would otherwise run an event loop for each core of the machine.
-            - name: CARTWHEEL_NODE_LOOPS
+            # Without a CPU limit, the event loops, the compactions and the garbage collector would otherwise get their
+            # threads by the cores of the machine.
+            - name: POD_CORES
               valueFrom:
                 resourceFieldRef: {resource: requests.cpu}
+            - name: CARTWHEEL_NODE_LOOPS
+              value: $(POD_CORES)
+            - name: CARTWHEEL_JAVA_OPTS
+              value: -XX:ActiveProcessorCount=$(POD_CORES)
             - name: CARTWHEEL_RESP_ANNOUNCE
               value: $(CARTWHEEL_NODE_NAME).$(PODS_DOMAIN):6379
             - name: CARTWHEEL_PEER_ANNOUNCE
@@ -99,11 +104,14 @@ spec:
             httpGet: {path: /health/live, port: http}
             periodSeconds: 5
             failureThreshold: 360
+            terminationGracePeriodSeconds: 90
           livenessProbe:
             httpGet: {path: /health/live, port: http}
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
+            # Without its own grace period, a failed probe would wait for the pod's.
+            terminationGracePeriodSeconds: 90
           readinessProbe:
             httpGet: {path: /health/ready, port: http}
             periodSeconds: 5

@@ -4,6 +4,7 @@ import com.google.gson.Gson;
 import com.google.gson.JsonElement;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,9 +15,13 @@ import org.yaml.snakeyaml.Yaml;
 record Manifest(JsonElement tree) {
   /** The documents of a file in the distribution. */
   static List<Manifest> read(String file) throws IOException {
+    return read(Distribution.unpacked().resolve(file));
+  }
+
+  static List<Manifest> read(Path file) throws IOException {
     List<Manifest> documents = new ArrayList<>();
     new Yaml()
-        .loadAll(Files.readString(Distribution.unpacked().resolve(file)))
+        .loadAll(Files.readString(file))
         .forEach(document -> documents.add(new Manifest(new Gson().toJsonTree(document))));
     return documents;
   }

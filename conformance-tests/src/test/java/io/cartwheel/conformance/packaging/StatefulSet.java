@@ -2,6 +2,7 @@ package io.cartwheel.conformance.packaging;
 
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.cartwheel.conformance.kit.LocalCluster;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -28,7 +29,8 @@ final class StatefulSet {
           "CARTWHEEL_PORT_6379_TCP", "tcp://10.96.0.7:6379",
           "CARTWHEEL_PORT_6379_TCP_ADDR", "10.96.0.7");
 
-  final Manifest manifest = Manifest.read("deploy/kubernetes/statefulset.yaml").get(0);
+  final Manifest manifest =
+      Manifest.read(LocalCluster.CHECKOUT.resolve("deploy/kubernetes/statefulset.yaml")).get(0);
   final Manifest container = manifest.list("spec.template.spec.containers").get(0);
 
   StatefulSet() throws IOException {}
