@@ -82,30 +82,54 @@ record TableFile(Path path, Table table, int family, int level, long sizeBytes, 
     if (damageIn(path) == null) {
       return Health.SOUND;
     }
-    return read(path, lazyFormat(), false) == null ? Health.BAD_BLOCKS : Health.UNREADABLE;
+    return read(path, lazyFormat(), Reading.OPENING) == null
+        ? Health.BAD_BLOCKS
+        : Health.UNREADABLE;
   }
 
   /**
-   * Reads a whole file, past the database's cache.
+   * Reads a whole file from the disk: past the database's cache, and past the page cache unless the
+   * file system has no direct I/O.
    *
    * @return null if it is sound; otherwise an error for which {@link #isDamage} holds
    * @throws RocksDBException if the reading fails for another reason
    */
   static @Nullable RocksDBException damageIn(Path file) throws RocksDBException {
+    try {
+      return verify(file, Reading.ALL_FROM_DISK);
+    } catch (RocksDBException perhapsNoDirectIo) {
+      return verify(file, Reading.ALL);
+    }
+  }
+
+  private static @Nullable RocksDBException verify(Path file, Reading reading)
+      throws RocksDBException {
     // Only an opening with a cache and a filter reads all partitions of the filter.
     try (Cache cache = new LRUCache(CHECK_CACHE_BYTES);
         Filter filter = new BloomFilter()) {
       return read(
-          file, new BlockBasedTableConfig().setBlockCache(cache).setFilterPolicy(filter), true);
+          file, new BlockBasedTableConfig().setBlockCache(cache).setFilterPolicy(filter), reading);
     }
   }
 
+  private enum Reading {
+    /** Reads only what an opening needs. */
+    OPENING,
+    /** Reads all blocks, perhaps from the page cache. */
+    ALL,
+    /** Reads all blocks with direct I/O. */
+    ALL_FROM_DISK
+  }
+
   private static @Nullable RocksDBException read(
-      Path file, BlockBasedTableConfig format, boolean readsAll) throws RocksDBException {
-    try (Options options = new Options().setTableFormatConfig(format);
+      Path file, BlockBasedTableConfig format, Reading reading) throws RocksDBException {
+    try (Options options =
+            new Options()
+                .setTableFormatConfig(format)
+                .setUseDirectReads(reading == Reading.ALL_FROM_DISK);
         SstFileReader reader = new SstFileReader(options)) {
       reader.open(file.toString());
-      if (readsAll) {
+      if (reading != Reading.OPENING) {
         reader.verifyChecksum();
       }
       return null;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.cartwheel.storage.BackingStore;
 import io.cartwheel.storage.Durability;
@@ -20,9 +21,12 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -31,6 +35,7 @@ import org.rocksdb.Status;
 
 class FileChecksTest {
   private static final Table ROWS = new Table("rows");
+  private static final Path THREAD_IO = Path.of("/proc/thread-self/io");
 
   @TempDir Path directory;
 
@@ -87,6 +92,30 @@ class FileChecksTest {
         }
       }
     }
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void check_readsTheDisk_alsoIfThePageCacheHasTheFile() throws IOException {
+    assumeTrue(
+        Files.exists(THREAD_IO) && Files.getFileStore(directory).type().matches("ext4|xfs|btrfs"));
+    byte[] value = new byte[1 << 20];
+    new SplittableRandom(1).nextBytes(value);
+    try (BackingStore store =
+        new RocksDbProvider().openBehindLog(directory, List.of(ROWS), Map.of())) {
+      store.load(ROWS, List.of(new WriteBatch.Operation(ROWS, new byte[] {1}, value)));
+      assertTrue(Files.readAllBytes(tableFile()).length > value.length);
+      long before = bytesReadFromDisk();
+
+      store.fileChecks(ROWS, null, null).forEach(Runnable::run);
+
+      assertTrue(bytesReadFromDisk() - before >= value.length);
+    }
+  }
+
+  private static long bytesReadFromDisk() throws IOException {
+    return Long.parseLong(
+        Files.readString(THREAD_IO).replaceFirst("(?s).*read_bytes: (\\d+).*", "$1"));
   }
 
   @ParameterizedTest
