@@ -2,7 +2,6 @@ package io.cartwheel.storage.rocksdb;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
@@ -55,12 +54,12 @@ final class Manifest {
     }
   }
 
-  /** The length of the whole edits that precede the first bad record. */
+  /** The length of the whole edits that precede the first bad record or sector. */
   static long validBytes(Path manifest) throws IOException {
     long end = 0;
-    try (InputStream in = Files.newInputStream(manifest)) {
+    try (SectorReader in = new SectorReader(manifest)) {
       for (long start = 0; ; start += BLOCK_BYTES) {
-        byte[] block = in.readNBytes(BLOCK_BYTES);
+        byte[] block = in.read(start, BLOCK_BYTES / SectorReader.SECTOR_BYTES);
         ByteBuffer headers = ByteBuffer.wrap(block).order(ByteOrder.LITTLE_ENDIAN);
         for (int at = 0; at + HEADER_BYTES <= BLOCK_BYTES; ) {
           int body = at + HEADER_BYTES;

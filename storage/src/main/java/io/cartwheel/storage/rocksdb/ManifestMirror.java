@@ -8,6 +8,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import io.cartwheel.storage.SalvageFiles;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -96,7 +97,9 @@ final class ManifestMirror {
     long mirrorBytes = Manifest.validBytes(mirrorOf(manifest));
     if (mirrorBytes == 0) {
       return null;
-    } else if (!Files.exists(manifest) || Manifest.validBytes(manifest) < mirrorBytes) {
+    } else if (!Files.exists(manifest)
+        || Manifest.validBytes(manifest) < mirrorBytes
+        || SectorReader.hasBadSector(manifest)) {
       return manifest;
     }
     return manifest.equals(current()) ? null : data.resolve(CURRENT);
@@ -110,11 +113,15 @@ final class ManifestMirror {
       throw new IOException(data.resolve(CURRENT) + " names no manifest");
     }
     Path copy = target.resolve(manifest.getFileName());
-    if (Files.exists(manifest)) {
+    if (damaged == null) {
       copy(manifest, copy, 0);
-    }
-    if (damaged != null) {
-      // The manifest may have further edits, which the mirror has missed.
+    } else {
+      // Beyond the mirror's valid edits, the manifest may have further ones, and either file may
+      // have a sector that is bad in the other.
+      copyReadableSectors(mirrorOf(manifest), copy);
+      if (Files.exists(manifest)) {
+        copyReadableSectors(manifest, copy);
+      }
       transfer(mirrorOf(manifest), copy, 0, Manifest.validBytes(mirrorOf(manifest)));
       Manifest.dropInvalidEnd(copy);
     }
@@ -136,7 +143,10 @@ final class ManifestMirror {
   /** Null unless {@code CURRENT} names a manifest that exists. */
   private @Nullable Path current() throws IOException {
     Path file = data.resolve(CURRENT);
-    String text = Files.exists(file) ? Files.readString(file, ISO_8859_1) : "";
+    String text =
+        Files.exists(file) && !SectorReader.hasBadSector(file)
+            ? Files.readString(file, ISO_8859_1)
+            : "";
     boolean isValid = text.matches(MANIFEST + "\n") && Files.exists(data.resolve(text.strip()));
     return isValid ? data.resolve(text.strip()) : null;
   }
@@ -173,6 +183,16 @@ final class ManifestMirror {
     SalvageFiles.sync(from);
     transfer(from, to, offset, end);
     return end;
+  }
+
+  private static void copyReadableSectors(Path from, Path to) throws IOException {
+    try (SectorReader source = new SectorReader(from);
+        RandomAccessFile target = new RandomAccessFile(to.toFile(), "rw")) {
+      for (long at = 0, end = Files.size(from); at < end; at += SectorReader.SECTOR_BYTES) {
+        target.seek(at);
+        target.write(source.read(at, 1));
+      }
+    }
   }
 
   private static void transfer(Path from, Path to, long offset, long end) throws IOException {

@@ -224,7 +224,7 @@ final class OpenDatabase implements AutoCloseable {
     Path damaged = mirror.findDamage();
     if (damaged != null) {
       throw new StorageException(
-          "%s is damaged: %s is missing, incomplete or corrupt; a salvage restores it from its mirror"
+          "%s is damaged: %s is missing, unreadable or corrupt; a salvage restores it from its mirror"
               .formatted(directory.path(), damaged));
     }
   }

@@ -40,6 +40,8 @@ class DamagedManifestTest {
     TRUNCATED,
     ZEROED_END,
     FLIPPED_BIT,
+    UNREADABLE,
+    UNREADABLE_CURRENT,
     MISSING,
     MISSING_CURRENT
   }
@@ -104,6 +106,18 @@ class DamagedManifestTest {
   }
 
   @Test
+  void unreadableMirror_isReplacedAtTheNextOpening() throws IOException {
+    try (BackingStore store = open()) {
+      fill(store);
+    }
+    makeUnreadable(mirror());
+
+    assertLatestRows();
+
+    assertTrue(Manifest.validBytes(mirror()) > 0);
+  }
+
+  @Test
   void damagedMirror_doesNoHarm() throws IOException {
     try (BackingStore store = open()) {
       fill(store);
@@ -144,6 +158,8 @@ class DamagedManifestTest {
         bytes[bytes.length / 2] ^= 1;
         Files.write(manifest(), bytes);
       }
+      case UNREADABLE -> makeUnreadable(manifest());
+      case UNREADABLE_CURRENT -> makeUnreadable(directory.resolve("data/CURRENT"));
       case MISSING -> Files.delete(manifest());
       case MISSING_CURRENT -> Files.delete(directory.resolve("data/CURRENT"));
     }
@@ -190,5 +206,11 @@ class DamagedManifestTest {
     try (Stream<Path> files = Files.list(directory.resolve("data"))) {
       return files.filter(file -> file.getFileName().toString().matches(pattern)).sorted().toList();
     }
+  }
+
+  /** Like a file on bad sectors, a directory can be opened, but every read of it fails. */
+  private static void makeUnreadable(Path file) throws IOException {
+    Files.delete(file);
+    Files.createDirectory(file);
   }
 }
