@@ -8,6 +8,7 @@ import io.cartwheel.cluster.node.Node;
 import io.cartwheel.cluster.node.SalvageCheck;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.replica.salvage.LostRows;
+import io.cartwheel.cluster.replica.salvage.OlderRows;
 import io.cartwheel.cluster.replica.salvage.SalvageNote;
 import io.cartwheel.cluster.replica.salvage.SalvageRecovery;
 import io.cartwheel.server.cli.Salvager;
@@ -133,9 +134,19 @@ final class NodeSalvage {
       }
       // Fails at a damaged write log, which a dry run would not read otherwise.
       loggedMeta();
-      boolean hasAccepted = !isDryRun && recoverAndAccept();
-      List<Path> kept = isDryRun ? List.of() : keepOldFiles();
-      return new Salvager.Result(found, settings.number("cluster.partitions"), hasAccepted, kept);
+      int partitions = settings.number("cluster.partitions");
+      if (isDryRun) {
+        return new Salvager.Result(found, partitions, false, 0, oldFiles());
+      }
+      try (StorageEngine engine =
+          settings
+              .engines()
+              .open(plugins, data, Node.TABLES, settings.keyspaces(), filesEach, old -> {})) {
+        SalvageRecovery.run(engine);
+        long recovered = mode == Salvage.Mode.KEEP_OLDER ? recoverOlderRows(engine, found) : 0;
+        return new Salvager.Result(
+            found, partitions, acceptLoss(engine), recovered, keepOldFiles());
+      }
     } catch (StorageException | IOException e) {
       throw new UserError(UserError.OTHER, String.valueOf(e.getMessage()));
     }
@@ -154,29 +165,72 @@ final class NodeSalvage {
     }
   }
 
-  /** Returns whether the node had stopped for want of a good copy. */
-  private boolean recoverAndAccept() {
-    try (StorageEngine engine =
-        settings
-            .engines()
-            .open(plugins, data, Node.TABLES, settings.keyspaces(), filesEach, old -> {})) {
-      SalvageRecovery.run(engine);
-      LostRows lost = LostRows.read(NodeStore.peek(engine));
-      if (lost != null && !lost.accepted().tryWrite(NodeStore.peek(engine))) {
-        throw new StorageException(data + " has no free space");
+  /**
+   * Merges back what the node's own salvages have removed, and returns the number of rows.
+   *
+   * @param found by this run, for each engine
+   */
+  private long recoverOlderRows(StorageEngine into, List<Damage> found) throws IOException {
+    long rows = 0;
+    for (int i = 0; i < found.size(); i++) {
+      EngineChoice.Part engine = engines().get(i);
+      List<Path> replaced = SalvageFiles.replaced(engine.directory());
+      int byThisRun = found.get(i).files().isEmpty() ? 0 : 1;
+      for (Path files : replaced.subList(0, replaced.size() - byThisRun)) {
+        try {
+          rows += mergeFrom(engine, SalvageFiles.stageReplaced(engine.directory(), files), into);
+        } catch (StorageException e) {
+          throw new StorageException(
+              "cannot recover rows from %s: %s. To do without them, move that directory away"
+                  .formatted(files, e.getMessage()),
+              e);
+        } finally {
+          SalvageFiles.discardStage(engine.directory());
+        }
       }
-      return lost != null && lost.hasNoGoodCopy();
     }
+    return rows;
+  }
+
+  private static long mergeFrom(EngineChoice.Part engine, Path old, StorageEngine into) {
+    long noteId = new SecureRandom().nextLong();
+    try (Salvage salvage =
+        engine
+            .provider()
+            .salvage(old, engine.tables(), engine.settings(), Salvage.Mode.KEEP_OLDER)) {
+      if (!salvage.damage().files().isEmpty()) {
+        return OlderRows.merge(into, salvage.copy(), salvage.damage(), noteId);
+      }
+    }
+    // The disk has recovered, or the operator has put a missing file back.
+    try (BackingStore sound =
+        engine.provider().openBehindLog(old, engine.tables(), engine.settings())) {
+      return OlderRows.merge(into, sound, Damage.NONE, noteId);
+    }
+  }
+
+  /** Returns whether the node had stopped for want of a good copy. */
+  private boolean acceptLoss(StorageEngine engine) {
+    LostRows lost = LostRows.read(NodeStore.peek(engine));
+    if (lost != null && !lost.accepted().tryWrite(NodeStore.peek(engine))) {
+      throw new StorageException(data + " has no free space");
+    }
+    return lost != null && lost.hasNoGoodCopy();
+  }
+
+  private List<Path> oldFiles() {
+    return engines().stream()
+        .map(engine -> SalvageFiles.setAside(engine.directory()))
+        .filter(Files::exists)
+        .toList();
   }
 
   /** Under a name that the node does not delete. */
   private List<Path> keepOldFiles() throws IOException {
     List<Path> kept = new ArrayList<>();
-    for (EngineChoice.Part engine : engines()) {
-      Path old = SalvageFiles.setAside(engine.directory());
-      if (Files.exists(old)) {
-        kept.add(Files.move(old, data.resolve("before-salvage-" + System.currentTimeMillis())));
-      }
+    long millis = System.currentTimeMillis();
+    for (Path old : oldFiles()) {
+      kept.add(Files.move(old, data.resolve("before-salvage-" + (millis + kept.size()))));
     }
     return kept;
   }

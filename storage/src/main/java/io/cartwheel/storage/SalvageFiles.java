@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
+import java.util.List;
 import java.util.stream.Stream;
 
 /**
@@ -21,6 +22,7 @@ import java.util.stream.Stream;
  */
 public final class SalvageFiles {
   private static final String DATA = "data";
+  private static final String FORMAT = "FORMAT";
   private static final String STAGE = "salvage";
   private static final String COMMITTED = "data.salvaged";
   private static final String SET_ASIDE = "damaged";
@@ -80,6 +82,31 @@ public final class SalvageFiles {
   /** Where the files are that salvages have replaced; absent if there are none. */
   public static Path setAside(Path directory) {
     return directory.resolve(SET_ASIDE);
+  }
+
+  /** What each salvage has set aside, the earliest first. */
+  public static List<Path> replaced(Path directory) throws IOException {
+    if (Files.notExists(setAside(directory))) {
+      return List.of();
+    }
+    try (Stream<Path> all = Files.list(setAside(directory))) {
+      return all.map(path -> String.valueOf(path.getFileName()))
+          .filter(name -> name.matches("\\d{1,9}"))
+          .sorted(Comparator.comparing(Integer::valueOf))
+          .map(setAside(directory)::resolve)
+          .toList();
+    }
+  }
+
+  /**
+   * Makes a data directory around {@link #replaced} files, so that an engine can read them again.
+   * {@link #discardStage} removes it, but not those files. The caller has locked the directory.
+   */
+  public static Path stageReplaced(Path directory, Path replaced) throws IOException {
+    Path stage = Files.createDirectory(stage(directory, 0));
+    Files.copy(directory.resolve(FORMAT), stage.resolve(FORMAT));
+    Files.createSymbolicLink(stage.resolve(DATA), replaced.toAbsolutePath());
+    return stage;
   }
 
   /** Deletes a directory with all that is in it, if it exists. */

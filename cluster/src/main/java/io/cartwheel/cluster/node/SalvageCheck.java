@@ -48,7 +48,8 @@ public final class SalvageCheck {
   static String withoutGoodCopy(LostRows lost, String obstacle) {
     return ("the rows of %s cannot be replaced: %s. The files from before the salvage are kept in"
             + " damaged/. Check the disks. Then run cartwheel salvage with this node's settings to"
-            + " go on without those rows, and restore the missing keys from a backup with --merge")
+            + " go on without those rows, or with --keep-older to recover their older versions, and"
+            + " restore the missing keys from a backup with --merge")
         .formatted(String.join(", ", lost.files()), obstacle);
   }
 }

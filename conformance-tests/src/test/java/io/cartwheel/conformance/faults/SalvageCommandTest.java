@@ -89,6 +89,37 @@ class SalvageCommandTest {
   }
 
   @Test
+  void keepOlder_recoversTheRowsThatAllNodesHaveRemovedByThemselves() throws Exception {
+    try (TestCluster cluster = TestCluster.start(2, "cartwheel.cluster.partitions=16")) {
+      FaultyCluster.awaitWhole(cluster);
+      fill(cluster.node(0), "key:");
+      cluster.nodes().forEach(node -> assertEquals("+OK", node.ask("SAVE")));
+      fill(cluster.node(0), "LATEST:");
+      cluster.nodes().forEach(TestNode::stop);
+      for (TestNode node : cluster.nodes()) {
+        List<Path> files = FileDamage.tableFilesWith("LATEST:", node.dataDirectory());
+        files.retainAll(FileDamage.filesOfRows(node.dataDirectory()));
+        FileDamage.TRUNCATED.inflictOn(files.get(0), random);
+        node.start();
+      }
+      Await.until(
+          "a node finds no good copy",
+          TIMEOUT_MILLIS,
+          () -> cluster.nodes().stream().anyMatch(TestNode::hasEndedByItself));
+      cluster.nodes().forEach(TestNode::stop);
+
+      for (TestNode node : cluster.nodes()) {
+        assertTrue(salvage(node, "--dry-run").text().contains("--keep-older would recover"));
+        assertTrue(salvage(node, "--keep-older").ok().text().contains("Recovered"));
+        node.start();
+      }
+
+      FaultyCluster.awaitWhole(cluster);
+      assertEquals(KEYS, keysAt(cluster.node(0)));
+    }
+  }
+
+  @Test
   void oldSnapshot_rejoinsByItself_butAMovedDirectoryIsTheOriginal() throws Exception {
     try (TestCluster cluster = TestCluster.start(3)) {
       FaultyCluster.awaitWhole(cluster);
@@ -119,18 +150,22 @@ class SalvageCommandTest {
 
   private TestNode fillAndStop(TestCluster cluster) throws IOException {
     TestNode node = cluster.node(0);
+    fill(node, "key:");
+    node.stop();
+    return node;
+  }
+
+  private void fill(TestNode node, String prefix) throws IOException {
     try (RawClient client = node.connect(TIMEOUT_MILLIS)) {
       for (int i = 0; i < KEYS; i++) {
         byte[] value = new byte[200];
         random.nextBytes(value);
-        client.send("SET", "key:" + i, HexFormat.of().formatHex(value));
+        client.send("SET", prefix + i, HexFormat.of().formatHex(value));
       }
       for (int i = 0; i < KEYS; i++) {
         assertEquals("+OK\r\n", client.read());
       }
     }
-    node.stop();
-    return node;
   }
 
   /** Reads all rows, unless the node ends before. */
@@ -150,7 +185,7 @@ class SalvageCommandTest {
 
   private static int keysAt(TestNode node) throws IOException {
     try (RawClient client = node.connect(TIMEOUT_MILLIS)) {
-      return RawClient.elements(client.call("KEYS", "*")).size();
+      return RawClient.elements(client.call("KEYS", "key:*")).size();
     }
   }
 

@@ -8,6 +8,7 @@ import io.cartwheel.server.support.UserError;
 import io.cartwheel.storage.Damage;
 import io.cartwheel.storage.Salvage;
 import io.cartwheel.storage.Table;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -43,8 +44,8 @@ final class SalvageCommand implements Callable<Integer> {
   @Option(
       names = "--keep-older",
       description =
-          "In an unreadable range, keep the versions that other files have. Overwritten and deleted"
-              + " values can return.")
+          "In an unreadable range, keep the versions that other files have, also after the node's"
+              + " own salvage. Overwritten and deleted values can return.")
   private boolean keepsOlder;
 
   private final Salvager salvager;
@@ -59,16 +60,24 @@ final class SalvageCommand implements Callable<Integer> {
     Salvager.Result result = salvager.salvage(configFile, overrides, mode, isDryRun);
     boolean isDamaged = result.found().stream().anyMatch(damage -> !damage.files().isEmpty());
     result.found().forEach(damage -> report(damage, result.partitions()));
-    if (result.hasAcceptedEarlierLoss()) {
+    if (result.recoveredRows() > 0) {
+      System.out.println(
+          "Recovered "
+              + result.recoveredRows()
+              + " rows, perhaps outdated, that the node's own salvage had removed.");
+    } else if (result.hasAcceptedEarlierLoss()) {
       System.out.println("The node will start without the rows that an earlier salvage has lost.");
     } else if (!isDamaged) {
       System.out.println("No damage found.");
     } else {
       System.out.println(isDryRun ? "Nothing was changed." : "Salvaged; the node can be started.");
     }
-    result
-        .oldFiles()
-        .forEach(path -> System.out.println("The old files stay in " + path + " until deleted."));
+    for (Path path : result.oldFiles()) {
+      System.out.println(
+          isDryRun
+              ? "The node has salvaged itself; --keep-older would recover rows from " + path + "."
+              : "The old files stay in " + path + " until deleted.");
+    }
     return isDamaged && isDryRun ? UserError.OTHER : 0;
   }
 

@@ -12,11 +12,16 @@ public interface Salvager {
    * @param found for each of the node's engines
    * @param partitions of its ring
    * @param hasAcceptedEarlierLoss whether the node had refused to start after an earlier salvage
+   * @param recoveredRows that an earlier salvage had removed
    * @param oldFiles where the replaced files are kept
    */
   record Result(
-      List<Damage> found, int partitions, boolean hasAcceptedEarlierLoss, List<Path> oldFiles) {
-    public static final Result NOTHING = new Result(List.of(), 0, false, List.of());
+      List<Damage> found,
+      int partitions,
+      boolean hasAcceptedEarlierLoss,
+      long recoveredRows,
+      List<Path> oldFiles) {
+    public static final Result NOTHING = new Result(List.of(), 0, false, 0, List.of());
   }
 
   /** The first two parameters are those of {@link NodeStarter#start}. */

@@ -7,14 +7,19 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.cluster.kit.DiskImage;
 import io.cartwheel.cluster.kit.Salvages;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
+import io.cartwheel.cluster.replica.salvage.OlderRows;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.StorageKey;
+import io.cartwheel.storage.Damage;
 import io.cartwheel.storage.KeyRange;
+import io.cartwheel.storage.StorageEngine;
+import io.cartwheel.storage.StorageEngines;
 import io.cartwheel.storage.Table;
 import io.cartwheel.storage.WriteBatch;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -82,6 +87,49 @@ class SalvagedCollectionsTest {
     assertEquals(0, keysOf(NodeStore.ROWS).size() + keysOf(NodeStore.PAGES).size());
   }
 
+  @Test
+  void olderRows_returnBesideTheWritesSinceTheSalvage(@TempDir Path oldFiles) {
+    ask("SET", "string", "old");
+    ask("HSET", "untouched", "field", "old");
+    ask("HSET", "packed", "field", "old");
+    try (StorageEngine older =
+        StorageEngines.open("memory", oldFiles, NodeStore.TABLES, Map.of())) {
+      older.load(NodeStore.ROWS, entriesOf(NodeStore.ROWS));
+      salvage(NodeStore.ROWS, KeyRange.ALL);
+      ask("HSET", "packed", "later", "new");
+      ask("ZADD", "z", -1, "new");
+
+      assertTrue(mergeFrom(older) > MEMBERS - 10);
+
+      assertEquals(List.of("old"), ask("GET", "string"));
+      assertEquals(List.of("field", "old"), ask("HGETALL", "untouched"));
+      assertEquals(List.of("old", "new"), ask("HMGET", "packed", "field", "later"));
+      assertEquals(List.of("new", "10"), ask("ZRANGE", "z", 0, 1));
+      assertEquals(List.of("" + (MEMBERS - 9)), ask("ZCARD", "z"));
+      assertEquals(List.of("4"), ask("DBSIZE"));
+      assertEquals(1, NodeStore.peek(node.disk()).salvages());
+
+      ask("SET", "string", "new");
+      ask("HSET", "packed", "field", "new");
+      mergeFrom(older);
+
+      assertEquals(List.of("new"), ask("GET", "string"));
+      assertEquals(List.of("new", "new"), ask("HMGET", "packed", "field", "later"));
+      assertEquals(List.of("1"), ask("HLEN", "untouched"));
+    }
+  }
+
+  private long mergeFrom(StorageEngine older) {
+    node.kill();
+    List<Damage.Loss> all = List.of(new Damage.Loss(NodeStore.ROWS, KeyRange.ALL));
+    long rows =
+        OlderRows.merge(node.disk(), older, new Damage(List.of(Salvages.FILE), all, false), 1);
+    Salvages.recoverAndAccept(node.disk());
+    node.start();
+    simulation.awaitConvergence();
+    return rows;
+  }
+
   /** As an operator does it, so that the node starts although it has no peer. */
   private void salvage(Table table, KeyRange range) {
     node.kill();
@@ -92,9 +140,12 @@ class SalvagedCollectionsTest {
   }
 
   private List<byte[]> keysOf(Table table) {
+    return entriesOf(table).stream().map(WriteBatch.Operation::key).toList();
+  }
+
+  private List<WriteBatch.Operation> entriesOf(Table table) {
     return DiskImage.of(node.disk()).entries().stream()
         .filter(entry -> entry.table().equals(table))
-        .map(WriteBatch.Operation::key)
         .toList();
   }
 

@@ -107,7 +107,10 @@ public final class SalvageRecovery {
       // Locks and fences may be missing, so none of the directory's promises can be relied on.
       store.renewId(last, note.id());
     }
-    store.countSalvage(last);
+    // A note without files only completes an earlier salvage.
+    if (!damage.files().isEmpty()) {
+      store.countSalvage(last);
+    }
     last.delete(NodeStore.META, note.key());
     writer.sync();
   }
@@ -141,11 +144,16 @@ public final class SalvageRecovery {
                 ofPages.stream().map(Orphans::keysMarkedIn).filter(range -> !range.isEmpty()),
                 damage.mayLackMore() ? Stream.of(RowRange.ALL) : Stream.<RowRange>empty())
             .flatMap(ranges -> ranges);
-    return rowRanges(
-        KeyRange.union(
-            all.map(RowRange::ofWholeKeys)
-                .map(range -> new KeyRange(range.from().bytes(), range.to().bytes()))
-                .toList()));
+    return rowRanges(wholeKeys(all));
+  }
+
+  /** The ranges with all rows of the keys that they touch, disjoint and in order. */
+  static List<KeyRange> wholeKeys(Stream<RowRange> ranges) {
+    return KeyRange.union(
+        ranges
+            .map(RowRange::ofWholeKeys)
+            .map(range -> new KeyRange(range.from().bytes(), range.to().bytes()))
+            .toList());
   }
 
   private void rebuildIndexes(RowRange range) {
