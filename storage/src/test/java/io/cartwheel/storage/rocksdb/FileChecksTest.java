@@ -98,7 +98,8 @@ class FileChecksTest {
   @EnabledOnOs(OS.LINUX)
   void check_readsTheDisk_alsoIfThePageCacheHasTheFile() throws IOException {
     assumeTrue(
-        Files.exists(THREAD_IO) && Files.getFileStore(directory).type().matches("ext4|xfs|btrfs"));
+        Files.exists(THREAD_IO) && Files.getFileStore(directory).type().matches("ext4|xfs|btrfs"),
+        "no disk whose reads are counted");
     byte[] value = new byte[1 << 20];
     new SplittableRandom(1).nextBytes(value);
     try (BackingStore store =
