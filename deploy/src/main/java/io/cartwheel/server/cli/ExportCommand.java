@@ -2,18 +2,16 @@ package io.cartwheel.server.cli;
 
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.ServerUrl;
+import io.cartwheel.server.migration.export.RedisExport;
 import io.cartwheel.server.migration.live.CopyLoops;
-import io.cartwheel.server.migration.live.ExportSink;
 import io.cartwheel.server.migration.live.LiveCopy;
 import io.cartwheel.server.migration.live.RedisProbe;
 import io.cartwheel.server.migration.live.Shard;
 import io.cartwheel.server.migration.report.FailureText;
 import io.cartwheel.server.migration.report.Report;
 import io.cartwheel.server.migration.report.Status;
-import io.cartwheel.server.migration.sink.KeySink;
 import io.cartwheel.server.migration.sink.RdbFileSink;
 import io.cartwheel.server.migration.sink.Selection;
-import io.cartwheel.server.migration.sink.ServerSink;
 import io.cartwheel.server.support.UserError;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -43,7 +41,7 @@ final class ExportCommand implements Callable<Integer> {
       paramLabel = "TARGET",
       arity = "0..1",
       description =
-          "The RDB file to write, or redis://[user:password@]host:port (rediss:// for TLS).")
+          "The RDB file to write, or redis://[user:password@]host:port (rediss:// for TLS). For a Redis Cluster, name any node.")
   private String target = "";
 
   @Mixin private NodeOptions node = new NodeOptions();
@@ -61,8 +59,11 @@ final class ExportCommand implements Callable<Integer> {
           "Export the newest value of a key with siblings, instead of leaving the key out.")
   private boolean takesNewest;
 
-  @Option(names = "--force", description = "Overwrite a file that exists.")
-  private boolean overwrites;
+  @Option(
+      names = "--force",
+      description =
+          "Overwrite a file that exists, or let the first scan of --delete-extra trust an empty cluster.")
+  private boolean isForced;
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -86,7 +87,7 @@ final class ExportCommand implements Callable<Integer> {
         spec, "the export to a file", "--match", "--db", "--rate", "--newest", "--force");
     if (Files.exists(path) && !Files.isRegularFile(path)) {
       throw new IOException(path + " is not a regular file");
-    } else if (Files.exists(path) && !overwrites) {
+    } else if (Files.exists(path) && !isForced) {
       throw new IOException(path + " exists; --force overwrites it");
     }
     Path directory = Objects.requireNonNull(path.toAbsolutePath().getParent());
@@ -112,7 +113,12 @@ final class ExportCommand implements Callable<Integer> {
         "--newest",
         "--on-conflict",
         "--delete-extra",
-        "--follow");
+        "--follow",
+        "--force");
+    if (isForced && !options.deletesExtra()) {
+      throw UserError.usage(
+          "option --force does not apply to the export to a URL without --delete-extra");
+    }
     ServerUrl redis = options.redis(target);
     if (redis.database() != null && redis.database() != 0) {
       throw UserError.usage(
@@ -123,14 +129,18 @@ final class ExportCommand implements Callable<Integer> {
     RedisProbe.requireAnswer(redis);
     CopyLoops.requireDistinct(what.source(), redis);
     Foreground foreground = new Foreground(output, report);
-    LiveCopy copy = new LiveCopy(what, report, foreground::isSignalled);
-    foreground.finishOnSignalWhile(copy::isFollowing);
+    RedisExport export =
+        new RedisExport(
+            new RedisExport.Options(
+                what, redis, master -> options.keptKeys(master, report), isForced),
+            report,
+            output::note,
+            foreground::isSignalled);
+    foreground.finishOnSignalWhile(export::canFinish);
+    foreground.addToProgress(export::describe);
     return foreground.run(
         () -> {
-          KeySink.Opener sink =
-              () ->
-                  ServerSink.open(redis, null, report).reportingTo(options.keptKeys(redis, report));
-          copy.run(() -> ExportSink.open(what.source(), redis, sink, report));
+          export.run();
           return summarize();
         });
   }

@@ -10,6 +10,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Runs a migration in this process, and shows its progress. Ctrl-C or SIGTERM lets it end in order,
@@ -29,7 +30,9 @@ final class Foreground {
   private final Thread worker = Thread.currentThread();
   private final CompletableFuture<Integer> exitCode = new CompletableFuture<>();
   private volatile boolean isSignalled;
+  private volatile boolean isCancelled;
   private volatile BooleanSupplier endsByItself = () -> false;
+  private volatile UnaryOperator<Status.Line> details = UnaryOperator.identity();
 
   Foreground(MigrationOutput output, Report report) {
     this.output = output;
@@ -46,12 +49,17 @@ final class Foreground {
     endsByItself = condition;
   }
 
+  /** Sets what adds further fields to the progress, on another thread than the work's. */
+  void addToProgress(UnaryOperator<Status.Line> fields) {
+    details = fields;
+  }
+
   int run(Work work) {
     Thread hook = new Thread(this::onSignal, "stop");
     Runtime.getRuntime().addShutdownHook(hook);
     ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     timer.scheduleWithFixedDelay(
-        () -> output.onProgress(report.progress().describe(new Status.Line())),
+        () -> output.onProgress(details.apply(report.progress().describe(new Status.Line()))),
         POLL_MILLIS,
         POLL_MILLIS,
         TimeUnit.MILLISECONDS);
@@ -59,7 +67,7 @@ final class Foreground {
     try {
       code = work.run();
     } catch (IOException e) {
-      output.note("cartwheel: " + (isSignalled ? "stopped before the end" : FailureText.of(e)));
+      output.note("cartwheel: " + (isCancelled ? "stopped before the end" : FailureText.of(e)));
     } finally {
       timer.shutdownNow();
       output.clearProgress();
@@ -72,7 +80,11 @@ final class Foreground {
   private void onSignal() {
     isSignalled = true;
     if (!endsByItself.getAsBoolean()) {
+      isCancelled = true;
       worker.interrupt();
+    } else {
+      output.note(
+          "Copying the last changes; kill -9 " + ProcessHandle.current().pid() + " gives that up.");
     }
     // Otherwise the exit code would be the signal's, also after a complete export.
     Runtime.getRuntime().halt(exitCode.join());

@@ -71,7 +71,8 @@ final class MigrationOutput {
   }
 
   static String progress(Status.Line line) {
-    boolean showsLag = line.text("stage").equals("following") && line.has("lag-seconds");
+    boolean showsLag =
+        (line.text("stage").equals("following") || line.has("has-copy")) && line.has("lag-seconds");
     return stageProgress(line)
         + (showsLag ? ", " + duration(line.number("lag-seconds")) + " behind" : "")
         + (line.has("waiting") ? "; held up: " + line.text("waiting") : "");

@@ -48,6 +48,6 @@ public final class ErrorReplyException extends IOException {
 
   /** Whether the error is about the command's key alone, so that work on others can go on. */
   public boolean concernsOneKey() {
-    return !isTransient() && !GENERAL.contains(code());
+    return !isTransient() && !isRedirection() && !GENERAL.contains(code());
   }
 }

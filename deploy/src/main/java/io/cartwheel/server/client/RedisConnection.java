@@ -307,6 +307,20 @@ public final class RedisConnection implements Closeable {
     return Replies.checked(ask(words));
   }
 
+  /** Pipelines the commands, reads all their replies, and returns the first error, if any. */
+  public @Nullable ErrorReplyException firstErrorOf(List<List<?>> commands) throws IOException {
+    for (List<?> command : commands) {
+      send(command);
+    }
+    ErrorReplyException first = null;
+    for (int i = 0; i < commands.size(); i++) {
+      if (receive() instanceof Reply.Error error && first == null) {
+        first = new ErrorReplyException(error.text());
+      }
+    }
+    return first;
+  }
+
   /** May be called by any thread, and ends a read that is waiting. */
   @Override
   public void close() throws IOException {

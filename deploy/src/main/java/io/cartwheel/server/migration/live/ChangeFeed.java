@@ -9,11 +9,7 @@ import io.cartwheel.server.migration.sink.Selection;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -30,9 +26,6 @@ final class ChangeFeed implements Closeable {
   /** In place of the database, which an invalidation does not name. */
   static final int ANY_DATABASE = -1;
 
-  private static final long MAX_BACKLOG_BYTES = 64 << 20;
-  private static final int NAME_OVERHEAD_BYTES = 128;
-
   /** Pings keep a quiet connection from timing out, and reveal a dead one. */
   private static final long PING_MILLIS = 5_000;
 
@@ -41,16 +34,18 @@ final class ChangeFeed implements Closeable {
 
   private final RedisConnection connection;
   private final Selection selection;
+  private final long maxBacklogBytes;
 
-  /** Names are ISO-8859-1 strings here, for their equality. Guarded by this, like what follows. */
-  private SortedMap<Integer, Set<String>> changed = new TreeMap<>();
+  /** Guarded by this, like what follows. */
+  private final Backlog changed = new Backlog();
 
-  private long backlogBytes;
+  private @Nullable String gap;
   private long pingsSent;
   private long pongsReceived;
   private @Nullable IOException failure;
 
-  private ChangeFeed(RedisConnection connection, Selection selection) {
+  private ChangeFeed(RedisConnection connection, Selection selection, long maxBacklogBytes) {
+    this.maxBacklogBytes = maxBacklogBytes;
     this.connection = connection;
     this.selection = selection;
   }
@@ -66,7 +61,8 @@ final class ChangeFeed implements Closeable {
    *
    * @param flags the server's {@code notify-keyspace-events}; null if unknown
    */
-  static ChangeFeed open(Shard shard, @Nullable String flags, Selection selection)
+  static ChangeFeed open(
+      Shard shard, @Nullable String flags, Selection selection, long maxBacklogBytes)
       throws IOException {
     RedisConnection connection = RedisConnection.open(shard.url());
     try {
@@ -82,7 +78,7 @@ final class ChangeFeed implements Closeable {
       connection.close();
       throw e;
     }
-    ChangeFeed feed = new ChangeFeed(connection, selection);
+    ChangeFeed feed = new ChangeFeed(connection, selection, maxBacklogBytes);
     startDaemon("migration-changes", feed::listen);
     startDaemon("migration-pings", feed::keepAlive);
     return feed;
@@ -133,7 +129,7 @@ final class ChangeFeed implements Closeable {
             isEvent ? Replies.bytes(payload) : channel.group(3).getBytes(ISO_8859_1));
       }
     } else if (Replies.isNull(payload)) {
-      throw new ChangesLostException("a node came or went, or a database was flushed");
+      gap = "a node came or went, or could not announce all changes";
     } else {
       for (byte[] name : Replies.strings(payload)) {
         add(ANY_DATABASE, name);
@@ -141,15 +137,13 @@ final class ChangeFeed implements Closeable {
     }
   }
 
-  private void add(int database, byte[] name) throws ChangesLostException {
+  private void add(int database, byte[] name) {
     if ((database == ANY_DATABASE || selection.includesDatabase(database))
-        && selection.includesName(name)
-        && changed
-            .computeIfAbsent(database, unused -> new LinkedHashSet<>())
-            .add(new String(name, ISO_8859_1))) {
-      backlogBytes += name.length + NAME_OVERHEAD_BYTES;
-      if (backlogBytes > MAX_BACKLOG_BYTES) {
-        throw new ChangesLostException("keys changed faster than they could be copied");
+        && selection.includesName(name)) {
+      changed.add(database, name, System.nanoTime());
+      if (changed.bytes() > maxBacklogBytes) {
+        changed.clear();
+        gap = "keys changed faster than they could be copied";
       }
     }
   }
@@ -161,21 +155,30 @@ final class ChangeFeed implements Closeable {
 
   /** How many changed keys wait to be taken. */
   synchronized long backlog() {
-    return changed.values().stream().mapToLong(Set::size).sum();
+    return changed.size();
   }
 
-  /**
-   * The keys that have changed since the last call, by database; throws once the feed has ended.
-   */
-  synchronized SortedMap<Integer, List<byte[]>> take() throws IOException {
+  synchronized boolean isHalfFull() {
+    return changed.bytes() > maxBacklogBytes / 2;
+  }
+
+  /** As {@link Backlog#oldestOr}; throws once the feed has ended. */
+  synchronized long oldestOr(long nanos) throws IOException {
     requireAlive();
-    SortedMap<Integer, List<byte[]>> taken = new TreeMap<>();
-    changed.forEach(
-        (database, names) ->
-            taken.put(database, names.stream().map(name -> name.getBytes(ISO_8859_1)).toList()));
-    changed = new TreeMap<>();
-    backlogBytes = 0;
-    return taken;
+    return changed.oldestOr(nanos);
+  }
+
+  synchronized Backlog.Batch take(int maxKeys) {
+    return changed.take(maxKeys);
+  }
+
+  /** Why changes were missed; null if none were. The feed goes on after a gap. */
+  synchronized @Nullable String gap() {
+    return gap;
+  }
+
+  synchronized void forgetGap() {
+    gap = null;
   }
 
   /** Returns once all that the server has announced so far is collected. */

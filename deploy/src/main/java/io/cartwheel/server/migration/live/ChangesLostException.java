@@ -6,7 +6,7 @@ import java.io.IOException;
 public final class ChangesLostException extends IOException {
   private static final long serialVersionUID = 1;
 
-  ChangesLostException(String why) {
+  public ChangesLostException(String why) {
     super(why);
   }
 

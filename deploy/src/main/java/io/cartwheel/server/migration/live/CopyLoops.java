@@ -68,14 +68,14 @@ public final class CopyLoops {
   }
 
   /** Lasts until the connection is closed. */
-  static void announceExport(RedisConnection node, List<String> ids) throws IOException {
+  public static void announceExport(RedisConnection node, List<String> ids) throws IOException {
     node.call(
         Stream.concat(Stream.of("SUBSCRIBE"), ids.stream().map(id -> EXPORT_CHANNEL + id))
             .toArray());
   }
 
   /** Empty if no import runs; can be {@link ImportHealth#UNKNOWN_SOURCE}. */
-  static List<String> importSources(RedisConnection node, Report report) throws IOException {
+  public static List<String> importSources(RedisConnection node, Report report) throws IOException {
     Matcher ids = SOURCE_IDS.matcher(Replies.text(Retries.call(node, "INFO", "ring")));
     if (!ids.find()) {
       return isImportingAtOldNode(node, report) ? List.of(ImportHealth.UNKNOWN_SOURCE) : List.of();

@@ -3,95 +3,134 @@ package io.cartwheel.server.migration.live;
 import io.cartwheel.resp.rdb.ValueKind;
 import io.cartwheel.server.migration.report.Report;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
-/** Copies the keys that change at one shard again, or deletes them at the target. */
+/**
+ * Copies the keys that change at one shard again, or deletes them at the target. Large keys go into
+ * a queue of their own, so that {@link Followers} can pace them.
+ */
 final class Follower {
-  private static final long RECOUNT_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final int BATCH_KEYS = 4 * Shard.BATCH_KEYS;
+
+  /** Beyond this, large keys are copied without pacing, which bounds their queue. */
+  private static final long MAX_LARGE_NAMES_BYTES = 8 << 20;
 
   private final Shard shard;
   private final ChangeFeed feed;
   private final KeyVisitor mirror;
-  private final Report report;
+  private final Backlog largeKeys = new Backlog();
+  private volatile int largeKeyCount;
 
   /** Where to look for a changed key whose database is unknown: wherever keys were ever seen. */
   private final Set<Integer> databasesInUse = new TreeSet<>();
 
-  private long countedNanos;
+  /** The databases that need a scan, since their changes were ignored while they seemed empty. */
+  private final Set<Integer> newDatabases = new TreeSet<>();
 
   /**
    * @param mirror makes the target's key equal to the one that it is given
    */
-  Follower(Shard shard, ChangeFeed feed, KeyVisitor mirror, Report report) throws IOException {
+  Follower(Shard shard, ChangeFeed feed, KeyVisitor mirror) {
     this.shard = shard;
     this.feed = feed;
     this.mirror = mirror;
-    this.report = report;
-    findNewDatabases();
   }
 
+  ChangeFeed feed() {
+    return feed;
+  }
+
+  /** From any thread. */
   long backlog() {
-    return feed.backlog();
+    return feed.backlog() + largeKeyCount;
   }
 
-  /** Returns whether anything had changed. */
-  boolean copyChanges() throws IOException {
-    SortedMap<Integer, List<byte[]>> changes = feed.take();
-    for (Map.Entry<Integer, List<byte[]>> change : changes.entrySet()) {
-      int database = change.getKey();
+  /** The time of the oldest change that is not copied, or {@code nanos} if that is earlier. */
+  long oldestOr(long nanos) throws IOException {
+    return oldestLargeOr(feed.oldestOr(nanos));
+  }
+
+  /** The same for the queue of large keys. */
+  long oldestLargeOr(long nanos) {
+    return largeKeys.oldestOr(nanos);
+  }
+
+  /** Copies or queues a batch of the feed's oldest keys, and returns their number. */
+  int copyBatch() throws IOException {
+    Backlog.Batch batch = feed.take(BATCH_KEYS);
+    int keys = 0;
+    for (Map.Entry<Integer, List<byte[]>> names : batch.namesByDatabase().entrySet()) {
+      int database = names.getKey();
       for (int each : database == ChangeFeed.ANY_DATABASE ? databasesInUse : Set.of(database)) {
-        shard.read(each, change.getValue(), mirror);
+        for (byte[] name : shard.readSmall(each, names.getValue(), mirror)) {
+          largeKeys.add(each, name, batch.sinceNanos());
+        }
       }
-      report.advance(change.getValue().size(), 0);
+      keys += names.getValue().size();
     }
-    if (System.nanoTime() - countedNanos > RECOUNT_NANOS) {
-      copyNewDatabases();
-    }
-    return !changes.isEmpty();
+    largeKeyCount = largeKeys.size();
+    return keys;
   }
 
-  /** Copies all that had changed before the call. */
-  void drain() throws IOException {
-    feed.catchUp();
-    copyChanges();
-    copyNewDatabases();
-    // A Redis announces no change of a consumer group's position or of its pending entries.
-    // Before version 6 it cannot scan by type, and that is left to the verification.
-    if (!shard.traits().isCartwheel() && !shard.info().field("redis_version").startsWith("5.")) {
-      for (int database : shard.keyCounts().keySet()) {
-        copyAll(database, ValueKind.STREAM);
-      }
-    }
+  boolean hasTooManyLargeKeys() {
+    return largeKeys.bytes() > MAX_LARGE_NAMES_BYTES;
   }
 
-  /** Changes in a database were not looked for while it seemed empty. */
-  private void copyNewDatabases() throws IOException {
-    for (int database : findNewDatabases()) {
-      copyAll(database, null);
+  /** Copies the large key that has waited longest. */
+  void copyLargeKey() throws IOException {
+    for (Map.Entry<Integer, List<byte[]>> name : largeKeys.take(1).namesByDatabase().entrySet()) {
+      shard.read(name.getKey(), name.getValue(), mirror);
     }
+    largeKeyCount = largeKeys.size();
   }
 
-  private List<Integer> findNewDatabases() throws IOException {
-    List<Integer> found = new ArrayList<>();
+  /** A scan of all databases begins, which makes up for all changes missed so far. */
+  void onFullScan() throws IOException {
+    feed.forgetGap();
+    findNewDatabases();
+    newDatabases.clear();
+  }
+
+  void findNewDatabases() throws IOException {
     if (shard.traits().isCartwheel()) {
       for (Map.Entry<Integer, Long> count : shard.keyCounts().entrySet()) {
-        if ((count.getValue() > 0 || count.getKey() == 0) && databasesInUse.add(count.getKey())) {
-          found.add(count.getKey());
+        if (count.getValue() > 0 || count.getKey() == 0) {
+          onKeysIn(count.getKey());
         }
       }
     }
-    countedNanos = System.nanoTime();
-    return found;
   }
 
-  private void copyAll(int database, @Nullable ValueKind only) throws IOException {
-    shard.scan(database, only, report, names -> shard.read(database, names, mirror));
+  void onKeysIn(int database) {
+    if (shard.traits().isCartwheel() && databasesInUse.add(database)) {
+      newDatabases.add(database);
+    }
+  }
+
+  boolean hasNewDatabases() {
+    return !newDatabases.isEmpty();
+  }
+
+  void copyNewDatabases(Report report, BetweenPages between) throws IOException {
+    for (int database : newDatabases) {
+      shard.scan(database, null, report, names -> shard.readPage(database, names, mirror, between));
+    }
+    newDatabases.clear();
+  }
+
+  /**
+   * A Redis announces no change of a consumer group's position or of its pending entries. Before
+   * version 6 it cannot scan by type, and that is left to the verification.
+   */
+  void copyUnannouncedChanges(Report report) throws IOException {
+    if (!shard.traits().isCartwheel() && !shard.info().field("redis_version").startsWith("5.")) {
+      for (int database : shard.keyCounts().keySet()) {
+        shard.scan(
+            database, ValueKind.STREAM, report, names -> shard.read(database, names, mirror));
+      }
+    }
   }
 }

@@ -15,6 +15,7 @@ import io.cartwheel.server.client.Replies;
 import io.cartwheel.server.client.Retries;
 import io.cartwheel.server.migration.report.Problem;
 import io.cartwheel.server.migration.report.SkippedKeyException;
+import io.cartwheel.server.migration.report.TornCopyException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,9 +34,13 @@ final class KeyReader {
   /** A longer dump is discarded, and the key read in pages. */
   private static final int DUMPED_BYTES = 8 << 20;
 
+  /** A key whose copy breaks off more often than this in a row is reported. */
+  private static final int MAX_TORN_COPIES = 3;
+
   /** What is known of one key of a batch. */
   private static final class Lookup {
     final byte[] name;
+    final int tornCopies;
     String type = "none";
     ValueKind kind = ValueKind.STRING;
     boolean isPaged;
@@ -46,8 +51,17 @@ final class KeyReader {
 
     @Nullable IOException failure;
 
-    Lookup(byte[] name) {
+    Lookup(byte[] name, int tornCopies) {
       this.name = name;
+      this.tornCopies = tornCopies;
+    }
+
+    boolean isTorn() {
+      return failure instanceof TornCopyException;
+    }
+
+    Lookup again() {
+      return new Lookup(name, tornCopies + (isTorn() ? 1 : 0));
     }
 
     boolean hasValue() {
@@ -68,19 +82,27 @@ final class KeyReader {
   /**
    * Calls the visitor once for each name, in any order. The value of a key that does not exist has
    * no parts, and that of a key that cannot be read throws.
+   *
+   * <p>If the visitor throws {@link TornCopyException}, the key is read and visited again.
+   *
+   * @param large takes the names of the keys that need pages, which are then not visited; null to
+   *     visit those too
    */
-  void read(int database, List<byte[]> names, KeyVisitor visitor) throws IOException {
+  void read(int database, List<byte[]> names, KeyVisitor visitor, @Nullable List<byte[]> large)
+      throws IOException {
     connection.select(database);
     Retries retries = new Retries();
-    for (List<Lookup> failed = attempt(names, visitor); !failed.isEmpty(); ) {
+    List<Lookup> failed =
+        attempt(names.stream().map(name -> new Lookup(name, 0)).toList(), visitor, large);
+    while (!failed.isEmpty()) {
       retries.awaitRetry(Objects.requireNonNull(failed.get(0).failure));
-      failed = attempt(failed.stream().map(lookup -> lookup.name).toList(), visitor);
+      failed = attempt(failed.stream().map(Lookup::again).toList(), visitor, large);
     }
   }
 
   /** Returns the keys that are worth another attempt. */
-  private List<Lookup> attempt(List<byte[]> names, KeyVisitor visitor) throws IOException {
-    List<Lookup> batch = names.stream().map(Lookup::new).toList();
+  private List<Lookup> attempt(List<Lookup> batch, KeyVisitor visitor, @Nullable List<byte[]> large)
+      throws IOException {
     readTypes(batch);
     readLengths(batch.stream().filter(one -> one.hasValue() && !one.kind.isSingleText()).toList());
     for (Lookup lookup : batch) {
@@ -99,10 +121,13 @@ final class KeyReader {
     }
     List<Lookup> failed = new ArrayList<>();
     for (Lookup lookup : later) {
-      if (!readAlone(lookup, visitor)) {
+      if (large != null && lookup.isPaged && lookup.failure == null) {
+        large.add(lookup.name);
+      } else if (!readAlone(lookup, visitor)) {
         failed.add(lookup);
       }
     }
+    batch.stream().filter(Lookup::isTorn).forEach(failed::add);
     return failed;
   }
 
@@ -266,8 +291,19 @@ final class KeyReader {
   }
 
   private void visit(Lookup lookup, Parts value, KeyVisitor visitor) throws IOException {
-    visitor.visit(
+    RdbRecord.Key key =
         new RdbRecord.Key(
-            connection.database(), lookup.name, lookup.expiryMillis, lookup.kind, value));
+            connection.database(), lookup.name, lookup.expiryMillis, lookup.kind, value);
+    try {
+      visitor.visit(key);
+    } catch (TornCopyException e) {
+      if (lookup.tornCopies < MAX_TORN_COPIES) {
+        lookup.failure = e;
+      } else {
+        visitor.visit(
+            key.withValue(
+                failing(new SkippedKeyException(e.reason(), e.getMessage() + ", repeatedly"))));
+      }
+    }
   }
 }

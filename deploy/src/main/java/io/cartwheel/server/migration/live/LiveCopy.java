@@ -4,19 +4,21 @@ import io.cartwheel.resp.rdb.Part;
 import io.cartwheel.resp.rdb.Parts;
 import io.cartwheel.resp.rdb.RdbRecord;
 import io.cartwheel.resp.rdb.ValueKind;
-import io.cartwheel.server.client.LinkException;
 import io.cartwheel.server.client.Retries;
 import io.cartwheel.server.client.ServerInfo;
 import io.cartwheel.server.client.ServerUrl;
-import io.cartwheel.server.migration.report.Problem;
 import io.cartwheel.server.migration.report.Report;
 import io.cartwheel.server.migration.sink.KeySink;
 import io.cartwheel.server.migration.sink.OnConflict;
 import io.cartwheel.server.migration.sink.Transfer;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,10 +26,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It subscribes to changes before the scan starts, and copies each changed key again, whole.
  * Since that is idempotent, the order of changes does not matter: once the source is quiet, the
- * target converges. If changes were missed, the only remedy is another scan.
+ * target converges. If changes were missed, the only remedy is another scan. Changes are copied
+ * during scans too, and a scan is finished before the next begins, so its last keys never starve.
  */
 public final class LiveCopy {
   private static final long IDLE_MILLIS = 20;
+
+  /** For the names of each shard's changed keys. */
+  private static final long MAX_BACKLOG_BYTES = 64 << 20;
 
   /** Cartwheel's invalidations come from other nodes, so a PING can overtake them. */
   private static final long INVALIDATION_MILLIS = 1_000;
@@ -44,15 +50,28 @@ public final class LiveCopy {
       Shard.Options reading,
       OnConflict onConflict,
       boolean follows,
-      @Nullable ServerUrl deletesExtra) {}
+      @Nullable ServerUrl deletesExtra) {
+    /** The same copy between other servers of the two sides. */
+    public Options between(ServerUrl otherSource, ServerUrl otherTarget) {
+      return new Options(
+          otherSource, reading, onConflict, follows, deletesExtra == null ? null : otherTarget);
+    }
+  }
 
   private final Options options;
   private final Report report;
   private final BooleanSupplier isFinishing;
-  private volatile List<Follower> followers = List.of();
-  private volatile boolean isFollowing;
-  private boolean hasScanned;
-  private Retries retries = new Retries();
+  private long maxBacklogBytes = MAX_BACKLOG_BYTES;
+  private ScanPolicy policy = ScanPolicy.NONE;
+  private volatile LongSupplier backlog = () -> 0;
+
+  /** Set during a scan that cannot tell copied keys from the target's own. */
+  private @Nullable EarlyCopies earlyCopies;
+
+  private long scannedKeys;
+
+  /** The code of the libraries that the latest scan has copied. */
+  private final Set<ByteBuffer> copiedLibraries = new HashSet<>();
 
   /**
    * @param isFinishing once it holds, a copy that follows ends as soon as all that the source has
@@ -64,79 +83,42 @@ public final class LiveCopy {
     this.isFinishing = isFinishing;
   }
 
-  /** Whether the scan is complete, and only changes are copied. From any thread. */
-  public boolean isFollowing() {
-    return isFollowing;
+  public LiveCopy withPolicy(ScanPolicy other) {
+    policy = other;
+    return this;
+  }
+
+  /** Sets how many bytes the names of waiting keys may take before another scan is needed. */
+  public LiveCopy withBacklogLimit(long bytes) {
+    maxBacklogBytes = bytes;
+    return this;
   }
 
   /** How many changed keys wait to be copied. From any thread. */
   public long backlog() {
-    return followers.stream().mapToLong(Follower::backlog).sum();
+    return backlog.getAsLong();
   }
 
   /**
-   * Runs on the caller's thread; an interrupt cancels it. If the sink {@link KeySink#marksKeys}, a
-   * new copy converges, so it is left to the caller to start one after missed changes.
+   * Runs on the caller's thread; an interrupt cancels it. A broken connection ends it, and it is
+   * left to the caller to find the servers again and to start a new copy.
    */
   public void run(KeySink.Opener target) throws IOException {
-    boolean restarts = true;
-    for (OnConflict onConflict = options.onConflict; ; onConflict = OnConflict.REPLACE) {
-      try (Resources resources = new Resources()) {
-        KeySink sink = resources.add(target.open());
-        restarts = !sink.marksKeys();
-        copy(resources, sink, onConflict);
-        sink.finish();
-        return;
-      } catch (LinkException | ChangesLostException e) {
-        if (!restarts || followers.isEmpty()) {
-          throw e;
-        }
-        prepareRestart(e);
+    try (Resources resources = new Resources()) {
+      KeySink sink = resources.add(target.open());
+      Transfer transfer = new Transfer(sink, report);
+      List<Shard> shards = resources.addShards(options.source, options.reading);
+      warnOfEviction(shards.get(0).info(), report);
+      Followers followers =
+          new Followers(
+              subscribe(resources, shards, visitor(transfer, OnConflict.MIRROR)), transfer, report);
+      backlog = followers::backlog;
+      scan(shards, sink, followers);
+      while (!followers.isEmpty() && !follow(shards.get(0), transfer, followers)) {
+        report.warn("changes were missed (" + followers.gap() + "), so all keys are copied again");
+        scan(shards, sink, followers);
       }
-    }
-  }
-
-  private void prepareRestart(IOException cause) throws IOException {
-    if (options.onConflict == OnConflict.KEEP
-        && (!hasScanned || report.count(Report.Outcome.KEPT) > 0)) {
-      throw new IOException(
-          "changes were missed ("
-              + cause.getMessage()
-              + "), and copying everything again would replace the target's own keys",
-          cause);
-    }
-    isFollowing = false;
-    report.beginStage("restarting", 0);
-    retries.awaitRetry(cause);
-    report.warn("changes were missed (" + cause.getMessage() + "), so all keys are copied again");
-  }
-
-  private void copy(Resources resources, KeySink sink, OnConflict onConflict) throws IOException {
-    Transfer transfer = new Transfer(sink, report);
-    List<Shard> shards = resources.addShards(options.source, options.reading);
-    warnOfEviction(shards.get(0).info(), report);
-    boolean isRestart = !followers.isEmpty();
-    followers = subscribe(resources, shards, visitor(transfer, OnConflict.MIRROR));
-    if (isRestart && options.deletesExtra == null) {
-      report.add(
-          Problem.general(
-              Problem.Reason.INCOMPLETE,
-              "keys that the source deleted while changes were missed are still at the target;"
-                  + " import verify lists them, and --delete-extra deletes them"));
-    }
-    for (RdbRecord.Library library : shards.get(0).libraries(report)) {
-      transfer.copy(library, onConflict);
-    }
-    sink.beginFullCopy();
-    scan(shards, transfer, onConflict);
-    sink.endFullCopy();
-    hasScanned = true;
-    if (options.deletesExtra != null) {
-      deleteExtra(
-          resources.add(Shard.open(options.deletesExtra, options.reading)), shards, transfer);
-    }
-    if (!followers.isEmpty()) {
-      follow(transfer, shards.get(0).traits().isCartwheel());
+      sink.finish();
     }
   }
 
@@ -176,72 +158,129 @@ public final class LiveCopy {
             "the source hides its settings; changes are copied only if its notify-keyspace-events"
                 + " includes EA");
       }
-      ChangeFeed feed = resources.add(ChangeFeed.open(shard, flags, options.reading.selection()));
-      all.add(new Follower(shard, feed, mirror, report));
+      ChangeFeed feed =
+          resources.add(
+              ChangeFeed.open(shard, flags, options.reading.selection(), maxBacklogBytes));
+      all.add(new Follower(shard, feed, mirror));
     }
     return all;
   }
 
-  private void scan(List<Shard> shards, Transfer transfer, OnConflict onConflict)
+  private void scan(List<Shard> shards, KeySink sink, Followers followers) throws IOException {
+    Transfer transfer = new Transfer(sink, report);
+    long startNanos = System.nanoTime();
+    followers.onScanBegun();
+    boolean keepsUnmarked = options.onConflict == OnConflict.KEEP && !sink.marksKeys();
+    earlyCopies = keepsUnmarked ? new EarlyCopies(report) : null;
+    OnConflict onConflict = policy.beforeScan(options.onConflict, followers::copyBetweenPages);
+    copiedLibraries.clear();
+    copyNewLibraries(shards.get(0), transfer, onConflict);
+    sink.beginFullCopy();
+    copyKeys(shards, visitor(transfer, onConflict), followers);
+    sink.endFullCopy();
+    earlyCopies = null;
+    if (options.deletesExtra != null) {
+      policy.beforeDeleting(scannedKeys, followers::copyBetweenPages);
+      deleteExtra(options.deletesExtra, shards, transfer, followers);
+    }
+    report.onCaughtUpTo(startNanos);
+    followers.onScanEnded();
+    policy.afterScan();
+  }
+
+  private void copyNewLibraries(Shard source, Transfer transfer, OnConflict onConflict)
       throws IOException {
-    long total = 0;
-    for (Shard shard : shards) {
-      total += shard.keyCount();
-    }
-    report.beginStage("copying", total);
-    for (Shard shard : shards) {
-      shard.readAll(report, visitor(transfer, onConflict));
-    }
-    transfer.flush();
-  }
-
-  private void deleteExtra(Shard target, List<Shard> shards, Transfer transfer) throws IOException {
-    report.beginStage("deleting", target.keyCount());
-    for (int database : target.keyCounts().keySet()) {
-      target.scan(
-          database,
-          null,
-          report,
-          names -> {
-            for (Shard shard : shards) {
-              for (byte[] name : shard.absent(database, names)) {
-                transfer.copy(
-                    new RdbRecord.Key(
-                        database, name, Part.NO_EXPIRY, ValueKind.STRING, Parts.of(List.of())),
-                    OnConflict.MIRROR);
-              }
-            }
-          });
-    }
-    transfer.flush();
-  }
-
-  private void follow(Transfer transfer, boolean isCartwheel) throws IOException {
-    report.beginStage("following", 0);
-    isFollowing = true;
-    while (!isFinishing.getAsBoolean()) {
-      long startNanos = System.nanoTime();
-      boolean hadChanges = false;
-      for (Follower follower : followers) {
-        hadChanges |= follower.copyChanges();
+    for (RdbRecord.Library library : source.libraries(report)) {
+      if (copiedLibraries.add(ByteBuffer.wrap(library.code()))) {
+        transfer.copy(library, onConflict);
       }
-      transfer.flush();
-      report.onCaughtUpTo(startNanos);
-      retries = new Retries();
-      Retries.sleep(hadChanges ? 0 : IDLE_MILLIS);
     }
-    Retries.sleep(isCartwheel ? INVALIDATION_MILLIS : 0);
-    for (Follower follower : followers) {
-      follower.drain();
+  }
+
+  private void copyKeys(List<Shard> shards, KeyVisitor visitor, Followers followers)
+      throws IOException {
+    report.beginStage("copying", Shard.keyCount(shards));
+    scannedKeys = 0;
+    for (Shard shard : shards) {
+      for (int database : shard.keyCounts().keySet()) {
+        shard.scan(
+            database,
+            null,
+            report,
+            names -> {
+              if (!names.isEmpty()) {
+                followers.onKeysIn(database);
+              }
+              scannedKeys += names.size();
+              shard.readPage(database, names, visitor, followers::copyBetweenPages);
+            });
+      }
+    }
+  }
+
+  private void deleteExtra(
+      ServerUrl target, List<Shard> shards, Transfer transfer, Followers followers)
+      throws IOException {
+    try (Resources resources = new Resources()) {
+      List<Shard> masters = resources.addMasters(target, options.reading);
+      report.beginStage("deleting", Shard.keyCount(masters));
+      for (Shard master : masters) {
+        for (int database : master.keyCounts().keySet()) {
+          master.scan(
+              database,
+              null,
+              report,
+              names -> {
+                deleteAbsent(shards, database, names, transfer);
+                followers.copyBetweenPages();
+              });
+        }
+      }
     }
     transfer.flush();
+  }
+
+  private static void deleteAbsent(
+      List<Shard> shards, int database, List<byte[]> names, Transfer transfer) throws IOException {
+    for (Shard shard : shards) {
+      for (byte[] name : shard.absent(database, names)) {
+        transfer.copy(
+            new RdbRecord.Key(
+                database, name, Part.NO_EXPIRY, ValueKind.STRING, Parts.of(List.of())),
+            OnConflict.MIRROR);
+      }
+    }
+  }
+
+  /** Returns true once the copy is finished, and false as soon as changes were missed. */
+  private boolean follow(Shard first, Transfer transfer, Followers followers) throws IOException {
+    if (followers.gap() == null) {
+      report.beginStage("following", 0);
+    }
+    while (followers.gap() == null && !isFinishing.getAsBoolean()) {
+      Retries.sleep(followers.copyChanges() ? 0 : IDLE_MILLIS);
+    }
+    if (followers.gap() != null) {
+      return false;
+    }
+    if (first.traits().isCartwheel()) {
+      Retries.sleep(INVALIDATION_MILLIS);
+      copyNewLibraries(first, transfer, OnConflict.REPLACE); // Their changes are not announced.
+    }
+    followers.drain();
+    return followers.gap() == null;
   }
 
   private KeyVisitor visitor(Transfer transfer, OnConflict onConflict) {
     return new KeyVisitor() {
       @Override
       public void visit(RdbRecord.Key key) throws IOException {
-        transfer.copy(key, onConflict);
+        EarlyCopies early = earlyCopies;
+        if (early != null && onConflict == OnConflict.MIRROR) {
+          early.add(key);
+        }
+        boolean isOwnCopy = early != null && onConflict == OnConflict.KEEP && early.contains(key);
+        transfer.copy(key, isOwnCopy ? OnConflict.REPLACE : onConflict);
       }
 
       @Override

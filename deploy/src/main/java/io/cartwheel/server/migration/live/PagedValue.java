@@ -10,6 +10,7 @@ import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.Replies;
 import io.cartwheel.server.client.Retries;
+import io.cartwheel.server.migration.report.TornCopyException;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -35,6 +36,7 @@ final class PagedValue implements Parts {
   private final @Nullable StreamPages stream;
   private final Queue<Part> ahead = new ArrayDeque<>();
   private boolean hasEnded;
+  private boolean isConfirmed;
 
   private String cursor = "0";
   private long listIndex;
@@ -54,13 +56,43 @@ final class PagedValue implements Parts {
   @Override
   public @Nullable Part next() throws IOException {
     while (ahead.isEmpty() && unreadItems == 0 && !hasEnded) {
-      readPage();
+      try {
+        readPage();
+      } catch (ErrorReplyException e) {
+        throw failureOf(e);
+      }
     }
     if (unreadItems > 0) {
       unreadItems--;
       return new Part.Text(Replies.bytes(connection.receive(traits.maxValueBytes())));
     }
+    if (ahead.isEmpty() && !isConfirmed) {
+      confirmEnd();
+    }
     return ahead.poll();
+  }
+
+  /** The pages of a key that is deleted midway end early, without any error. */
+  private void confirmEnd() throws IOException {
+    isConfirmed = true;
+    try {
+      if (!Replies.text(Retries.call(connection, "TYPE", key)).equals(kind.text())) {
+        throw torn();
+      }
+    } catch (ErrorReplyException e) {
+      throw failureOf(e);
+    }
+  }
+
+  private static IOException failureOf(ErrorReplyException error) {
+    if (error.isRedirection()) {
+      return ChangesLostException.ofMovedSlots();
+    }
+    return error.text().matches("(?s)(WRONGTYPE|NOGROUP|ERR no such key).*") ? torn() : error;
+  }
+
+  private static TornCopyException torn() {
+    return new TornCopyException("the source deleted or replaced the key during its copy");
   }
 
   /** Makes the connection usable again, however much of the value was read. */

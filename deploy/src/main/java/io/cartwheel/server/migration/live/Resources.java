@@ -10,18 +10,24 @@ import java.util.Deque;
 import java.util.List;
 
 /** Closes any number of things, as one try-with-resources would. */
-final class Resources implements Closeable {
+public final class Resources implements Closeable {
   private final Deque<Closeable> open = new ArrayDeque<>();
 
-  <T extends Closeable> T add(T resource) {
+  public <T extends Closeable> T add(T resource) {
     open.push(resource);
     return resource;
   }
 
   /** Connects to each server that has a part of the keys. */
   List<Shard> addShards(ServerUrl url, Shard.Options options) throws IOException {
+    List<Shard> shards = addMasters(url, options);
+    shards.get(0).info().requireCompleteData();
+    return shards;
+  }
+
+  /** The same for a target, whose data need not be complete. */
+  public List<Shard> addMasters(ServerUrl url, Shard.Options options) throws IOException {
     Shard first = add(Shard.open(url, options));
-    first.info().requireCompleteData();
     if (!first.info().isRedisCluster()) {
       return List.of(first);
     }

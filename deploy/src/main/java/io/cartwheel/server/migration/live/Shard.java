@@ -11,6 +11,7 @@ import io.cartwheel.server.client.ServerInfo;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.migration.report.Report;
 import io.cartwheel.server.migration.sink.Selection;
+import io.cartwheel.server.migration.sink.TemporaryKeys;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -21,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 /** One connection to a server whose keys are read: the source, or one master of a Redis Cluster. */
 public final class Shard implements Closeable {
   static final int BATCH_KEYS = 512;
+
+  /** The page of a scan that reads no values. */
+  private static final int LISTED_KEYS = 2_048;
 
   /** Takes a page of a scan. */
   @FunctionalInterface
@@ -76,7 +80,7 @@ public final class Shard implements Closeable {
   }
 
   /** As {@link ServerInfo#keyCounts}, of the selected databases. */
-  SortedMap<Integer, Long> keyCounts() throws IOException {
+  public SortedMap<Integer, Long> keyCounts() throws IOException {
     SortedMap<Integer, Long> counts = info.keyCounts();
     counts.keySet().removeIf(database -> !selection.includesDatabase(database));
     return counts;
@@ -85,6 +89,14 @@ public final class Shard implements Closeable {
   /** An estimate, of the selected databases together. */
   public long keyCount() throws IOException {
     return keyCounts().values().stream().mapToLong(Long::longValue).sum();
+  }
+
+  public static long keyCount(List<Shard> shards) throws IOException {
+    long total = 0;
+    for (Shard shard : shards) {
+      total += shard.keyCount();
+    }
+    return total;
   }
 
   /** Reads the selected keys of all selected databases, and advances the report's progress. */
@@ -116,11 +128,72 @@ public final class Shard implements Closeable {
     } while (!cursor.equals("0"));
   }
 
+  /** Counts the selected keys of a database by a scan, which ends once it has found enough. */
+  public long countSelected(int database, long enough, BetweenPages between) throws IOException {
+    long keys = 0;
+    String cursor = "0";
+    do {
+      List<Reply> page = listMatching(database, cursor, selection.match());
+      keys += Replies.strings(page.get(1)).stream().filter(selection::includesName).count();
+      cursor = Replies.text(page.get(0));
+      between.run();
+    } while (!cursor.equals("0") && keys < enough);
+    return keys;
+  }
+
+  /** Deletes the temporary keys that interrupted exports of selected keys have left. */
+  public void removeTemporaryKeys(BetweenPages between) throws IOException {
+    for (int database : keyCounts().keySet()) {
+      String cursor = "0";
+      do {
+        List<Reply> page = listMatching(database, cursor, TemporaryKeys.PATTERN);
+        for (byte[] name : Replies.strings(page.get(1))) {
+          byte[] finalName = TemporaryKeys.finalNameOf(name);
+          if (finalName != null && selection.includesName(finalName)) {
+            Retries.call(connection, "UNLINK", name);
+          }
+        }
+        cursor = Replies.text(page.get(0));
+        between.run();
+      } while (!cursor.equals("0"));
+    }
+  }
+
+  private List<Reply> listMatching(int database, String cursor, Object pattern) throws IOException {
+    Retries.checkCancelled();
+    connection.select(database);
+    return Replies.items(
+        Retries.call(connection, "SCAN", cursor, "MATCH", pattern, "COUNT", LISTED_KEYS), 2);
+  }
+
   /** As {@link KeyReader#read}, for any number of names. */
   void read(int database, List<byte[]> names, KeyVisitor visitor) throws IOException {
+    readBatches(database, names, visitor, null);
+  }
+
+  /** Reads the keys that need no pages, and returns the names of the others. */
+  List<byte[]> readSmall(int database, List<byte[]> names, KeyVisitor visitor) throws IOException {
+    List<byte[]> large = new ArrayList<>();
+    readBatches(database, names, visitor, large);
+    return large;
+  }
+
+  /** Reads a page of a scan. Each large key counts as a page of its own. */
+  void readPage(int database, List<byte[]> names, KeyVisitor visitor, BetweenPages between)
+      throws IOException {
+    for (byte[] large : readSmall(database, names, visitor)) {
+      between.run();
+      read(database, List.of(large), visitor);
+    }
+    between.run();
+  }
+
+  private void readBatches(
+      int database, List<byte[]> names, KeyVisitor visitor, @Nullable List<byte[]> large)
+      throws IOException {
     for (int from = 0; from < names.size(); from += BATCH_KEYS) {
       reader.read(
-          database, names.subList(from, Math.min(names.size(), from + BATCH_KEYS)), visitor);
+          database, names.subList(from, Math.min(names.size(), from + BATCH_KEYS)), visitor, large);
     }
   }
 

@@ -28,6 +28,8 @@ final class StreamPages {
   private final byte[] key;
   private final Queue<Part.Group> groups = new ArrayDeque<>();
   private boolean hasReadEntries;
+  private EntryId newestId = EntryId.ZERO;
+  private EntryId maxDeletedId = EntryId.ZERO;
 
   /** The group whose pending entries are being read. */
   private byte @Nullable [] group;
@@ -75,6 +77,7 @@ final class StreamPages {
       }
       node.add(entry);
       previous = entry.id();
+      newestId = previous;
     }
     if (!node.isEmpty()) {
       parts.add(new Part.Entries(node));
@@ -90,10 +93,11 @@ final class StreamPages {
 
   private void readTotalsAndGroups(Queue<Part> parts) throws IOException {
     Map<String, Reply> info = Replies.fields(call("XINFO", "STREAM", key));
+    maxDeletedId = id(info.getOrDefault("max-deleted-entry-id", Reply.bulk("0-0")));
     parts.add(
         new Part.StreamTotals(
             id(Replies.field(info, "last-generated-id")),
-            id(info.getOrDefault("max-deleted-entry-id", Reply.bulk("0-0"))),
+            maxDeletedId,
             Replies.number(info.getOrDefault("entries-added", Replies.field(info, "length")))));
     if (Replies.number(info.getOrDefault("iids-tracked", Reply.ZERO)) > 0) {
       parts.add(new Part.Unsupported("the idempotency keys of XADD IDMP"));
@@ -128,6 +132,9 @@ final class StreamPages {
     for (Reply item : page) {
       List<Reply> columns = Replies.items(item, 4);
       id = id(columns.get(0));
+      if (isNewerThanCopy(id)) {
+        return false;
+      }
       parts.add(
           new Part.Pending(
               name,
@@ -137,6 +144,13 @@ final class StreamPages {
               Replies.number(columns.get(3))));
     }
     return pager.wasFull(page.size()) && continueAfter(id);
+  }
+
+  /** Whether an entry was added after the last page of entries, as opposed to deleted before it. */
+  private boolean isNewerThanCopy(EntryId id) {
+    return !newestId.equals(EntryId.ZERO)
+        && id.compareTo(newestId) > 0
+        && id.compareTo(maxDeletedId) > 0;
   }
 
   /** An entry that XNACK has released is idle for -1, and was delivered at 0. */

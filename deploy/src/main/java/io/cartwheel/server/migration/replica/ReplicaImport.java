@@ -6,6 +6,7 @@ import io.cartwheel.server.client.LinkException;
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.Retries;
 import io.cartwheel.server.client.ServerInfo;
+import io.cartwheel.server.client.SlotMoves;
 import io.cartwheel.server.client.SlotOwner;
 import io.cartwheel.server.client.SlotsUncoveredException;
 import io.cartwheel.server.migration.live.LiveCopy;
@@ -107,7 +108,7 @@ public final class ReplicaImport {
         Retries.sleep(SETTLE_MILLIS);
         List<SlotOwner> after = source.masters();
         if (Source.layoutOf(before).equals(Source.layoutOf(after))
-            && !SourceLocator.isMovingSlots(after)) {
+            && !SlotMoves.areUnderWay(after)) {
           return after;
         }
         before = after;
@@ -251,7 +252,7 @@ public final class ReplicaImport {
         goals.put(imports.get(i), SourceLocator.acknowledgedBy(masters.get(i).url(), report));
       }
     }
-    if (hasReachedGoals() && SourceLocator.isMovingSlots(masters)) {
+    if (hasReachedGoals() && SlotMoves.areUnderWay(masters)) {
       report.waits(this, MOVING_SLOTS);
       goals.clear();
     }

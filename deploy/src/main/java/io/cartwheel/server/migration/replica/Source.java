@@ -3,6 +3,7 @@ package io.cartwheel.server.migration.replica;
 import com.dynatrace.hash4j.hashing.HashStream64;
 import com.dynatrace.hash4j.hashing.Hashing;
 import io.cartwheel.server.client.ServerUrl;
+import io.cartwheel.server.client.SlotMoves;
 import io.cartwheel.server.client.SlotOwner;
 import io.cartwheel.server.migration.live.ChangesLostException;
 import io.cartwheel.server.migration.report.Status;
@@ -47,7 +48,7 @@ public final class Source implements Closeable {
 
   /** Fails if the source's slots are moving, or have moved since it had these masters. */
   public static void requireStableSlots(List<SlotOwner> masters) throws IOException {
-    if (SourceLocator.isMovingSlots(masters)) {
+    if (SlotMoves.areUnderWay(masters)) {
       throw ChangesLostException.ofMovedSlots();
     }
   }

@@ -1,6 +1,5 @@
 package io.cartwheel.server.migration.replica;
 
-import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.LinkException;
 import io.cartwheel.server.client.RedisConnection;
@@ -13,7 +12,6 @@ import io.cartwheel.server.migration.report.Report;
 import io.cartwheel.server.migration.report.Status;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -172,32 +170,6 @@ final class SourceLocator {
       throw Replies.unexpected("a replication offset in INFO");
     }
     return new StreamOffset(info.field("master_replid"), Long.parseLong(offset));
-  }
-
-  /**
-   * Whether a master of a Redis Cluster is handing a slot to another, or sees another layout than
-   * this one. An atomic slot migration shows only in the second way.
-   */
-  static boolean isMovingSlots(List<SlotOwner> masters) throws IOException {
-    for (SlotOwner master : masters) {
-      try (RedisConnection connection = RedisConnection.open(master.url(), REPLY_MILLIS)) {
-        ServerInfo info = new ServerInfo(connection);
-        if (info.isRedisCluster()
-            && (hasOpenSlots(connection) || !slotsOf(info.slotOwners()).equals(slotsOf(masters)))) {
-          return true;
-        }
-      }
-    }
-    return false;
-  }
-
-  private static boolean hasOpenSlots(RedisConnection connection) throws IOException {
-    return connection.ask("CLUSTER", "NODES") instanceof Reply.Bulk nodes
-        && Replies.text(nodes).matches("(?s).* \\[\\d+-[<>]-.*");
-  }
-
-  private static List<BitSet> slotsOf(List<SlotOwner> masters) {
-    return masters.stream().map(SlotOwner::slots).toList();
   }
 
   static ServerInfo infoOf(ServerUrl url) throws IOException {

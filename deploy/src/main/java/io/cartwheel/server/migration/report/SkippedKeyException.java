@@ -3,7 +3,7 @@ package io.cartwheel.server.migration.report;
 import java.io.IOException;
 
 /** One key cannot be copied; others can. */
-public final class SkippedKeyException extends IOException {
+public class SkippedKeyException extends IOException {
   private static final long serialVersionUID = 1;
 
   private final Problem.Reason reason;

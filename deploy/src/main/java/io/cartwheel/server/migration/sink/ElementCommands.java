@@ -115,14 +115,15 @@ final class ElementCommands implements Closeable {
    *
    * @param groups the target's reply to XINFO GROUPS after the last batch
    */
-  void checkPendingEntries(Reply groups) throws IOException {
+  void checkPendingEntries(RdbRecord.Key written, Reply groups) throws IOException {
     long missing = pendingEntries;
     for (Reply group : groups instanceof Reply.Array all ? all.items() : List.<Reply>of()) {
       missing -= Replies.number(Replies.field(Replies.fields(group), "pending"));
     }
     if (missing > 0) {
       String detail = missing + " pending entries are left out, because their entries are deleted";
-      report.add(new Problem(Problem.Reason.INCOMPLETE, key.database(), key.name(), detail));
+      report.add(
+          new Problem(Problem.Reason.INCOMPLETE, written.database(), written.name(), detail));
     }
   }
 

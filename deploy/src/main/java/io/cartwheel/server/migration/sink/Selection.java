@@ -72,8 +72,9 @@ public final class Selection {
     return databases.isEmpty() || databases.contains(database);
   }
 
+  /** The temporary keys of an export are nobody's data, so no selection includes them. */
   public boolean includesName(byte[] name) {
-    return includesAllNames() || pattern.matches(name);
+    return (includesAllNames() || pattern.matches(name)) && TemporaryKeys.finalNameOf(name) == null;
   }
 
   public boolean includes(int database, byte[] name) {

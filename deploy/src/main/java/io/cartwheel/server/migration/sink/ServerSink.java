@@ -9,7 +9,9 @@ import io.cartwheel.server.client.Replies;
 import io.cartwheel.server.client.Retries;
 import io.cartwheel.server.client.ServerInfo;
 import io.cartwheel.server.client.ServerUrl;
+import io.cartwheel.server.migration.report.Problem;
 import io.cartwheel.server.migration.report.Report;
+import io.cartwheel.server.migration.report.SkippedKeyException;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -20,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes keys to a Cartwheel node or a Redis. A small key is one atomic command, SET or RESTORE,
- * and many are pipelined. A large one goes to {@link LargeKeyWriter}.
+ * and many are pipelined. A large one goes to {@link AtomicKeyWriter} in an export to a Redis.
+ * Cartwheel's RENAME copies the key, so there {@link LargeKeyWriter} fills it in place.
  */
 public final class ServerSink implements KeySink {
   /** Enough to keep a cluster busy, and little enough for one client's share of its memory. */
@@ -39,6 +42,7 @@ public final class ServerSink implements KeySink {
 
   private final RedisConnection connection;
   private final @Nullable SortSpace sortSpace;
+  private final @Nullable TemporaryKeys temporaryKeys;
   private final Report report;
   private final int maxValueBytes;
   private final Queue<SmallKey> unanswered = new ArrayDeque<>();
@@ -46,25 +50,44 @@ public final class ServerSink implements KeySink {
   private KeptKeys kept = KeptKeys.IGNORED;
 
   private ServerSink(
-      RedisConnection connection, int maxValueBytes, @Nullable SortSpace sortSpace, Report report) {
+      RedisConnection connection,
+      int maxValueBytes,
+      @Nullable SortSpace sortSpace,
+      @Nullable TemporaryKeys temporaryKeys,
+      Report report) {
     this.connection = connection;
     this.sortSpace = sortSpace;
+    this.temporaryKeys = temporaryKeys;
     this.report = report;
     this.maxValueBytes = maxValueBytes;
   }
 
   /**
-   * @param sortSpace null for a Redis, which takes elements equally fast in any order
+   * Opens the sink of an import.
+   *
+   * @param sortSpace null to write elements in the source's order
    */
   public static ServerSink open(ServerUrl url, @Nullable SortSpace sortSpace, Report report)
+      throws IOException {
+    return connect(url, sortSpace, false, report);
+  }
+
+  /** A Redis takes elements equally fast in any order, so they are not sorted. */
+  public static ServerSink openForExport(ServerUrl url, Report report) throws IOException {
+    return connect(url, null, true, report);
+  }
+
+  private static ServerSink connect(
+      ServerUrl url, @Nullable SortSpace sortSpace, boolean isExport, Report report)
       throws IOException {
     RedisConnection connection = RedisConnection.openKeptAlive(url);
     try {
       ServerInfo info = new ServerInfo(connection);
-      if (info.isRedisCluster()) {
+      if (info.isRedisCluster() && !isExport) {
         throw new IOException(url + " is a node of a Redis Cluster, which cannot be a target");
       }
-      return new ServerSink(connection, info.maxValueBytes(), sortSpace, report);
+      TemporaryKeys temporaryKeys = isExport && !info.isCartwheel() ? new TemporaryKeys() : null;
+      return new ServerSink(connection, info.maxValueBytes(), sortSpace, temporaryKeys, report);
     } catch (IOException e) {
       connection.close();
       throw e;
@@ -97,13 +120,58 @@ public final class ServerSink implements KeySink {
   }
 
   private void writeLarge(ValueHead head, OnConflict onConflict) throws IOException {
-    try (ElementCommands value = new ElementCommands(head, sortSpace, report)) {
-      Report.Outcome outcome = new LargeKeyWriter(connection, head.key(), value).write(onConflict);
-      report.add(outcome);
-      if (outcome == Report.Outcome.KEPT) {
+    byte[] name = head.key().name();
+    IncompleteMarker marker = new IncompleteMarker(connection, name, isExportToRedis());
+    boolean overwrites = onConflict != OnConflict.KEEP;
+    if (!overwrites && Replies.number(Retries.call(connection, "EXISTS", name)) > 0) {
+      if (!marker.exists()) {
+        report.add(Report.Outcome.KEPT);
         kept.add(head.wholeKey());
+        return;
       }
+      overwrites = true;
     }
+    try {
+      if (writeAtomically(head, overwrites)) {
+        marker.remove();
+      } else {
+        try (ElementCommands value = new ElementCommands(head, sortSpace, report)) {
+          new LargeKeyWriter(connection, head.key(), value, marker).write();
+        }
+      }
+    } catch (ErrorReplyException e) {
+      throw failureOf(e);
+    }
+    report.add(Report.Outcome.WRITTEN);
+  }
+
+  /** Returns false, with the value unread, if the key has to be written in place. */
+  private boolean writeAtomically(ValueHead head, boolean overwrites) throws IOException {
+    if (temporaryKeys == null) {
+      return false;
+    }
+    AtomicKeyWriter writer =
+        new AtomicKeyWriter(connection, head, temporaryKeys.nameFor(head.key().name()), report);
+    if (!writer.isAllowed(overwrites)) {
+      report.warn(
+          "the Redis allows no temporary key, so a large key is incomplete there while it is copied,"
+              + " and lost if that fails; give its user +@write ~"
+              + TemporaryKeys.PATTERN);
+      return false;
+    }
+    writer.write(overwrites);
+    return true;
+  }
+
+  private boolean isExportToRedis() {
+    return temporaryKeys != null;
+  }
+
+  /** An export goes on at a full Redis, where its deletions can make room again. */
+  private IOException failureOf(ErrorReplyException error) {
+    return isExportToRedis() && error.code().equals("OOM")
+        ? new SkippedKeyException(Problem.Reason.REFUSED, error.text())
+        : error;
   }
 
   private void writeSmall(SmallKey small) throws IOException {
@@ -173,7 +241,7 @@ public final class ServerSink implements KeySink {
     if (!error.concernsOneKey()
         || small.head.parts().isEmpty()
         || small.head.key().kind().isSingleText()) {
-      throw error;
+      throw failureOf(error);
     }
     // Some services have no RESTORE, and Valkey does not read Redis's expiring fields.
     writeLarge(small.head, small.onConflict);

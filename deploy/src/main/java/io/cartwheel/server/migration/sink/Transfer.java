@@ -12,6 +12,7 @@ import io.cartwheel.server.client.Retries;
 import io.cartwheel.server.migration.report.Problem;
 import io.cartwheel.server.migration.report.Report;
 import io.cartwheel.server.migration.report.SkippedKeyException;
+import io.cartwheel.server.migration.report.TornCopyException;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,9 @@ public final class Transfer {
     this.report = report;
   }
 
+  /**
+   * @throws TornCopyException for the reader of a running server, which then reads the key again
+   */
   public void copy(RdbRecord.Key key, OnConflict onConflict) throws IOException {
     MeasuredValue value = new MeasuredValue(key);
     try {
@@ -35,6 +39,8 @@ public final class Transfer {
       if (value.exists) {
         report.onRead(key.kind(), key.name().length + value.bytes);
       }
+    } catch (TornCopyException e) {
+      throw e;
     } catch (IOException e) {
       report.add(problemOf(key, e));
     }

@@ -54,6 +54,13 @@ record ValueHead(RdbRecord.Key key, List<Part> parts, long bytes, int elements, 
     return key.withValue(wholeValue());
   }
 
+  /** The same value under another name, and without the key's expiry. */
+  ValueHead renamed(byte[] name) {
+    RdbRecord.Key other =
+        new RdbRecord.Key(key.database(), name, Part.NO_EXPIRY, key.kind(), key.value());
+    return new ValueHead(other, parts, bytes, elements, isWhole);
+  }
+
   /** The DEL, SET or RESTORE that writes a whole value. */
   List<Object> command(boolean overwrites) {
     List<Object> words = new ArrayList<>();

@@ -1,4 +1,4 @@
-package io.cartwheel.server.migration.live;
+package io.cartwheel.server.migration.export;
 
 import io.cartwheel.resp.command.Migrations.ImportHealth;
 import io.cartwheel.resp.rdb.RdbRecord;
@@ -7,28 +7,36 @@ import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.Retries;
 import io.cartwheel.server.client.ServerInfo;
 import io.cartwheel.server.client.ServerUrl;
+import io.cartwheel.server.client.SlotOwner;
+import io.cartwheel.server.migration.live.CopyLoops;
+import io.cartwheel.server.migration.live.Resources;
 import io.cartwheel.server.migration.report.Report;
+import io.cartwheel.server.migration.sink.KeptKeys;
 import io.cartwheel.server.migration.sink.KeySink;
 import io.cartwheel.server.migration.sink.OnConflict;
+import io.cartwheel.server.migration.sink.ServerSink;
 import java.io.Closeable;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Writes to a Redis as long as the cluster does not import from it; see {@link CopyLoops}. It
  * repeats that check once a second, because a restart or a failover changes the servers'
- * identities.
+ * identities. The same check notices a lost or replaced master while nothing is being written.
  */
-public final class ExportSink implements KeySink {
+final class ExportSink implements KeySink {
   private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long ANNOUNCEMENT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final Resources resources;
   private final RedisConnection node;
-  private final RedisConnection redis;
+  private final TargetServers target;
+  private final List<RedisConnection> masters = new ArrayList<>();
   private final KeySink sink;
   private final Report report;
   private @Nullable RedisConnection announcement;
@@ -38,31 +46,41 @@ public final class ExportSink implements KeySink {
   private ExportSink(
       Resources resources,
       RedisConnection node,
-      RedisConnection redis,
+      TargetServers target,
       KeySink sink,
       Report report) {
     this.resources = resources;
     this.node = node;
-    this.redis = redis;
+    this.target = target;
     this.sink = sink;
     this.report = report;
   }
 
   /**
-   * @param target opens the sink that writes to {@code redis}
+   * @param keptKeys gives the listener for the keys that one master keeps
    */
-  public static ExportSink open(
-      ServerUrl cartwheel, ServerUrl redis, KeySink.Opener target, Report report)
+  static ExportSink open(
+      ServerUrl cartwheel,
+      TargetServers target,
+      Function<ServerUrl, KeptKeys> keptKeys,
+      Report report)
       throws IOException {
     Resources resources = new Resources();
     try {
-      ExportSink opened =
-          new ExportSink(
-              resources,
-              resources.add(RedisConnection.openKeptAlive(cartwheel)),
-              resources.add(RedisConnection.openKeptAlive(redis)),
-              resources.add(target.open()),
-              report);
+      List<KeySink> sinks = new ArrayList<>();
+      for (SlotOwner master : target.masters()) {
+        sinks.add(
+            resources
+                .add(ServerSink.openForExport(master.url(), report))
+                .reportingTo(keptKeys.apply(master.url())));
+      }
+      KeySink sink =
+          target.isCluster() ? new RedisClusterSink(target.masters(), sinks) : sinks.get(0);
+      RedisConnection node = resources.add(RedisConnection.openKeptAlive(cartwheel));
+      ExportSink opened = new ExportSink(resources, node, target, sink, report);
+      for (SlotOwner master : target.masters()) {
+        opened.masters.add(resources.add(RedisConnection.openKeptAlive(master.url())));
+      }
       resources.add((Closeable) opened::endAnnouncement);
       opened.check(0);
       return opened;
@@ -75,7 +93,12 @@ public final class ExportSink implements KeySink {
   /** Waits so long for an import to announce its source. Nothing is written meanwhile. */
   private void check(long patienceNanos) throws IOException {
     dueNanos = System.nanoTime() + INTERVAL_NANOS;
-    List<String> ids = new ServerInfo(redis).identities();
+    List<String> ids = new ArrayList<>();
+    for (RedisConnection master : masters) {
+      ServerInfo info = new ServerInfo(master);
+      target.requireSameMasters(info);
+      ids.addAll(info.identities());
+    }
     if (!ids.equals(announcedIds)) {
       announce(ids);
     }
@@ -85,7 +108,7 @@ public final class ExportSink implements KeySink {
       if (System.nanoTime() - deadlineNanos >= 0) {
         throw new IOException(
             "an import is running, and this node cannot tell whether "
-                + redis.url()
+                + target.firstMaster()
                 + " is its source; stop it, or try again at the node that cartwheel import status names,"
                 + " if that is newer than 1.0.0");
       }
@@ -94,7 +117,7 @@ public final class ExportSink implements KeySink {
     }
     if (!Collections.disjoint(ids, sources)) {
       throw new IOException(
-          redis.url()
+          target.firstMaster()
               + " is the source of the running import, and the two would corrupt it; first run cartwheel import stop --wait");
     }
   }
@@ -143,6 +166,14 @@ public final class ExportSink implements KeySink {
   @Override
   public void flush() throws IOException {
     checked().flush();
+  }
+
+  /** The last writes count only if they have reached the current masters. */
+  @Override
+  public void finish() throws IOException {
+    sink.flush();
+    check(ANNOUNCEMENT_NANOS);
+    target.requireStableSlots();
   }
 
   @Override
