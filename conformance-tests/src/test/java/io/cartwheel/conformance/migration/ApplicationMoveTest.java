@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.conformance.apps.Application;
 import io.cartwheel.conformance.kit.Await;
 import io.cartwheel.conformance.kit.RealRedis;
+import io.cartwheel.conformance.kit.TestNode;
 import io.cartwheel.conformance.manual.ManualPage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,7 +20,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Moves a running BullMQ application from Redis, by typing the steps of the manual. */
+/** Moves a running BullMQ application from Redis and back, by typing the steps of the manual. */
 @Tag("long")
 @Tag("migration")
 class ApplicationMoveTest extends MigrationFixture {
@@ -52,6 +53,46 @@ class ApplicationMoveTest extends MigrationFixture {
     }
 
     assertEquals(jobs("queued"), jobs("worked"));
+  }
+
+  @Test
+  void bullMq_losesNoJob_onTheWayThereAndBack_thoughTheExportsNodeDies() throws Exception {
+    here("RING KEYSPACE SET bull: CONSISTENCY transactional");
+    try (RealRedis redis = MigrationKit.redis(MigrationKit.DEBIAN, directory)) {
+      try (Application before = new Application(SCRIPT, redis.port(), Map.of(), directory)) {
+        cartwheel("import --detach " + MigrationKit.url(redis)).expect(0);
+        new ImportControl(cluster.node(0)).awaitFollowing();
+        awaitMoreJobs();
+        before.awaitSuccess();
+      }
+      cartwheel("import stop --wait").expect(0);
+
+      TestNode victim = cluster.node(2);
+      try (WayBack export = new WayBack(victim, redis, directory);
+          Application moved =
+              new Application(
+                  SCRIPT, cluster.node(1).port(), Map.of("FIRST", "1000000"), directory)) {
+        export.awaitFollowing();
+        awaitMoreJobs();
+        victim.kill();
+        awaitMoreJobs();
+        moved.awaitSuccess();
+        export.finish(cluster.node(0), redis);
+      } finally {
+        if (!victim.process().isAlive()) {
+          victim.start().awaitServing();
+        }
+      }
+      assertFalse(jobs("worked").containsAll(jobs("queued")), "no job was left to be moved back");
+
+      try (Application back =
+          new Application(SCRIPT, redis.port(), Map.of("DRAIN", "1"), directory)) {
+        back.awaitSuccess();
+      }
+    }
+
+    // BullMQ runs a job again if the node's death has cost its completion.
+    assertEquals(jobs("queued"), jobs("worked").stream().distinct().toList());
   }
 
   /** Requires success, and returns what was printed. */
