@@ -12,17 +12,22 @@ import java.net.URLDecoder;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.stream.Stream;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Which proxy leads to a URL, by the variables that curl and the AWS command line read. The SDK's
  * own rules look at one scheme only, and match no subdomains in NO_PROXY.
- *
- * @param exceptions hosts or domains in lower case, with or without a port
  */
-record ProxyRules(@Nullable Route plain, @Nullable Route secure, List<String> exceptions) {
-  private static final int DEFAULT_PORT = 80;
+record ProxyRules(@Nullable Route plain, @Nullable Route secure, List<ProxyBypass> bypasses) {
+  private static final int HTTP_PORT = 80;
+  private static final int HTTPS_PORT = 443;
+
+  /** {@link URI#getHost} refuses underscores, which the names of containers often have. */
+  private static final Pattern AUTHORITY =
+      Pattern.compile("(?:(?<login>.*)@)?(?<host>\\[.+]|[\\w.-]+)(?::(?<port>\\d{1,5})?)?");
 
   record Route(Proxy proxy, @Nullable PasswordAuthentication login) {}
 
@@ -33,10 +38,7 @@ record ProxyRules(@Nullable Route plain, @Nullable Route secure, List<String> ex
     return new ProxyRules(
         plain,
         secure == null ? plain : secure,
-        Stream.of(valueOf("NO_PROXY", environment).toLowerCase(Locale.ROOT).split("[,\\s]+"))
-            .map(name -> name.replaceFirst("^\\*?\\.", ""))
-            .filter(name -> !name.isEmpty())
-            .toList());
+        ProxyBypass.parseAll(valueOf("NO_PROXY", environment)));
   }
 
   private static String valueOf(String name, Map<String, String> environment) {
@@ -51,13 +53,15 @@ record ProxyRules(@Nullable Route plain, @Nullable Route secure, List<String> ex
       return null;
     }
     try {
-      URI url = new URI(text.contains("://") ? text : "http://" + text).parseServerAuthority();
+      URI url = new URI(text.contains("://") ? text : "http://" + text);
+      Matcher server = authorityOf(url);
       // The JDK speaks no TLS to a proxy, but https:// is a common misspelling of a plain one.
-      if (url.getHost() != null && url.getScheme().matches("(?i)https?")) {
-        int port = url.getPort() < 0 ? DEFAULT_PORT : url.getPort();
+      if (server.matches() && url.getScheme().matches("(?i)https?")) {
+        int port = portOf(server, HTTP_PORT);
         return new Route(
-            new Proxy(Proxy.Type.HTTP, InetSocketAddress.createUnresolved(url.getHost(), port)),
-            url.getRawUserInfo() == null ? null : login(url.getRawUserInfo()));
+            new Proxy(
+                Proxy.Type.HTTP, InetSocketAddress.createUnresolved(server.group("host"), port)),
+            server.group("login") == null ? null : login(server.group("login")));
       }
     } catch (URISyntaxException | IllegalArgumentException malformed) {
       // Its message repeats the text, which may have a password.
@@ -74,14 +78,22 @@ record ProxyRules(@Nullable Route plain, @Nullable Route secure, List<String> ex
 
   /** Null for a direct connection. */
   @Nullable Route routeTo(URI url) {
-    String host = String.valueOf(url.getHost()).toLowerCase(Locale.ROOT).replaceAll("[\\[\\]]", "");
-    for (String name : exceptions) {
-      if (name.equals("*")
-          || ("." + host).endsWith("." + name)
-          || ("." + host + ":" + url.getPort()).endsWith("." + name)) {
+    boolean isSecure = url.getScheme().equals("https");
+    Matcher server = authorityOf(url);
+    if (server.matches()) {
+      int port = portOf(server, isSecure ? HTTPS_PORT : HTTP_PORT);
+      if (bypasses.stream().anyMatch(bypass -> bypass.matches(server.group("host"), port))) {
         return null;
       }
     }
-    return url.getScheme().equals("https") ? secure : plain;
+    return isSecure ? secure : plain;
+  }
+
+  private static Matcher authorityOf(URI url) {
+    return AUTHORITY.matcher(Objects.requireNonNullElse(url.getRawAuthority(), ""));
+  }
+
+  private static int portOf(Matcher authority, int otherwise) {
+    return authority.group("port") == null ? otherwise : Integer.parseInt(authority.group("port"));
   }
 }
