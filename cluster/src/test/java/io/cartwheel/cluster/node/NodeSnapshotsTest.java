@@ -100,6 +100,35 @@ class NodeSnapshotsTest {
     }
   }
 
+  /** The manual admits this: it is the price of not pausing writes of one row. */
+  @Test
+  void snapshotsOfDifferentMoments_canHaveALaterSingleWrite_withoutAnEarlierOne() {
+    try (SimulatedCluster cluster = new SimulatedCluster(directory, 1, 4, 2)) {
+      cluster.startAll();
+      List<Machine> all = cluster.preferenceList("earlier");
+      Machine slow = all.get(3);
+      String later =
+          Stream.iterate("later", name -> name + "+")
+              .filter(name -> cluster.preferenceList(name).indexOf(slow) == 0)
+              .findFirst()
+              .orElseThrow();
+      all.forEach(
+          node -> assertEquals(DONE, step(cluster, done -> admin(node).hold("a", 2_000, done))));
+      all.subList(0, 3)
+          .forEach(
+              owner -> assertEquals(DONE, step(cluster, done -> admin(owner).take("a", done))));
+
+      assertNull(cluster.set(0, "earlier", "v").failure());
+      assertNull(cluster.set(0, later, "v").failure());
+      cluster.await(() -> slow.storedKeys().contains(later), "the later write");
+      assertEquals(DONE, step(cluster, done -> admin(slow).take("a", done)));
+
+      assertEquals(
+          List.of(later),
+          all.stream().flatMap(node -> keysOfSnapshot(cluster, admin(node)).stream()).toList());
+    }
+  }
+
   @Test
   void rowThatIsHandedOffDuringTheHold_staysInTheFallbacksSnapshot() {
     try (SimulatedCluster cluster = new SimulatedCluster(directory, 1, 4, 2)) {
