@@ -44,15 +44,15 @@ class ExportUnderFaultsTest {
       }
       try (WayBack killed = new WayBack(cluster.node(0), target, directory)) {
         killed.awaitFollowing();
-        growUntilCopied(writer, target);
+        growUntilCopied(killed, writer, target);
       }
       requireNoShrinking(target);
 
       try (WayBack export = new WayBack(cluster.node(0), target, directory)) {
         export.awaitFollowing();
-        growUntilCopied(writer, target);
+        growUntilCopied(export, writer, target);
         cluster.node(0).kill();
-        growUntilCopied(writer, target);
+        growUntilCopied(export, writer, target);
 
         cluster.node(1).kill();
         writer.kill();
@@ -62,14 +62,14 @@ class ExportUnderFaultsTest {
 
         cluster.nodes().forEach(TestNode::start);
         cluster.nodes().forEach(TestNode::awaitServing);
-        growUntilCopied(writer, target);
+        growUntilCopied(export, writer, target);
         export.finish(writer, target);
       }
     }
   }
 
   /** Changes each key ten times a second until all have grown, and then for a random while. */
-  private void growUntilCopied(TestNode node, RealRedis target) throws Exception {
+  private void growUntilCopied(WayBack export, TestNode node, RealRedis target) throws Exception {
     Map<LargeKey, Long> before = new EnumMap<>(LargeKey.class);
     Await.quietly(
         "the keys can be read", WAIT_MILLIS, () -> node.ask("LLEN", "LIST").startsWith(":"));
@@ -78,7 +78,9 @@ class ExportUnderFaultsTest {
     }
     long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(WAIT_MILLIS);
     for (int further = 1 + random.nextInt(20); further > 0; Thread.sleep(100)) {
-      assertTrue(System.nanoTime() - deadlineNanos < 0, "the changes do not arrive: " + sizes);
+      assertTrue(
+          export.run().process().isAlive() && System.nanoTime() - deadlineNanos < 0,
+          sizes + " has not passed " + before + ":\n" + export.run().out() + export.run().err());
       for (LargeKey key : LargeKey.values()) {
         node.ask(key.add(key.name(), "e" + random.nextLong()).split(" "));
       }
