@@ -3,12 +3,15 @@ package io.cartwheel.server.backup;
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.ServerUrl;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +34,8 @@ public final class Catalog {
   /** The backups whose manifests are damaged, and which could be of several clusters. */
   private final SortedSet<String> unassigned = new TreeSet<>();
 
+  private final SortedMap<String, Instant> times = new TreeMap<>();
+
   private Catalog(Repository repository) {
     this.repository = repository;
   }
@@ -42,9 +47,11 @@ public final class Catalog {
         Manifest manifest = repository.manifest(id);
         Cluster cluster = new Cluster(manifest.facts().clusterName(), manifest.clusterId());
         catalog.clusters.computeIfAbsent(cluster, first -> new TreeSet<>()).add(id);
+        catalog.times.put(id, manifest.facts().time());
       } catch (IOException e) {
         listener.note("warning: " + Damage.describe(e));
         catalog.unassigned.add(id);
+        catalog.times.put(id, Repository.timeOf(id));
       }
     }
     List.copyOf(catalog.clusters.keySet()).forEach(catalog::joinIfUpgraded);
@@ -86,13 +93,23 @@ public final class Catalog {
    */
   public String latest(@Nullable String cluster, ServerUrl target, Listener listener)
       throws IOException {
-    if (cluster == null && clusters.size() <= 1) {
-      return repository.find(null);
+    return candidates(cluster, target, listener).lastKey();
+  }
+
+  /** The backups among which {@link #latest} chooses, each with its time; at least one. */
+  public SortedMap<String, Instant> candidates(
+      @Nullable String cluster, ServerUrl target, Listener listener) throws IOException {
+    SortedMap<String, Instant> found = new TreeMap<>(times);
+    if (found.isEmpty()) {
+      throw new IOException(repository + " has no finished backup");
+    } else if (cluster == null && clusters.size() <= 1) {
+      return found;
     }
     // A damaged backup may be this cluster's latest, and must not be passed over silently.
     SortedSet<String> candidates = new TreeSet<>(unassigned);
     candidates.addAll(backupsOf(cluster != null ? named(cluster) : clusterOf(target, listener)));
-    return candidates.last();
+    found.keySet().retainAll(candidates);
+    return found;
   }
 
   private Cluster clusterOf(ServerUrl target, Listener listener) throws IOException {

@@ -3,7 +3,9 @@ package io.cartwheel.server.backup;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.resp.command.backup.KeyPart;
 import io.cartwheel.server.client.RedisConnection;
+import io.cartwheel.server.client.ServerClock;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the keys of a backup from a position on. Writing a record again does no harm, so after any
@@ -15,11 +17,13 @@ final class KeyLoader {
   private final RestoreOptions options;
   private final RestorePosition start;
 
-  /** In a merge: whether the key at hand is being written in several parts. */
+  /** In a merge or an overwrite: whether the key at hand is being written in several parts. */
   private boolean ownsKey;
 
   /** In a merge: whether the target has the key at hand, whose further parts are to be skipped. */
   private boolean skipsKey;
+
+  private @Nullable Overwriter overwriter;
 
   /**
    * @param target for the position
@@ -37,10 +41,15 @@ final class KeyLoader {
   }
 
   Counts load(SegmentReader segments, Listener listener) throws IOException {
+    if (start.mode() == RestoreOptions.Mode.OVERWRITE) {
+      overwriter =
+          new Overwriter(
+              connections, KeyspaceLine.keyspacesOf(target), ServerClock.of(target)::nowMillis);
+    }
     segments.forEachFrom(
         start.chunk(),
         (index, records) -> {
-          if (load(index, records)) {
+          if (load(index, records) && (overwriter == null || !overwriter.holdsParts())) {
             store(index + 1, 0);
           }
           double fraction = (index + 1.0) / segments.manifest().segments();
@@ -61,6 +70,8 @@ final class KeyLoader {
         KeyPart part = KeyPart.decode(stored.part());
         if (start.mode() == RestoreOptions.Mode.MERGE) {
           merge(stored, part, chunk, record);
+        } else if (overwriter != null) {
+          ownsKey = overwriter.write(stored, part, ownsKey);
         } else {
           connections.send(stored, part.isLast(), "REPLACE");
         }

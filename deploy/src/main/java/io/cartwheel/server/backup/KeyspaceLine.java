@@ -6,7 +6,11 @@ import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.KeyspaceOptions;
+import io.cartwheel.cluster.ring.Keyspaces;
+import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.Replies;
+import io.cartwheel.server.client.Retries;
+import java.io.IOException;
 import java.net.URLDecoder;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -22,6 +26,13 @@ record KeyspaceLine(Map<String, String> pairs) {
 
   static List<KeyspaceLine> parse(List<String> lines) {
     return Replies.pairs(String.join("\n", lines)).stream().map(KeyspaceLine::new).toList();
+  }
+
+  /** The keyspaces of a running cluster, each {@link #forReading}. */
+  static Keyspaces keyspacesOf(RedisConnection node) throws IOException {
+    String lines = Replies.text(Retries.call(node, "RING", "KEYSPACE", "LIST"));
+    return new Keyspaces(
+        parse(lines.lines().toList()).stream().map(KeyspaceLine::forReading).toList());
   }
 
   private String get(String name) {

@@ -70,6 +70,10 @@ final class LoadConnections implements Closeable {
     counts = counts.plus("KEPT");
   }
 
+  void countExpired() {
+    counts = counts.plus("EXPIRED");
+  }
+
   boolean targetHasKeyOf(StoredPart stored) throws IOException {
     Link link = linkFor(stored);
     drain();

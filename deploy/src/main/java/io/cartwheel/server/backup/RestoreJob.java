@@ -78,6 +78,10 @@ public final class RestoreJob {
     requireFit(manifest, target);
     RestorePosition start = startOf(jobOf(manifest), target);
     requireWritable(manifest, start, target);
+    if (start.mode() == Mode.OVERWRITE) {
+      listener.note(
+          "warning: counters and fencing tokens go back to their values in the backup, so their numbers can be handed out twice");
+    }
     DefinitionChanges changes = new DefinitionChanges(definitionsOf(manifest), start.mode());
     for (Kind kind : Kind.values()) {
       boolean isAhead = kind == Kind.USERS || start.chunk() == RestorePosition.PREPARING;
@@ -197,7 +201,8 @@ public final class RestoreJob {
       throw new IOException(
           "the target has data; nothing was restored. "
               + (isSameJob ? "--resume continues its unfinished restore, " : "")
-              + "--merge keeps its keys and adds the others, --replace deletes them first");
+              + "--merge keeps its keys and adds the others, --replace deletes them first,"
+              + " --overwrite replaces only those that the backup has");
     }
     return new RestorePosition(
         job,

@@ -20,6 +20,8 @@ public record RestoreOptions(
     EMPTY,
     /** They stay, and the backup adds the others. */
     MERGE,
+    /** Those that the backup has are replaced, and the others stay. */
+    OVERWRITE,
     /** They are deleted first. */
     REPLACE
   }

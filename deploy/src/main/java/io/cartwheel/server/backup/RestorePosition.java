@@ -39,7 +39,7 @@ record RestorePosition(
 
   private static final Pattern TEXT =
       Pattern.compile(
-          "job=(\\S+) run=(\\S+) mode=(EMPTY|MERGE|REPLACE) skipped=(\\S*)"
+          "job=(\\S+) run=(\\S+) mode=(EMPTY|MERGE|OVERWRITE|REPLACE) skipped=(\\S*)"
               + " chunk=(-?\\d{1,18}) record=(\\d{1,9}) owns-key=(true|false)"
               + " written=(\\d{1,18}) kept=(\\d{1,18}) expired=(\\d{1,18})");
 

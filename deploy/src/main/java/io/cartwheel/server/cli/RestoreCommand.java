@@ -14,6 +14,8 @@ import io.cartwheel.server.backup.store.Store;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.support.UserError;
 import java.io.IOException;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -59,6 +61,13 @@ final class RestoreCommand implements Callable<Integer> {
   private @Nullable String cluster;
 
   @Option(
+      names = "--before",
+      paramLabel = "TIME",
+      description =
+          "Take the latest backup from before this time, such as " + TimeText.EXAMPLES + ".")
+  private @Nullable String before;
+
+  @Option(
       names = "--prefix",
       paramLabel = "TEXT",
       description = "Only the keys that begin with this, and nothing but keys.")
@@ -74,6 +83,11 @@ final class RestoreCommand implements Callable<Integer> {
 
   @Option(names = "--merge", description = "Keep what the target has, and add what it lacks.")
   private boolean merges;
+
+  @Option(
+      names = "--overwrite",
+      description = "Replace the keys that the backup has, and leave all others.")
+  private boolean overwrites;
 
   @Option(names = "--replace", description = "Delete the target's selected keys first.")
   private boolean replaces;
@@ -106,23 +120,31 @@ final class RestoreCommand implements Callable<Integer> {
     }
   }
 
+  private Mode mode() {
+    if (merges && replaces) {
+      throw UserError.usage("restore: --merge and --replace exclude each other");
+    } else if (overwrites && (merges || replaces)) {
+      throw UserError.usage(
+          "restore: --overwrite and " + (merges ? "--merge" : "--replace") + " exclude each other");
+    }
+    return merges ? Mode.MERGE : overwrites ? Mode.OVERWRITE : replaces ? Mode.REPLACE : Mode.EMPTY;
+  }
+
   @Override
   public Integer call() {
     if (place.isEmpty()) {
       throw UserError.usage("restore: no directory given");
     } else if (id != null && cluster != null) {
       throw UserError.usage("restore: a backup's ID and --cluster exclude each other");
-    } else if (merges && replaces) {
-      throw UserError.usage("restore: --merge and --replace exclude each other");
+    } else if (id != null && before != null) {
+      throw UserError.usage("restore: a backup's ID and --before exclude each other");
     }
+    BackupChoice choice =
+        before == null ? null : new BackupChoice(before, ZonedDateTime.now(ZoneId.systemDefault()));
     UserError.requireDecoded("option --prefix", prefix);
     RestoreOptions options =
         new RestoreOptions(
-            merges ? Mode.MERGE : replaces ? Mode.REPLACE : Mode.EMPTY,
-            prefix.getBytes(UTF_8),
-            new TreeSet<>(databases),
-            Set.copyOf(skipped),
-            resumes);
+            mode(), prefix.getBytes(UTF_8), new TreeSet<>(databases), Set.copyOf(skipped), resumes);
     BackupOutput output = new BackupOutput();
     if (prefix.endsWith("*")) {
       output.note("warning: --prefix is no pattern, so its * matches only a *");
@@ -132,7 +154,11 @@ final class RestoreCommand implements Callable<Integer> {
       node.requireAnswer();
       ServerUrl target = node.url(node.address());
       if (id == null) {
-        found = Catalog.read(repository, output).latest(cluster, target, output);
+        Catalog catalog = Catalog.read(repository, output);
+        found =
+            choice == null
+                ? catalog.latest(cluster, target, output)
+                : choice.among(catalog.candidates(cluster, target, output), output::print);
       }
       RestoreJob job = new RestoreJob(repository, target, options, output);
       if (isDryRun) {

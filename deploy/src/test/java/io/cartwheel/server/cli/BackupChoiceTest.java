@@ -1,0 +1,100 @@
+package io.cartwheel.server.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.time.ZonedDateTime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class BackupChoiceTest {
+  private static final ZonedDateTime NOW =
+      ZonedDateTime.parse("2027-01-15T12:00+01:00[Europe/Berlin]");
+  private static final SortedMap<String, Instant> BACKUPS =
+      new TreeMap<>(
+          Map.of(
+              "20261025T010000Z", Instant.parse("2026-10-25T01:00:00Z"),
+              "20270114T020000Z", Instant.parse("2027-01-14T02:00:00Z"),
+              "20270115T020000Z", Instant.parse("2027-01-15T02:00:00.500Z")));
+
+  private final List<String> notes = new ArrayList<>();
+
+  private String choose(String time) throws IOException {
+    return new BackupChoice(time, NOW).among(BACKUPS, notes::add);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "2027-01-14T14:30:00Z",
+        "2027-01-14t14:30z",
+        "2027-01-14 14:30:00,000 UTC",
+        "2027-01-14T15:30:00.000000+01:00",
+        "2027-01-14 09:30 -0500",
+        "2027/1/14 15:30 Europe/Berlin",
+        "20270114T143000Z",
+        "14.1.2027 15:30 GMT+1",
+        "1/14/2027 2:30 PM UTC",
+        "Thu, 14 Jan 2027 14:30:00 GMT",
+        "Thu Jan 14 15:30:00 CET 2027",
+        "Thu Jan 14 15:30:00 2027 +0100",
+        "January 14, 2027, 14:30 utc",
+        "yesterday 14:30Z",
+        "20h30m",
+        "20 hours 30 minutes ago",
+        "now-1230m",
+        "@1799937000",
+        "1799937000000"
+      })
+  void usualSpellings_meanTheSameInstant(String time) throws IOException {
+    choose(time);
+
+    assertEquals(
+        List.of("taking backup 20270114T020000Z, the latest from before 2027-01-14T14:30:00Z"),
+        notes);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "2027-01-15, 20270114T020000Z",
+    "9:00, 20270115T020000Z",
+    "20270114T020000Z, 20261025T010000Z",
+    "2027-01-15T02:00:00.4Z, 20270114T020000Z",
+    "now, 20270115T020000Z"
+  })
+  void backup_isStrictlyEarlier_inEveryReading(String time, String expected) throws IOException {
+    assertEquals(expected, choose(time));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          2027-01-15 02:30               | at +01:00 it selects 20270114T020000Z, but in UTC it selects 20270115T020000Z
+          2026-10-25 02:30 Europe/Berlin | at +02:00 it selects no backup, but in Europe/Berlin at +01:00
+          2026-03-29 02:30 Europe/Berlin | does not exist
+          01/02/2027                     | 2027-01-02 or 2027-02-01
+          2027-01-14 14:30 IST           | ambiguous zone IST
+          2027-02-30                     | is not a time
+          25:00                          | is not a time
+          2 months ago                   | is not a time
+          2027                           | is not a time
+          ''                             | is not a time
+          2020-01-01                     | the oldest is 20261025T010000Z
+          """)
+  void unusableTime_isRefused_withTheReason(String time, String reason) {
+    String message = assertThrows(Exception.class, () -> choose(time)).getMessage();
+
+    assertTrue(message.contains(reason), message);
+  }
+}
