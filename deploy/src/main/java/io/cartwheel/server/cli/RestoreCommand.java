@@ -14,7 +14,6 @@ import io.cartwheel.server.backup.store.Store;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.support.UserError;
 import java.io.IOException;
-import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.List;
@@ -140,7 +139,9 @@ final class RestoreCommand implements Callable<Integer> {
       throw UserError.usage("restore: a backup's ID and --before exclude each other");
     }
     BackupChoice choice =
-        before == null ? null : new BackupChoice(before, ZonedDateTime.now(ZoneId.systemDefault()));
+        before == null
+            ? null
+            : new BackupChoice(before, ZonedDateTime.now(BackupChoice.machineZone()));
     UserError.requireDecoded("option --prefix", prefix);
     RestoreOptions options =
         new RestoreOptions(
