@@ -22,6 +22,11 @@ public interface KeySink extends Closeable {
     return false;
   }
 
+  /** The time by which the target judges expiry. */
+  default long nowMillis() throws IOException {
+    return System.currentTimeMillis();
+  }
+
   /** Called before the first key of a copy of all keys. */
   default void beginFullCopy() throws IOException {}
 

@@ -7,6 +7,7 @@ import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.Replies;
 import io.cartwheel.server.client.Retries;
+import io.cartwheel.server.client.ServerClock;
 import io.cartwheel.server.client.ServerInfo;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.migration.report.Problem;
@@ -47,6 +48,7 @@ public final class ServerSink implements KeySink {
   private final int maxValueBytes;
   private final Queue<SmallKey> unanswered = new ArrayDeque<>();
   private long unansweredBytes;
+  private @Nullable ServerClock clock;
   private KeptKeys kept = KeptKeys.IGNORED;
 
   private ServerSink(
@@ -186,6 +188,15 @@ public final class ServerSink implements KeySink {
       // The other half keeps the server busy while the next keys are read.
       settle(unanswered.size() / 2);
     }
+  }
+
+  @Override
+  public long nowMillis() throws IOException {
+    if (clock == null) {
+      flush();
+      clock = ServerClock.of(connection);
+    }
+    return clock.nowMillis();
   }
 
   @Override

@@ -48,7 +48,7 @@ public final class Transfer {
 
   /** As {@link #copy}, for a file, which can hold keys that have expired since it was written. */
   public void copyUnlessExpired(RdbRecord.Key key, OnConflict onConflict) throws IOException {
-    if (key.expiryMillis() != Part.NO_EXPIRY && key.expiryMillis() <= System.currentTimeMillis()) {
+    if (key.expiryMillis() != Part.NO_EXPIRY && key.expiryMillis() <= sink.nowMillis()) {
       report.add(Report.Outcome.EXPIRED);
     } else {
       copy(key, onConflict);

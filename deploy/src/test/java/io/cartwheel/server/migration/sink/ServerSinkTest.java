@@ -94,4 +94,24 @@ class ServerSinkTest {
     assertEquals(List.of("SET", "UNLINK", "RPUSH", "UNLINK", "DEL"), received);
     assertEquals(Problem.Reason.REFUSED, problems.get(0).reason());
   }
+
+  @Test
+  void keyOfAFile_expiresByTheTargetsClock_notByThisMachines() throws IOException {
+    answer("INFO", "+");
+    answer("TIME", "*2\r\n:1000\r\n:0");
+    try (FakeRedis server = new FakeRedis(this::replyTo);
+        ServerSink sink = ServerSink.open(server.url(), null, report)) {
+      for (long expiryMillis : List.of(999_000L, 9_000_000L)) {
+        Parts value = Parts.of(List.of(new Part.Text(new byte[1])));
+        new Transfer(sink, report)
+            .copyUnlessExpired(
+                new RdbRecord.Key(0, new byte[1], expiryMillis, ValueKind.STRING, value),
+                OnConflict.KEEP);
+      }
+      sink.flush();
+    }
+
+    assertEquals(1, report.count(Report.Outcome.EXPIRED));
+    assertEquals(1, report.count(Report.Outcome.WRITTEN));
+  }
 }
