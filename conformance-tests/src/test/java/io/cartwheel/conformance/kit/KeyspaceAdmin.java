@@ -11,6 +11,10 @@ public final class KeyspaceAdmin {
   /** Returns once all nodes are done with the change. */
   public static void set(List<TestNode> nodes, String prefix, String setting, String value) {
     assertEquals("+OK", nodes.get(0).ask("RING", "KEYSPACE", "SET", prefix, setting, value));
+    awaitDone(nodes, prefix);
+  }
+
+  public static void awaitDone(List<TestNode> nodes, String prefix) {
     for (TestNode node : nodes) {
       Await.until(
           "the change of " + prefix + " is done",

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.conformance.apps.Application;
 import io.cartwheel.conformance.kit.Await;
+import io.cartwheel.conformance.kit.KeyspaceAdmin;
 import io.cartwheel.conformance.kit.RealRedis;
 import io.cartwheel.conformance.kit.TestNode;
 import io.cartwheel.conformance.manual.ManualPage;
@@ -57,7 +58,8 @@ class ApplicationMoveTest extends MigrationFixture {
 
   @Test
   void bullMq_losesNoJob_onTheWayThereAndBack_thoughTheExportsNodeDies() throws Exception {
-    here("RING KEYSPACE SET bull: CONSISTENCY transactional");
+    WayBack.letScansSpareANode(cluster);
+    KeyspaceAdmin.set(cluster.nodes(), "bull:", "CONSISTENCY", "transactional");
     try (RealRedis redis = MigrationKit.redis(MigrationKit.DEBIAN, directory)) {
       try (Application before = new Application(SCRIPT, redis.port(), Map.of(), directory)) {
         cartwheel("import --detach " + MigrationKit.url(redis)).expect(0);

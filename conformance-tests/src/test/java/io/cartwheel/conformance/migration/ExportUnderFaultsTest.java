@@ -37,6 +37,7 @@ class ExportUnderFaultsTest {
   void largeKeysThatKeepGrowing_neverShrinkAtTheRedis_whateverDies() throws Exception {
     try (TestCluster cluster = SharedCluster.start(3);
         RealRedis target = redis("valkey-9.1.0", directory)) {
+      WayBack.letScansSpareANode(cluster);
       TestNode writer = cluster.node(2);
       for (LargeKey key : LargeKey.values()) {
         key.fill(writer.port(), key.name());

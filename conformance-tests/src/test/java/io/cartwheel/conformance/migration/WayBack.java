@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.conformance.kit.Await;
+import io.cartwheel.conformance.kit.KeyspaceAdmin;
 import io.cartwheel.conformance.kit.RealRedis;
+import io.cartwheel.conformance.kit.TestCluster;
 import io.cartwheel.conformance.kit.TestNode;
 import io.cartwheel.conformance.migration.MigrationKit.Run;
 import java.io.IOException;
@@ -23,6 +25,14 @@ final class WayBack implements AutoCloseable {
     this.run =
         MigrationKit.cartwheel(
             node, directory, "export --follow --on-conflict replace --delete-extra " + url(target));
+  }
+
+  /** The shared settings have a keyspace with one copy, for which a scan needs every node. */
+  static void letScansSpareANode(TestCluster cluster) {
+    assertEquals(
+        "+OK",
+        cluster.node(0).ask("RING", "KEYSPACE", "SET", "one:", "N", "3", "R", "2", "W", "2"));
+    KeyspaceAdmin.awaitDone(cluster.nodes(), "one:");
   }
 
   Run run() {

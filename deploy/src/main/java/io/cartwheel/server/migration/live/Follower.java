@@ -116,7 +116,12 @@ final class Follower {
 
   void copyNewDatabases(Report report, BetweenPages between) throws IOException {
     for (int database : newDatabases) {
-      shard.scan(database, null, report, names -> shard.readPage(database, names, mirror, between));
+      shard.scan(
+          database,
+          null,
+          report,
+          between,
+          names -> shard.readPage(database, names, mirror, between));
     }
     newDatabases.clear();
   }

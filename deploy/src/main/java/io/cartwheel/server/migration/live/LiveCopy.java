@@ -207,6 +207,7 @@ public final class LiveCopy {
             database,
             null,
             report,
+            followers::copyBetweenPages,
             names -> {
               if (!names.isEmpty()) {
                 followers.onKeysIn(database);

@@ -112,13 +112,26 @@ public final class Shard implements Closeable {
    */
   void scan(int database, @Nullable ValueKind only, Report report, PageVisitor visitor)
       throws IOException {
+    scan(database, only, report, BetweenPages.NOTHING, visitor);
+  }
+
+  /**
+   * @param whileRefused runs between the attempts at a page. A keyspace without spare copies holds
+   *     up every scan while one node is down, though the other keys can be read.
+   */
+  void scan(
+      int database,
+      @Nullable ValueKind only,
+      Report report,
+      BetweenPages whileRefused,
+      PageVisitor visitor)
+      throws IOException {
     String cursor = "0";
     do {
-      connection.select(database);
       List<Object> words =
           new ArrayList<>(List.of("SCAN", cursor, "COUNT", throttle.batchKeys(BATCH_KEYS)));
       words.addAll(only == null ? List.of() : List.of("TYPE", only.text()));
-      List<Reply> page = Replies.items(Retries.call(connection, words.toArray()), 2);
+      List<Reply> page = askForPage(database, words, report, whileRefused);
       List<byte[]> listed = Replies.strings(page.get(1));
       List<byte[]> names = listed.stream().filter(selection::includesName).toList();
       throttle.admit(listed.size());
@@ -126,6 +139,27 @@ public final class Shard implements Closeable {
       report.advance(names.size(), listed.size());
       cursor = Replies.text(page.get(0));
     } while (!cursor.equals("0"));
+  }
+
+  private List<Reply> askForPage(
+      int database, List<Object> words, Report report, BetweenPages whileRefused)
+      throws IOException {
+    try {
+      for (Retries retries = new Retries(); ; whileRefused.run()) {
+        try {
+          connection.select(database);
+          return Replies.items(connection.call(words.toArray()), 2);
+        } catch (ErrorReplyException e) {
+          if (!e.isTransient()) {
+            throw e;
+          }
+          report.waits(this, "SCAN answers: " + e.text());
+          retries.awaitRetry(e);
+        }
+      }
+    } finally {
+      report.resumes(this);
+    }
   }
 
   /** Counts the selected keys of a database by a scan, which ends once it has found enough. */

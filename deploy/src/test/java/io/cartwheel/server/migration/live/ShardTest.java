@@ -11,6 +11,7 @@ import io.cartwheel.server.migration.sink.Selection;
 import io.cartwheel.server.migration.sink.Transfer;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.IntUnaryOperator;
@@ -80,5 +81,18 @@ class ShardTest {
     }
 
     assertEquals(List.of("any libraries of functions are left out: NOPERM no"), warnings);
+  }
+
+  @Test
+  void scanThatIsRefused_saysWhy_andLetsOtherWorkRun() throws IOException {
+    Iterator<String> pages = List.of("-NOQUORUM too few", "*2\r\n$1\r\n0\r\n*0").iterator();
+    List<String> obstacles = new ArrayList<>();
+    try (FakeRedis server = new FakeRedis(words -> words.contains("SCAN") ? pages.next() : "+");
+        Shard shard = Shard.open(server.url(), OPTIONS)) {
+      shard.scan(0, null, report, () -> obstacles.add(report.obstacle()), names -> {});
+    }
+
+    assertEquals(List.of("SCAN answers: NOQUORUM too few"), obstacles);
+    assertEquals("", report.obstacle());
   }
 }
