@@ -21,10 +21,6 @@ class FileCirclesTest {
   private static final List<Pair> DELIBERATE =
       List.of(
           new Pair(
-              "io.cartwheel.resp.server.dispatch.PendingCall",
-              "io.cartwheel.resp.server.dispatch.SessionCommands",
-              "a command is answered from any thread, and brings its reply to where it came from"),
-          new Pair(
               "io.cartwheel.cluster.request.Update",
               "io.cartwheel.cluster.request.WorkingSet",
               "a transaction is an update that executes other updates on parts of its working set"),

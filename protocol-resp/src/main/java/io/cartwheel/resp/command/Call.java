@@ -10,6 +10,7 @@ import io.cartwheel.resp.command.session.Client;
 import io.cartwheel.resp.command.session.Transaction;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** One command as a client has sent it. */
 public interface Call {
@@ -130,5 +131,25 @@ public interface Call {
   /** As {@link Coordinator#copiesOf}. */
   default int copiesOf(Key key) {
     return services().coordinator().copiesOf(key);
+  }
+
+  /**
+   * The listener for this call's script; null if nobody needs its commands. A script with a
+   * listener runs as a transaction at this node.
+   */
+  default @Nullable ScriptListener newScriptListener() {
+    return null;
+  }
+
+  /** Collects the commands that a script calls. Called on any thread. */
+  interface ScriptListener {
+    /** The script is about to run the command. */
+    void onCommand(Call command);
+
+    /** A run begins, so the commands of any earlier run have had no effect. */
+    void discard();
+
+    /** The last run has ended. */
+    void flush();
   }
 }

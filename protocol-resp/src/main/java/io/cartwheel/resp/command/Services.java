@@ -78,9 +78,6 @@ public interface Services {
   /** All connections of this node. */
   Clients clients();
 
-  /** The clients of this node that run MONITOR. */
-  MonitorFeed monitors();
-
   /** The settings that CONFIG shows and sets. */
   ServerConfig config();
 
@@ -98,16 +95,6 @@ public interface Services {
   /** Which kind of Redis this port presents. */
   default ServerMode mode() {
     return facts().mode();
-  }
-
-  /** What MONITOR shows. */
-  interface MonitorFeed {
-    boolean isWatched();
-
-    /** The line for a command that begins now. */
-    String lineOf(String command, byte[][] argv, int database, String source);
-
-    void show(String line);
   }
 
   /** The connections of this node. */

@@ -41,7 +41,6 @@ import io.cartwheel.resp.protocol.ReplyReader;
 import io.cartwheel.resp.protocol.RespEncoder;
 import io.cartwheel.resp.push.MessageBudget;
 import io.cartwheel.resp.push.PushRouter;
-import io.cartwheel.resp.server.control.Monitors;
 import io.cartwheel.resp.server.flow.ClientBudget;
 import java.util.ArrayList;
 import java.util.List;
@@ -332,11 +331,6 @@ public final class Console implements Services {
   @Override
   public Databases databases() {
     return new Databases(config().databases(), clusterFace);
-  }
-
-  @Override
-  public MonitorFeed monitors() {
-    return new Monitors(clock);
   }
 
   @Override

@@ -14,7 +14,6 @@ import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.Databases;
 import io.cartwheel.resp.command.EncodingLimits;
-import io.cartwheel.resp.command.Services;
 import io.cartwheel.resp.push.Channels;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param seed of {@code math.random}: the same however often it is run
  * @param permissions of the client's user when the script began
  * @param denials logs a denial and returns its error; null away from the client's node
- * @param trace null unless a client of that node runs MONITOR
+ * @param trace as {@link Call#newScriptListener}
  * @param subscribers at that node, of those of the script's keys that name a channel with any
  */
 record Caller(
@@ -44,7 +43,7 @@ record Caller(
     EncodingLimits limits,
     Permissions permissions,
     @Nullable Function<Denial, String> denials,
-    @Nullable ScriptTrace trace,
+    Call.@Nullable ScriptListener trace,
     Map<Channel, Integer> subscribers) {
   record Channel(String name, boolean isSharded) {}
 
@@ -61,7 +60,7 @@ record Caller(
       }
     }
     Account account = call.account();
-    Services.MonitorFeed monitors = call.services().monitors();
+
     return new Caller(
         call.protocolVersion(),
         call.database(),
@@ -75,7 +74,7 @@ record Caller(
           call.services().acl().onDenied(denial, Context.LUA, account, call.client());
           return denial.errorInScript(account.name());
         },
-        monitors.isWatched() ? new ScriptTrace(monitors) : null,
+        call.newScriptListener(),
         subscribers);
   }
 

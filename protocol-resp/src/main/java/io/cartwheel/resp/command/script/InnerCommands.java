@@ -110,9 +110,9 @@ final class InnerCommands {
             protocolVersion,
             script.caller(),
             keys);
-    ScriptTrace trace = script.caller().trace();
+    Call.ScriptListener trace = script.caller().trace();
     if (trace != null) {
-      trace.add(spec, call);
+      trace.onCommand(call);
     }
     boolean isAtNode = AT_NODE.contains(spec.name());
     if (isAtNode || (spec.hasKeys() && !isMessage)) {

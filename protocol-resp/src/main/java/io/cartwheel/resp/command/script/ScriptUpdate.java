@@ -33,7 +33,7 @@ record ScriptUpdate(Engine engine, ScriptCall call, boolean isNew) implements Co
 
   /** As {@link Interpreter#run}. */
   UpdateResult run(ScriptKeys keys, Meter meter) {
-    ScriptTrace trace = call.caller().trace();
+    Call.ScriptListener trace = call.caller().trace();
     if (trace != null) {
       trace.discard();
     }
@@ -42,7 +42,7 @@ record ScriptUpdate(Engine engine, ScriptCall call, boolean isNew) implements Co
 
   /** As {@link Effects#ending}, after showing the commands of the last run to monitors. */
   Plan.Task ending(UpdateResult outcome, Call client) {
-    ScriptTrace trace = call.caller().trace();
+    Call.ScriptListener trace = call.caller().trace();
     if (trace != null) {
       trace.flush();
     }

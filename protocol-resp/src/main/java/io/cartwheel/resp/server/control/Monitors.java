@@ -3,7 +3,6 @@ package io.cartwheel.resp.server.control;
 import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
-import io.cartwheel.resp.command.Services;
 import io.cartwheel.resp.protocol.QuotedWords;
 import java.util.Locale;
 import java.util.Set;
@@ -14,7 +13,7 @@ import java.util.function.Consumer;
  * The clients that watch what this node is asked (MONITOR), and the lines that they get. Safe for
  * use by all threads.
  */
-public final class Monitors implements Services.MonitorFeed {
+public final class Monitors {
   /** Of a longer word the rest is only counted: watching must not take more than serving does. */
   private static final int MAX_WORD_BYTES = 64 * 1024;
 
@@ -47,18 +46,15 @@ public final class Monitors implements Services.MonitorFeed {
     }
   }
 
-  @Override
   public boolean isWatched() {
     return !watching.isEmpty();
   }
 
-  @Override
-  public String lineOf(String command, byte[][] argv, int database, String source) {
+  String lineOf(String command, byte[][] argv, int database, String source) {
     return line(RedactedArgs.of(command, argv), database, source);
   }
 
-  @Override
-  public void show(String line) {
+  void show(String line) {
     watching.forEach(one -> one.accept(line));
   }
 

@@ -45,21 +45,21 @@ final class BatchInDoubt {
       boolean mayUseAnyKey = call.order() == Order.SCRIPT && hasUndeclaredKeys;
       if (part.mayWrite()) {
         // The higher levels execute even an overwrite at most once.
-        if (part.onlyOverwrites()
-            && doubt.executedTime() != 0
-            && !call.precedence.isOrdered()
-            && !laterInDoubt.mayInclude(call.keys(), false)) {
-          call.retry = retryOf(members.get(i), doubt, replacing);
-        }
-        if (call.retry == null) {
-          call.verdict = Failures.reply(doubt);
+        boolean mayRetry =
+            part.onlyOverwrites()
+                && doubt.executedTime() != 0
+                && !call.precedence.isOrdered()
+                && !laterInDoubt.mayInclude(call.keys(), false);
+        call.solo = mayRetry ? retryOf(members.get(i), doubt, replacing) : null;
+        if (call.solo == null) {
+          call.solo = SoloRun.refusal(Failures.reply(doubt));
           laterInDoubt.add(call.keys(), mayUseAnyKey);
         } else if (part.replacesKeys()) {
           replacing.add(call);
         }
         later.add(call.keys(), mayUseAnyKey);
       } else if (part.hasSteps() && later.mayInclude(call.keys(), mayUseAnyKey)) {
-        call.verdict = Failures.reply(ofRead);
+        call.solo = SoloRun.refusal(Failures.reply(ofRead));
       }
     }
   }
@@ -67,7 +67,7 @@ final class BatchInDoubt {
   /**
    * @param replacing the later commands that overwrite whole keys, and are retried
    */
-  private static @Nullable BatchRetry retryOf(
+  private static @Nullable SoloRun retryOf(
       BatchMember member, Failure.NoQuorum doubt, List<PendingCall> replacing) {
     PendingCall call = member.call();
     for (PendingCall later : replacing) {
@@ -76,10 +76,10 @@ final class BatchInDoubt {
             SETS.contains(call.name())
                 && SETS.contains(later.name())
                 && call.keys().equals(later.keys());
-        return isSameSet ? later.retry : null;
+        return isSameSet ? later.solo : null;
       }
     }
-    return new BatchRetry(member.plans().get(0), doubt);
+    return SoloRun.retry(member.plans().get(0), doubt);
   }
 
   /** The keys of some writes. Those of a script may be any. */

@@ -2,6 +2,7 @@ package io.cartwheel.resp.server.dispatch;
 
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.transaction.BatchBuilder;
+import io.cartwheel.resp.server.dispatch.Authorization.Stage;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -15,8 +16,8 @@ record BatchMember(PendingCall call, List<Plan> plans) {
   /** Null if the command has to run alone. */
   static @Nullable BatchMember of(PendingCall call) {
     List<Plan> plans = new ArrayList<>(1);
-    for (PendingCall command : call.isExec() ? call.queued() : List.of(call)) {
-      Plan plan = command.preparePlan();
+    for (ParsedCommand command : call.isExec() ? call.queued() : List.<ParsedCommand>of(call)) {
+      Plan plan = command.preparePlan(call.isExec() ? Stage.EXECUTING : Stage.ALONE);
       if (plan == null || !BatchBuilder.takes(plan, command.keys())) {
         return null;
       }

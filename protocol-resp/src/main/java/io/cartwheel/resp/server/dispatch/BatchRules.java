@@ -41,7 +41,10 @@ final class BatchRules {
 
   /** Whether the command may be in a batch, as far as that is known without its plan. */
   static boolean fits(PendingCall call) {
-    if (call.runsAlone || call.needsTracking || call.watched != null || call.longBytes() > 0) {
+    if (call.solo != null
+        || call.state() == PendingCall.State.UNTRACKED
+        || call.watched != null
+        || call.longBytes() > 0) {
       return false;
     } else if (call.isExec()) {
       return !call.keys().isEmpty()
@@ -52,12 +55,14 @@ final class BatchRules {
           && call.queued().stream().allMatch(BatchRules::isStep);
     } else if (call.mayBlock()) {
       // Pushes are held for the whole batch, and would go on waiting if the command then blocked.
-      return isStep(call) && !call.mayGetPushes();
+      return isStep(call)
+          && !call.client().isSubscribed()
+          && call.client().tracker().mode() == null;
     }
     return isStep(call);
   }
 
-  private static boolean isStep(PendingCall call) {
+  private static boolean isStep(ParsedCommand call) {
     if (call.spec().hasUnboundedReply()) {
       // A batch budgets its replies by the sizes of the stored values.
       return false;
@@ -84,7 +89,7 @@ final class BatchRules {
       replyBytes += call.answersValues ? valueBytes : 0;
       boolean lacksRoom =
           call.answersValues
-              && (replyBytes > MAX_REPLY_BYTES || valueBytes > SessionCommands.LONG_REPLY_BYTES);
+              && (replyBytes > MAX_REPLY_BYTES || valueBytes > ReplyBudget.LONG_REPLY_BYTES);
       if (calls.size() == MAX_COMMANDS || bytes > MAX_BYTES || lacksRoom || !fits(call)) {
         break;
       }

@@ -108,6 +108,10 @@ public final class ClientState implements Client, Receiver {
     return queued.isEmpty() ? database : queued.get(queued.size() - 1).database();
   }
 
+  NodeServices services() {
+    return connection.services();
+  }
+
   @Override
   public Login login() {
     return login;

@@ -7,7 +7,6 @@ import io.cartwheel.resp.command.CommandSpec.Order;
 import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.plan.Fanout;
 import io.cartwheel.resp.command.plan.Plan;
-import io.cartwheel.resp.command.plan.PlanExecutor;
 import io.cartwheel.resp.command.transaction.BatchBuilder;
 import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
@@ -27,24 +26,8 @@ import org.jspecify.annotations.Nullable;
  * others back to the {@link CommandOrder}. On the connection's loop.
  */
 final class ConnectionBatch {
-  /** The connection's commands. */
-  interface Host {
-    ClientState client();
-
-    PlanExecutor executor();
-
-    boolean isDropped();
-
-    void enterBatch(PendingCall call);
-
-    void leaveBatch(PendingCall call);
-
-    void tellMonitors(PendingCall call);
-
-    void onBatchEnded();
-  }
-
-  private final Host commands;
+  private final RunningCalls running;
+  private final Runnable onEnded;
   private final SessionScheduler scheduler;
   private final List<BatchMember> members;
 
@@ -58,8 +41,13 @@ final class ConnectionBatch {
   /** How many commands it counts as for the concurrency limit; 0 once it no longer does. */
   private int weight;
 
-  private ConnectionBatch(Host commands, SessionScheduler scheduler, List<BatchMember> members) {
-    this.commands = commands;
+  private ConnectionBatch(
+      RunningCalls running,
+      SessionScheduler scheduler,
+      List<BatchMember> members,
+      Runnable onEnded) {
+    this.running = running;
+    this.onEnded = onEnded;
     this.scheduler = scheduler;
     this.members = members;
     members.forEach(member -> bytes += member.call().bytes);
@@ -71,7 +59,10 @@ final class ConnectionBatch {
    * batch even without company, because later scripts can join it.
    */
   static @Nullable ConnectionBatch of(
-      Host commands, SessionScheduler scheduler, List<PendingCall> candidates) {
+      RunningCalls running,
+      SessionScheduler scheduler,
+      List<PendingCall> candidates,
+      Runnable onEnded) {
     List<PendingCall> calls = candidates.subList(0, BatchRules.bestSize(candidates));
     if (calls.size() == 1
         ? calls.get(0).spec().order() != Order.SCRIPT
@@ -86,7 +77,7 @@ final class ConnectionBatch {
       left.clear();
     }
     return members.size() > 1 || (members.size() == 1 && members.get(0).longScript() != null)
-        ? new ConnectionBatch(commands, scheduler, members)
+        ? new ConnectionBatch(running, scheduler, members, onEnded)
         : null;
   }
 
@@ -96,7 +87,7 @@ final class ConnectionBatch {
     for (PendingCall call : calls) {
       BatchMember member = BatchMember.of(call);
       if (member == null) {
-        call.runsAlone = true;
+        call.solo = SoloRun.USUAL;
         call.forgetPlan();
         break;
       }
@@ -109,21 +100,18 @@ final class ConnectionBatch {
     begunNanos = scheduler.time.nanos();
     for (BatchMember member : members) {
       weight += member.call().order() == Order.SCRIPT ? 0 : member.call().weight();
-      commands.enterBatch(member.call());
+      running.enterBatch(member.call());
     }
     weight = Math.max(1, Math.min(weight, Plan.Each.AT_ONCE));
     scheduler.begin(weight, 0, begunNanos);
-    commands.tellMonitors(members.get(0).call());
+    running.observer.showToMonitors(members.get(0).call());
     Plan.Write supply = members.get(0).supply();
     if (supply == null) {
       send();
     } else {
-      commands
-          .executor()
-          .send(
-              supply,
-              result ->
-                  commands.client().run(() -> onSupply(supply, Failures.orFailed(result).reply())));
+      running.executor.send(
+          supply,
+          result -> running.client.run(() -> onSupply(supply, Failures.orFailed(result).reply())));
     }
   }
 
@@ -137,8 +125,8 @@ final class ConnectionBatch {
         break;
       }
     }
-    if (size < 2 || commands.isDropped()) {
-      members.get(0).call().runsAlone = true;
+    if (size < 2 || running.isDropped()) {
+      members.get(0).call().solo = SoloRun.USUAL;
       end(0);
     } else {
       giveBack(size);
@@ -175,7 +163,7 @@ final class ConnectionBatch {
       bytes += next.bytes;
       members.add(member);
       parts.add(part);
-      commands.enterBatch(next);
+      running.enterBatch(next);
     }
   }
 
@@ -189,7 +177,7 @@ final class ConnectionBatch {
       done++;
     }
     if (done < parts.size() && builder.wasInterrupted()) {
-      members.get(done).call().runsAlone = true;
+      members.get(done).call().solo = SoloRun.USUAL;
     }
     makeReplies(new Reply[done], 0);
   }
@@ -215,16 +203,16 @@ final class ConnectionBatch {
         count,
         count,
         (i, end) -> makeReply(from + i, replies, end),
-        () -> commands.client().run(() -> makeReplies(replies, from + count)));
+        () -> running.client.run(() -> makeReplies(replies, from + count)));
   }
 
   private void makeReply(int index, Reply[] replies, Runnable done) {
     PendingCall call = members.get(index).call();
-    commands.tellMonitors(call);
+    running.observer.showToMonitors(call);
     parts
         .get(index)
         .end(
-            commands.executor(),
+            running.executor,
             reply -> {
               replies[index] = reply;
               done.run();
@@ -234,15 +222,16 @@ final class ConnectionBatch {
   /** No command suffers for another one: unless it may have taken effect, each runs alone. */
   private void onFailed(UpdateResult outcome) {
     Failure failure = outcome instanceof UpdateResult.Failed failed ? failed.failure() : null;
+    members.forEach(member -> member.call().solo = SoloRun.USUAL);
     if (failure instanceof Failure.NoQuorum none && none.mayTakeEffect()) {
       BatchInDoubt.resolve(none, members, parts, builder.hasUsedUndeclaredKeys());
     } else if (concernsAll(failure)) {
-      members.forEach(member -> member.call().verdict = outcome.reply());
+      members.forEach(member -> member.call().solo = SoloRun.refusal(outcome.reply()));
     }
     for (int i = 0; i < members.size(); i++) {
-      members.get(i).call().runsAlone = true;
+
       if (parts.get(i).wasStopped() && outcome instanceof UpdateResult.Aborted) {
-        members.get(i).call().verdict = outcome.reply();
+        members.get(i).call().solo = SoloRun.refusal(outcome.reply());
       }
     }
     end(0);
@@ -275,14 +264,14 @@ final class ConnectionBatch {
   private void end(int answered) {
     leaveWindow();
     giveBack(answered);
-    commands.onBatchEnded();
+    onEnded.run();
   }
 
   private void giveBack(int from) {
     List<BatchMember> rest = members.subList(from, members.size());
     for (BatchMember member : rest) {
       member.call().forgetPlan();
-      commands.leaveBatch(member.call());
+      running.leaveBatch(member.call());
     }
     rest.clear();
   }

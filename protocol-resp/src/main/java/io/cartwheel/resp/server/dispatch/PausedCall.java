@@ -71,13 +71,13 @@ public final class PausedCall {
     } else if (pause.holdsAll()) {
       return true;
     } else if (next.spec().name().equals("exec")) {
-      return PendingCall.of(client.transaction().commands()).stream()
+      return ParsedCommand.of(client.transaction().commands()).stream()
           .anyMatch(PausedCall::countsAsWrite);
     }
     return !Refusals.isQueued(next.spec(), client) && countsAsWrite(next);
   }
 
-  private static boolean countsAsWrite(PendingCall call) {
+  private static boolean countsAsWrite(ParsedCommand call) {
     CommandSpec spec = call.spec();
     return spec.isWrite() || MAY_REPLICATE.contains(spec.name()) || ScriptCommands.mayWrite(call);
   }

@@ -1,13 +1,18 @@
 package io.cartwheel.resp.server.dispatch;
 
+import io.cartwheel.resp.protocol.RespDecoder;
+import io.cartwheel.resp.server.dispatch.PendingCall.State;
 import io.cartwheel.resp.server.flow.SessionBudget;
 
 /**
- * Room for the long replies of one session, out of its {@link SessionBudget}. A read whose reply
- * finds none is carried out once more; room that is found meanwhile is reserved for it. On the
+ * The memory for one session's long replies, out of its {@link SessionBudget}. A read whose reply
+ * does not fit runs again, and memory that becomes free meanwhile is reserved for it. On the
  * session's loop.
  */
 final class ReplyBudget {
+  /** A longer reply is kept only if it fits the budget. */
+  static final int LONG_REPLY_BYTES = RespDecoder.LONG_WORD_BYTES;
+
   private final SessionBudget budget;
   private final SessionReplies replies;
 
@@ -17,27 +22,26 @@ final class ReplyBudget {
   }
 
   /**
-   * Whether there is room for a long reply. Only the reply that leaves next may wait for room, so
-   * that later ones never keep it out.
+   * Takes memory for a long reply, if there is any. Only the oldest reply may wait for memory, so
+   * newer replies cannot starve it.
    */
   boolean find(PendingCall call, long bytes) {
     if (call.budgetBytes > 0) {
       release(call);
       return true;
     }
-    if (!replies.isAwaited(call)) {
-      return budget.takeAhead(bytes);
-    }
-    call.awaitsBudget = !budget.take(bytes, replies.wordBytes(), call);
-    return !call.awaitsBudget;
+    return replies.isAwaited(call)
+        ? budget.take(bytes, replies.wordBytes(), call)
+        : budget.takeAhead(bytes);
   }
 
   /** Reserves room for a postponed command if its reply leaves next: now, or once there is some. */
   void reserve(PendingCall call, long bytes) {
     if (replies.isAwaited(call)) {
-      call.awaitsBudget = !budget.take(bytes, replies.wordBytes(), call);
-      if (!call.awaitsBudget) {
+      if (budget.take(bytes, replies.wordBytes(), call)) {
         promise(call, bytes);
+      } else {
+        call.moveTo(State.AWAITING_MEMORY);
       }
     }
   }
@@ -45,7 +49,9 @@ final class ReplyBudget {
   /** Room has been taken for a command that had found none; it is reserved. */
   void onFound(PendingCall call, long bytes) {
     budget.onTaken(bytes);
-    call.awaitsBudget = false;
+    if (call.state() == State.AWAITING_MEMORY) {
+      call.moveTo(State.POSTPONED);
+    }
     promise(call, bytes);
   }
 

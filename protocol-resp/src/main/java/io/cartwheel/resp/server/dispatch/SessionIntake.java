@@ -6,7 +6,6 @@ import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.CommandSpec.Order;
 import io.cartwheel.resp.command.session.Transaction;
-import io.cartwheel.resp.metrics.FrontMetrics;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.server.control.NodeServices;
 import io.cartwheel.resp.server.dispatch.Authorization.Stage;
@@ -14,6 +13,7 @@ import io.cartwheel.resp.server.flow.SessionScheduler;
 import io.cartwheel.resp.server.io.SessionOutput;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
  * SessionCommands} carries it out. On the session's loop.
  */
 public final class SessionIntake {
-  /** All that is logged of commands has one name. */
-  private static final Logger LOG = LoggerFactory.getLogger(SessionCommands.class);
+
+  private static final Logger LOG = LoggerFactory.getLogger(SessionIntake.class);
 
   private static final Reply QUEUED = new Reply.Simple("QUEUED");
   private static final Reply TOO_LONG =
@@ -34,7 +34,7 @@ public final class SessionIntake {
   private final ClientState client;
   private final SessionScheduler scheduler;
   private final NodeServices services;
-  private final FrontMetrics metrics;
+  private final CommandObserver observer;
   private final CommandOrder order;
   private final SessionReplies replies;
   private final SessionCommands commands;
@@ -52,10 +52,10 @@ public final class SessionIntake {
       SessionReplies replies,
       SessionCommands commands) {
     this.connection = connection;
-    this.client = commands.client();
+    this.client = commands.running.client;
     this.scheduler = scheduler;
     this.services = connection.services();
-    this.metrics = services.frontMetrics();
+    this.observer = commands.running.observer;
     this.order = order;
     this.replies = replies;
     this.commands = commands;
@@ -92,17 +92,14 @@ public final class SessionIntake {
       connection.disconnect();
       return;
     }
-    PendingCall call = new PendingCall(commands, spec, argv);
+    PendingCall call = new PendingCall(commands.running, client, spec, argv);
     client.onCommand(spec == null ? "NULL" : spec.name(), scheduler.time.nanos());
     Reply.Error refusal = Refusals.of(spec, argv, client, services.commands());
     if (refusal == null) {
       refusal = call.refusal(client.transaction().isOpen() ? Stage.QUEUEING : Stage.ALONE);
     }
     if (refusal != null) {
-      if (spec != null) {
-        metrics.of(spec.name()).rejected().inc();
-      }
-      refuse(call, Refusals.abort(client.transaction(), spec, refusal));
+      refuse(call, spec, Refusals.abort(client.transaction(), spec, refusal));
       return;
     }
     if (!paused.keep(call, !reads.isEmpty() || order.peek() != null)) {
@@ -117,13 +114,7 @@ public final class SessionIntake {
       return;
     }
     PendingCall call = next.spec().order() == Order.BLOCK ? withBlock(next) : next;
-    call.checkedAgainst = next.checkedAgainst;
-    call.needsTracking =
-        client.tracker().mode() != null
-            && TrackedCalls.onArrived(call)
-            // All invalidations would be held back for as long as it waits.
-            && !call.mayBlock()
-            && !call.keysIf("readonly").isEmpty();
+    observer.onArrived(call);
     if (call.isRead()) {
       call.watched = client.transaction().watchedIfAnyOf(call.keys());
     }
@@ -145,15 +136,14 @@ public final class SessionIntake {
     Transaction transaction = client.transaction();
     List<Key> keys = call.spec().keysOf(call.argv(), call.database());
     if (!keys.isEmpty()) {
-      return new PendingCall(commands, call.spec(), call.argv(), keys, transaction.watch(keys));
+      return new PendingCall(call, keys, transaction.watch(keys));
     }
     Transaction.Block block = transaction.take();
-    return new PendingCall(commands, call.spec(), call.argv(), block.keys(), block);
+    return new PendingCall(call, block.keys(), block);
   }
 
   /** A command of a transaction waits for EXEC. */
   private void queue(PendingCall call) {
-    call.isQueued = true;
     boolean fits = client.transaction().add(call, call.queuedBytes());
     answerAtOnce(call, fits ? QUEUED : TOO_LONG);
   }
@@ -174,19 +164,18 @@ public final class SessionIntake {
 
   /** Answers something that is no command. */
   public void refuse(String reason) {
-    refuse(new PendingCall(commands, null, new byte[0][]), Reply.err(reason));
+    refuse(new PendingCall(commands.running, client, null, new byte[0][]), null, Reply.err(reason));
   }
 
-  private void refuse(PendingCall call, Reply.Error reply) {
-    TrackedCalls.onRefused(client);
+  private void refuse(PendingCall call, @Nullable CommandSpec spec, Reply.Error reply) {
+    observer.onRefused(spec, reply);
     client.transaction().onRefused();
-    metrics.error(reply.text());
     answerAtOnce(call, reply);
   }
 
   private void answerAtOnce(PendingCall call, Reply reply) {
     enter(call);
-    call.state = PendingCall.State.ANSWERED;
+    call.moveTo(PendingCall.State.ANSWERED);
     replies.answer(call, reply, SessionOutput.sizeOf(reply));
   }
 
@@ -204,8 +193,8 @@ public final class SessionIntake {
         services.coordinator().consistencyOf(call.keys()), isRead, !isRead && handsOver(call));
   }
 
-  private static boolean handsOver(PendingCall call) {
-    List<PendingCall> queued = call.queued();
+  private static boolean handsOver(ParsedCommand call) {
+    List<ParsedCommand> queued = call.queued();
     for (int i = 0; i < queued.size(); i++) {
       if (handsOver(queued.get(i))) {
         return true;

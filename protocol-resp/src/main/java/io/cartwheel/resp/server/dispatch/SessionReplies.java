@@ -101,8 +101,8 @@ public final class SessionReplies {
       (first.isItem() ? items : pending).poll();
       wordBytes -= first.bytes;
       replyBytes -= first.replyBytes;
-      if (first.partOf != null && !first.silent) {
-        first.partOf.write(first.reply, output, first.protocolVersion);
+      if (first.item != null && !first.silent) {
+        first.item.whole().write(first.reply, output, first.protocolVersion);
       } else if (!first.silent || first.reply instanceof Reply.Pushes) {
         output.write(first.reply, first.protocolVersion);
       }
@@ -110,7 +110,7 @@ public final class SessionReplies {
       first.reply = null;
       sendBetween();
     }
-    output.onMoreToCome(first != null && first.state == PendingCall.State.BEGUN);
+    output.onMoreToCome(first != null && first.state().isRunning());
   }
 
   /** What is pushed from now on leaves after the reply to this command. */
@@ -158,7 +158,7 @@ public final class SessionReplies {
   /** The oldest command if its reply is made by items, else null. */
   @Nullable PendingCall byItems() {
     PendingCall oldest = pending.peek();
-    return oldest != null && oldest.state == PendingCall.State.BY_ITEMS ? oldest : null;
+    return oldest != null && oldest.state() == PendingCall.State.BY_ITEMS ? oldest : null;
   }
 
   /** How many items of the oldest command's reply have begun and not left. */
@@ -185,7 +185,7 @@ public final class SessionReplies {
   /** Whether the next reply depends on the cluster alone, and not on any client. */
   public boolean isExecuting() {
     PendingCall first = first();
-    return first != null && first.state == PendingCall.State.BEGUN && !first.mayBlock();
+    return first != null && first.state().isRunning() && !first.mayBlock();
   }
 
   /** Whether the client has said that it wants no replies. */

@@ -28,7 +28,7 @@ final class VersionGate {
     NodeState state = call.services().ring().state();
     String noRing = state.reason(Condition.NO_RING);
     if (noRing != null && isScript && !call.keys().isEmpty()) {
-      call.verdict = Failures.notReady(noRing);
+      call.solo = SoloRun.refusal(Failures.notReady(noRing));
     }
     return noRing == null && state.has(Condition.FOUNDING);
   }

@@ -1,8 +1,8 @@
-package io.cartwheel.resp.command.script;
+package io.cartwheel.resp.server.control;
 
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
-import io.cartwheel.resp.command.Services;
+import io.cartwheel.resp.command.CommandTable;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -11,20 +11,24 @@ import java.util.List;
  * script has ended, because a transaction that loses a conflict runs it again. Safe for use by all
  * threads.
  */
-final class ScriptTrace {
+public final class ScriptTrace implements Call.ScriptListener {
   /** A long script's lines are shown in batches of this size, even though it may yet run again. */
   private static final int MAX_HELD_BYTES = 64 << 10;
 
-  private final Services.MonitorFeed monitors;
+  private final Monitors monitors;
+  private final CommandTable table;
   private final List<String> held = new ArrayList<>();
   private long heldBytes;
 
-  ScriptTrace(Services.MonitorFeed monitors) {
+  public ScriptTrace(Monitors monitors, CommandTable table) {
+    this.table = table;
     this.monitors = monitors;
   }
 
-  synchronized void add(CommandSpec command, Call call) {
-    if (monitors.isWatched() && command.isShownToMonitors()) {
+  @Override
+  public synchronized void onCommand(Call call) {
+    CommandSpec command = table.resolve(call.argv());
+    if (command != null && monitors.isWatched() && command.isShownToMonitors()) {
       String line = monitors.lineOf(command.name(), call.argv(), call.database(), "lua");
       held.add(line);
       heldBytes += line.length();
@@ -34,12 +38,14 @@ final class ScriptTrace {
     }
   }
 
-  synchronized void flush() {
+  @Override
+  public synchronized void flush() {
     held.forEach(monitors::show);
     discard();
   }
 
-  synchronized void discard() {
+  @Override
+  public synchronized void discard() {
     held.clear();
     heldBytes = 0;
   }

@@ -1,0 +1,60 @@
+package io.cartwheel.resp.server.dispatch;
+
+import io.cartwheel.cluster.request.Failure;
+import io.cartwheel.resp.command.plan.Failures;
+import io.cartwheel.resp.command.plan.Plan;
+import io.cartwheel.resp.protocol.Reply;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** How a call runs that stays out of batches: as usual, not at all, or as a retry. */
+final class SoloRun {
+  /** The call runs by its own plan. */
+  static final SoloRun USUAL = new SoloRun(null, null);
+
+  private final @Nullable Plan retry;
+  private boolean isRetrySent;
+
+  /** The client's reply: an error until a retry succeeds. */
+  private @Nullable Reply outcome;
+
+  private SoloRun(@Nullable Plan retry, @Nullable Reply outcome) {
+    this.retry = retry;
+    this.outcome = outcome;
+  }
+
+  /** The call gets this error when its turn comes. */
+  static SoloRun refusal(Reply error) {
+    return new SoloRun(null, error);
+  }
+
+  /**
+   * Repeats an overwrite whose batch has ended in doubt. Several calls may share the retry: the
+   * first sends it, and the others repeat its reply.
+   */
+  static SoloRun retry(Plan plan, Failure.NoQuorum doubt) {
+    return new SoloRun(
+        plan.mapWrites(write -> write.asRetryOf(doubt.executedTime())), Failures.reply(doubt));
+  }
+
+  boolean isRefusal() {
+    return retry == null && outcome != null;
+  }
+
+  /** Null if the call makes its own plan. */
+  @Nullable Plan nextPlan() {
+    if (retry != null && !isRetrySent) {
+      isRetrySent = true;
+      return retry;
+    }
+    return outcome == null ? null : new Plan.Local(() -> Objects.requireNonNull(outcome));
+  }
+
+  /** Returns the client's reply. After any error of a retry, the batch may still take effect. */
+  Reply onReply(Reply reply) {
+    if (retry != null && !(reply instanceof Reply.Error)) {
+      outcome = reply;
+    }
+    return outcome == null ? reply : outcome;
+  }
+}
