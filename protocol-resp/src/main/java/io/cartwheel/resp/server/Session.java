@@ -11,7 +11,6 @@ import io.cartwheel.resp.push.Broadcast;
 import io.cartwheel.resp.server.control.NodeServices;
 import io.cartwheel.resp.server.dispatch.ClientState;
 import io.cartwheel.resp.server.dispatch.CommandOrder;
-import io.cartwheel.resp.server.dispatch.Connection;
 import io.cartwheel.resp.server.dispatch.PendingCall;
 import io.cartwheel.resp.server.dispatch.SessionCommands;
 import io.cartwheel.resp.server.dispatch.SessionIntake;
@@ -33,24 +32,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One client's connection, from its first byte to its last. It decides when more of what the client
- * sends is read, parsed and begun. Its parts do the rest: {@link SessionInput} parses, {@link
- * SessionIntake} admits, {@link SessionCommands} carries out, {@link SessionReplies} answers in the
- * order of the commands. On its loop, unless said otherwise.
+ * One client's connection, from its first byte to its last. It wires the session's parts together,
+ * and decides when the socket is read and when it is closed. {@link SessionTurn} parses and begins
+ * the commands. On its loop, unless said otherwise.
  */
-final class Session implements Connection, SessionScheduler.Member {
+final class Session implements SessionTurn.Host {
   private static final Logger LOG = LoggerFactory.getLogger(Session.class);
 
   /** A client that has taken nothing of its last replies for this long is not waited for. */
   private static final int CLOSE_SECONDS = 10;
 
-  /** About as many rows as a processor can fetch from memory at once. */
-  private static final int READS_TOGETHER = 16;
-
   private final Channel channel;
   private final SessionScheduler scheduler;
   private final NodeServices services;
-  private final ReadGate gate;
   private final FrontMetrics metrics;
   private final ClientState client;
   private final SessionBudget budget;
@@ -63,6 +57,7 @@ final class Session implements Connection, SessionScheduler.Member {
   private final SessionMonitor monitor;
   private final SessionWatchdog watch;
   private final SessionMemory memory;
+  private final SessionTurn turn;
 
   /** Whether it is having its turn. */
   private boolean running;
@@ -78,7 +73,6 @@ final class Session implements Connection, SessionScheduler.Member {
 
   private volatile boolean closing;
 
-  /** Whether the connection has broken or was killed: what has not begun never will. */
   private volatile boolean gone;
 
   Session(
@@ -90,7 +84,6 @@ final class Session implements Connection, SessionScheduler.Member {
     this.channel = channel;
     this.scheduler = scheduler;
     this.services = services;
-    this.gate = new ReadGate(limits);
     this.metrics = services.frontMetrics();
     ServerConfig config = services.config();
     long shareBytes = config.clientsMaxMemoryBytes() / 2;
@@ -118,6 +111,7 @@ final class Session implements Connection, SessionScheduler.Member {
         new SessionMemory(
             budget,
             new SessionMemory.Parts(client, input, intake.paused(), replies, pushes, output));
+    this.turn = new SessionTurn(this, scheduler, new ReadGate(limits), intake, commands, memory);
   }
 
   private long incompleteBytes() {
@@ -332,7 +326,10 @@ final class Session implements Connection, SessionScheduler.Member {
   public void take(int most) {
     running = true;
     try {
-      waiting = begin(most);
+      waiting = turn.run(most);
+      if (gone) {
+        drop();
+      }
     } finally {
       running = false;
     }
@@ -350,96 +347,14 @@ final class Session implements Connection, SessionScheduler.Member {
     count();
   }
 
-  /** Returns whether more could begin, and will get another turn. */
-  private boolean begin(int most) {
-    int begun = 0;
-    while (true) {
-      if (gone) {
-        drop();
-        return false;
-      }
-      PendingCall next = commands.peek();
-      if (next == null) {
-        replies.send();
-        if (!commands.nextItem(gate) && !parseSome()) {
-          return false;
-        }
-        continue;
-      }
-      if (parseAhead(next)) {
-        continue;
-      }
-      boolean needsAdmission = commands.needsAdmission(next);
-      if (!commands.mayBegin(next, gate)) {
-        replies.send();
-        return false;
-      } else if (needsAdmission && (begun == most || !scheduler.mayBegin())) {
-        replies.send();
-        scheduler.hold(this);
-        return true;
-      } else if (next.travels() && !scheduler.mayBeginLong(next.longBytes())) {
-        replies.send();
-        scheduler.holdLong(this);
-        return true;
-      } else {
-        begun += needsAdmission ? 1 : 0;
-        commands.begin(next);
-      }
-    }
+  @Override
+  public boolean isClosing() {
+    return closing;
   }
 
-  /** Parses on before a command begins that may lead a batch; returns as {@link #parseNext}. */
-  private boolean parseAhead(PendingCall next) {
-    return input.isReadable()
-        && !intake.paused().isThere()
-        && commands.awaitsCompany(next)
-        && parseSome();
-  }
-
-  /** Parses the next command, or a run of reads; returns as {@link #parseNext}. */
-  private boolean parseSome() {
-    boolean any = parseNext();
-    int parsed = 1;
-    while (any && intake.reads() == parsed && parsed < READS_TOGETHER && parseNext()) {
-      parsed++;
-    }
-    intake.onParsed();
-    return any;
-  }
-
-  /** Returns whether there was something to parse, and it was wanted. */
-  private boolean parseNext() {
-    if (intake.paused().isThere() && !closing) {
-      boolean resumed = intake.resume();
-      if (!resumed) {
-        scheduler.watch(this);
-      }
-      return resumed;
-    }
-    long outputBytes = output.waitingBytes() + replies.replyBytes();
-    if (closing
-        || !input.isReadable()
-        || intake.isHeld()
-        || !gate.admitsCommand(replies.count(), replies.wordBytes(), outputBytes)) {
-      return false;
-    }
-    if (!budget.mayGrow(outputBytes) || !memory.mayParse() || services.acl().store().isAwaited()) {
-      scheduler.watch(this);
-      return false;
-    }
-    switch (input.next()) {
-      case COMMAND -> intake.onWords(input.command());
-      case REFUSED -> intake.refuse(input.error());
-      case BROKEN -> {
-        LOG.debug("client {}: protocol error: {}", client.identity.address(), input.error());
-        intake.refuse("Protocol error: " + input.error());
-        closeAfterReplies();
-      }
-      case LONG_WORD, MORE -> {
-        return false;
-      }
-    }
-    return true;
+  @Override
+  public boolean isGone() {
+    return gone;
   }
 
   /**

@@ -26,7 +26,7 @@ final class SessionMemory {
       SessionOutput output) {}
 
   private final SessionBudget budget;
-  private final Parts parts;
+  final Parts parts;
   private volatile long executingBytes;
 
   SessionMemory(SessionBudget budget, Parts parts) {
@@ -86,8 +86,10 @@ final class SessionMemory {
   }
 
   /** A debtor begins no further request before it has repaid. */
-  boolean mayParse() {
-    if (hasUsedOverdraft()) {
+  boolean mayParse(long outputBytes) {
+    if (!budget.mayGrow(outputBytes)) {
+      return false;
+    } else if (hasUsedOverdraft()) {
       count();
       return !budget.isDebtor();
     }
