@@ -9,7 +9,7 @@ import io.cartwheel.cluster.collection.BlockingQueues;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.version.Sibling;
-import io.cartwheel.resp.push.WaitQueues.Sharing;
+import io.cartwheel.resp.push.Waiter.Sharing;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -34,8 +34,8 @@ class WaitQueuesTest {
 
   @Test
   void onlyTheFirstClientAsks_andOnlyTheLastReleasesThePlaces() {
-    WaitQueues.Member first = block("first");
-    WaitQueues.Member second = block("second");
+    Waiter first = block("first");
+    Waiter second = block("second");
 
     assertAttempts("first[0]", "first[1]", "first[2]");
     assertEquals(Map.of(), first.leave());
@@ -44,10 +44,8 @@ class WaitQueuesTest {
 
   @Test
   void clientsThatArriveTogether_shareOneRequestForAKey() {
-    WaitQueues.Member first =
-        queues.join(new NodeName("self"), LINES, Sharing.IN_ORDER, 1, attempt -> {});
-    WaitQueues.Member second =
-        queues.join(new NodeName("self"), LINES, Sharing.IN_ORDER, 1, attempt -> {});
+    Waiter first = queues.join(new NodeName("self"), LINES, Sharing.IN_ORDER, 1, attempt -> {});
+    Waiter second = queues.join(new NodeName("self"), LINES, Sharing.IN_ORDER, 1, attempt -> {});
     first.nextOfFirstPass();
 
     assertTrue(second.follows(() -> attempts.add("resumed")));
@@ -72,7 +70,7 @@ class WaitQueuesTest {
   @Test
   void clientOnThreeKeys_countsAsAThirdAtEach() {
     Stream.of("u", "v", "w", "x", "y", "z").forEach(this::block);
-    WaitQueues.Member single =
+    Waiter single =
         queues.join(new NodeName("self"), LINES.subList(0, 1), Sharing.IN_ORDER, 1, attempt -> {});
 
     assertEquals(2, single.nextOfFirstPass().claims().get(0).othersWaiting());
@@ -84,14 +82,12 @@ class WaitQueuesTest {
         Stream.of("{s}a", "{s}b")
             .map(key -> new BlockingQueues.Line(new Key(key.getBytes(UTF_8)), Sibling.STREAM, "g"))
             .toList();
-    WaitQueues.Member alone =
-        queues.join(new NodeName("self"), streams, Sharing.ANY_KEY, 1, attempt -> {});
+    Waiter alone = queues.join(new NodeName("self"), streams, Sharing.ANY_KEY, 1, attempt -> {});
     assertEquals(List.of(0, 1), alone.nextOfFirstPass().keys());
     alone.onAnswered(true, BitSet.valueOf(new long[] {3}));
 
     for (int i = 0; i < 2; i++) {
-      WaitQueues.Member next =
-          queues.join(new NodeName("self"), streams, Sharing.ANY_KEY, 1, attempt -> {});
+      Waiter next = queues.join(new NodeName("self"), streams, Sharing.ANY_KEY, 1, attempt -> {});
       attempts.add(next.nextOfFirstPass().keys().toString());
     }
 
@@ -100,7 +96,7 @@ class WaitQueuesTest {
 
   @Test
   void callOfAClientThatFails_goesToTheNext() {
-    WaitQueues.Member first = block("first");
+    Waiter first = block("first");
     block("second");
     attempts.clear();
 
@@ -125,9 +121,9 @@ class WaitQueuesTest {
 
   @Test
   void placeThatIsAboutToBeGivenUp_isNotJoined() {
-    WaitQueues.Member first = block("first");
+    Waiter first = block("first");
     queues.call(List.of(1L));
-    WaitQueues.Member second = block("second");
+    Waiter second = block("second");
 
     first.onAnswered(false, new BitSet());
 
@@ -137,7 +133,7 @@ class WaitQueuesTest {
 
   @Test
   void newcomer_asksForAKeyWithPlenty() {
-    WaitQueues.Member first = block("first");
+    Waiter first = block("first");
     block("second");
     queues.call(List.of(2L));
     first.onAnswered(false, BitSet.valueOf(new long[] {1}));
@@ -151,23 +147,23 @@ class WaitQueuesTest {
 
   @Test
   void placesAreRenewedOnce_howeverManyWait() {
-    List<WaitQueues.Member> members = Stream.of("w", "x", "y", "z").map(this::block).toList();
+    List<Waiter> members = Stream.of("w", "x", "y", "z").map(this::block).toList();
     attempts.clear();
     now = now.plusMillis(BlockingQueues.RENEWAL_MILLIS);
 
     members.get(0).renew();
-    for (WaitQueues.Member member : members.subList(0, 3)) {
+    for (Waiter member : members.subList(0, 3)) {
       member.onAnswered(true, new BitSet());
       member.park();
     }
-    members.forEach(WaitQueues.Member::renew);
+    members.forEach(Waiter::renew);
 
     assertAttempts("w[0]", "x[1]", "y[2]");
   }
 
   /** A client whose first pass finds nothing. */
-  private WaitQueues.Member block(String name) {
-    WaitQueues.Member member =
+  private Waiter block(String name) {
+    Waiter member =
         queues.join(
             new NodeName("self"),
             LINES,

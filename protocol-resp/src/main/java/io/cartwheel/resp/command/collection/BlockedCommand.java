@@ -18,6 +18,7 @@ import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.PreparedPop;
 import io.cartwheel.resp.push.Tracker;
 import io.cartwheel.resp.push.WaitQueues;
+import io.cartwheel.resp.push.Waiter;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
@@ -71,7 +72,7 @@ final class BlockedCommand {
   private final Consumer<Reply> to;
   private final Demand demand;
   private final boolean isAcrossSlots;
-  private final WaitQueues.Member member;
+  private final Waiter member;
   private CollectionUpdate command;
 
   /** Null unless it is a pop on keys of several slots. */
@@ -157,7 +158,7 @@ final class BlockedCommand {
     if (member.follows(() -> call.client().blocking().execute(this::proceedUnlessOver))) {
       return;
     }
-    WaitQueues.Attempt attempt = member.nextOfFirstPass();
+    Waiter.Attempt attempt = member.nextOfFirstPass();
     if (attempt != null) {
       send(attempt);
     } else if (call.client().blocking().isClosed()) {
@@ -203,7 +204,7 @@ final class BlockedCommand {
     }
   }
 
-  private void onCalled(WaitQueues.Attempt attempt) {
+  private void onCalled(Waiter.Attempt attempt) {
     if (wait == null || wait.isOver()) {
       return;
     }
@@ -217,14 +218,14 @@ final class BlockedCommand {
   /** An update that has yet to be sent, and its keys. */
   private record Request(List<Key> keys, CommandUpdate update) {}
 
-  private void send(WaitQueues.Attempt attempt) {
+  private void send(Waiter.Attempt attempt) {
     submit(
         request(attempt, isMove() && !isAcrossSlots, attempt.claims()),
         result -> onAttempted(attempt, result));
   }
 
   private Request request(
-      WaitQueues.Attempt attempt, boolean onAllKeys, List<BlockingQueues.Claim> claims) {
+      Waiter.Attempt attempt, boolean onAllKeys, List<BlockingQueues.Claim> claims) {
     List<Key> tried = onAllKeys ? keys : attempt.keys().stream().map(keys::get).toList();
     return request(
         tried, tried.size() == keys.size() ? command : command.onKeys(attempt.keys()), claims);
@@ -260,7 +261,7 @@ final class BlockedCommand {
             .send(call.services().coordinator(), tried, 0, done);
   }
 
-  private void onAttempted(WaitQueues.Attempt attempt, UpdateResult result) {
+  private void onAttempted(Waiter.Attempt attempt, UpdateResult result) {
     if (result instanceof UpdateResult.WithKeys open) {
       member.onAnswered(open.result() instanceof UpdateResult.Blocked, open.flags());
       onResult(open.result());
@@ -274,12 +275,12 @@ final class BlockedCommand {
   }
 
   /** A probe has said that it is this client's turn. */
-  private void take(WaitQueues.Attempt attempt) {
+  private void take(Waiter.Attempt attempt) {
     submit(taking(attempt), taken -> onTaken(attempt, taken));
   }
 
   /** A wave has said so, to this client and others. */
-  private void takeInOrder(WaitQueues.Attempt attempt) {
+  private void takeInOrder(Waiter.Attempt attempt) {
     Request pop = taking(attempt);
     boolean isSingleWrite =
         !needsTransaction()
@@ -293,7 +294,7 @@ final class BlockedCommand {
             call.client().blocking()::execute));
   }
 
-  private Request taking(WaitQueues.Attempt attempt) {
+  private Request taking(Waiter.Attempt attempt) {
     List<Integer> probed = attempt.keys();
     int end = probed.get(probed.size() - 1) + 1;
     if (demand.mode() != Demand.Mode.POP || end == probed.size()) {
@@ -306,7 +307,7 @@ final class BlockedCommand {
   }
 
   /** An attempt that answers a call stays open, so that leaving passes the call on. */
-  private void onTaken(WaitQueues.Attempt attempt, UpdateResult result) {
+  private void onTaken(Waiter.Attempt attempt, UpdateResult result) {
     if (result instanceof UpdateResult.Continued other && lastWord == null) {
       send(member.turnTo(PriorityPopUpdate.preferredKey(other)));
     } else if (!(result instanceof UpdateResult.Blocked

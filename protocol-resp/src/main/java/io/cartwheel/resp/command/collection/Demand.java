@@ -6,7 +6,7 @@ import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.plan.ReplyException;
-import io.cartwheel.resp.push.WaitQueues;
+import io.cartwheel.resp.push.Waiter;
 
 /**
  * What a blocking command waits for.
@@ -52,11 +52,11 @@ public record Demand(
   }
 
   /** Commands share a place if a key that has nothing for one has nothing for any of them. */
-  WaitQueues.Sharing sharing() {
+  Waiter.Sharing sharing() {
     return switch (mode) {
-      case POP, MOVE -> WaitQueues.Sharing.IN_ORDER;
-      case GROUP -> WaitQueues.Sharing.ANY_KEY;
-      case GROUP_WITH_IDS, READ -> WaitQueues.Sharing.NONE;
+      case POP, MOVE -> Waiter.Sharing.IN_ORDER;
+      case GROUP -> Waiter.Sharing.ANY_KEY;
+      case GROUP_WITH_IDS, READ -> Waiter.Sharing.NONE;
     };
   }
 

@@ -11,7 +11,7 @@ import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
-import io.cartwheel.resp.push.WaitQueues;
+import io.cartwheel.resp.push.Waiter;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
@@ -39,7 +39,7 @@ final class KeySurvey {
   private final Call call;
   private final List<Key> keys;
   private final CollectionUpdate command;
-  private final WaitQueues.Member member;
+  private final Waiter member;
 
   /** Indexes into {@link #keys}; none until the peeks have begun. */
   private List<Integer> peeked = List.of();
@@ -48,7 +48,7 @@ final class KeySurvey {
   private boolean hasScouted;
   private int scouts;
 
-  KeySurvey(Call call, List<Key> keys, CollectionUpdate command, WaitQueues.Member member) {
+  KeySurvey(Call call, List<Key> keys, CollectionUpdate command, Waiter member) {
     this.call = call;
     this.keys = keys;
     this.command = command;
@@ -170,7 +170,7 @@ final class KeySurvey {
   }
 
   private void scout(int key, boolean isToBlock, Runnable done) {
-    WaitQueues.Member scout = member.scout(key, isToBlock);
+    Waiter scout = member.scout(key, isToBlock);
     if (scout == null) {
       done.run();
       return;
