@@ -1,11 +1,11 @@
 package io.cartwheel.resp.command.collection;
 
 import io.cartwheel.cluster.request.Result;
-import io.cartwheel.cluster.request.Trait;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.PlanExecutor;
+import io.cartwheel.resp.command.plan.Plans;
 import io.cartwheel.resp.command.plan.Recipient;
 import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.command.update.UpdateResult;
@@ -58,22 +58,7 @@ public final class KeyPipelines {
   private record Command(Plan plan, Recipient to) {
     /** What it begins with; null if it cannot go with others. */
     Plan.@Nullable Write write() {
-      Plan first =
-          plan instanceof Plan.Steps steps && steps.first() == steps.atOnce()
-              ? steps.first()
-              : plan;
-      if (first instanceof Plan.Each each
-          && each.parts().size() == 1
-          && each.join() != Plan.Join.ARRAY) {
-        first = each.parts().get(0);
-      }
-      return first instanceof Plan.Write write
-              && write.past() == null
-              && write.w() == 0
-              && !write.isRetry()
-              && !write.update().traits().has(Trait.UNBATCHED)
-          ? write
-          : null;
+      return Plans.sharableWrite(plan);
     }
   }
 

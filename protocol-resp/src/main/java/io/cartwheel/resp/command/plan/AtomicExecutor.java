@@ -24,47 +24,68 @@ public abstract class AtomicExecutor {
    * @return makes the plan's reply, once the steps have been executed
    */
   public final Supplier<Reply> add(Plan plan) {
-    if (plan instanceof Plan.Local local && local.answer() instanceof Plan.TimedAnswer timed) {
+    return switch (plan.kind()) {
+      case READ -> addRead((Plan.Read) plan);
+      case WRITE -> addWrite((Plan.Write) plan);
+      case EACH -> addEach((Plan.Each) plan);
+      case COMBINE -> addCombine((Plan.Combine) plan);
+      case STEPS -> add(((Plan.Steps) plan).atOnce());
+      case WAITING -> add(((Plan.Waiting) plan).atOnce());
+      case LOCAL -> addLocal((Plan.Local) plan);
+      case PAGES, DEFERRED, TASK, SCRIPT -> this::unsupported;
+    };
+  }
+
+  private Supplier<Reply> addRead(Plan.Read read) {
+    if (!read.view().readsValues()) {
+      Supplier<Reading> reading = read(AtomicStep.Read.ofMetadata(indexOf(read.key())));
+      if (read.view() instanceof Plan.TimedView timed) {
+        LongSupplier instant = instant();
+        return () -> timed.at().apply(reading.get(), instant.getAsLong());
+      }
+      return () -> show(read, reading.get());
+    } else if (read.r() != 0) {
+      return this::unsupported;
+    }
+    Supplier<UpdateResult> result =
+        addStep(new AtomicStep.Read(indexOf(read.key()), true, reading -> show(read, reading)));
+    return () ->
+        result.get() instanceof UpdateResult.Read whole
+            ? growth.show(whole.reading(), () -> show(read, whole.reading()))
+            : result.get().reply();
+  }
+
+  private Supplier<Reply> addWrite(Plan.Write write) {
+    if (write.past() != null || !accepts(write)) {
+      return this::unsupported;
+    }
+    Supplier<UpdateResult> result = write(write);
+    return () -> result.get().reply();
+  }
+
+  private Supplier<Reply> addEach(Plan.Each each) {
+    List<Supplier<Reply>> parts = each.parts().stream().map(this::add).toList();
+    return () -> each.join(parts.stream().map(Supplier::get).toArray(Reply[]::new));
+  }
+
+  private Supplier<Reply> addCombine(Plan.Combine combine) {
+    Plan.Combination combination = combine.begin().get();
+    List<Supplier<Reading>> readings =
+        combine.keys().stream().map(key -> read(new AtomicStep.Read(indexOf(key)))).toList();
+    return () -> {
+      for (int i = 0; i < readings.size(); i++) {
+        combination.take(i, readings.get(i).get());
+      }
+      return combination.reply();
+    };
+  }
+
+  private Supplier<Reply> addLocal(Plan.Local local) {
+    if (local.answer() instanceof Plan.TimedAnswer timed) {
       LongSupplier instant = instant();
       return () -> timed.at().apply(instant.getAsLong());
-    } else if (plan instanceof Plan.Local local) {
-      return local::reply;
-    } else if (plan instanceof Plan.Waiting waiting) {
-      return add(waiting.atOnce());
-    } else if (plan instanceof Plan.Steps several) {
-      return add(several.atOnce());
-    } else if (plan instanceof Plan.Read read && read.view() instanceof Plan.TimedView timed) {
-      Supplier<Reading> reading = read(AtomicStep.Read.ofMetadata(indexOf(read.key())));
-      LongSupplier instant = instant();
-      return () -> timed.at().apply(reading.get(), instant.getAsLong());
-    } else if (plan instanceof Plan.Read read && read.view() instanceof Plan.MetadataView) {
-      Supplier<Reading> reading = read(AtomicStep.Read.ofMetadata(indexOf(read.key())));
-      return () -> show(read, reading.get());
-    } else if (plan instanceof Plan.Read read && read.r() == 0) {
-      Supplier<UpdateResult> result =
-          addStep(new AtomicStep.Read(indexOf(read.key()), true, reading -> show(read, reading)));
-      return () ->
-          result.get() instanceof UpdateResult.Read whole
-              ? growth.show(whole.reading(), () -> show(read, whole.reading()))
-              : result.get().reply();
-    } else if (plan instanceof Plan.Write write && write.past() == null && accepts(write)) {
-      Supplier<UpdateResult> result = write(write);
-      return () -> result.get().reply();
-    } else if (plan instanceof Plan.Each each) {
-      List<Supplier<Reply>> parts = each.parts().stream().map(this::add).toList();
-      return () -> each.join(parts.stream().map(Supplier::get).toArray(Reply[]::new));
-    } else if (plan instanceof Plan.Combine combine) {
-      Plan.Combination combination = combine.begin().get();
-      List<Supplier<Reading>> readings =
-          combine.keys().stream().map(key -> read(new AtomicStep.Read(indexOf(key)))).toList();
-      return () -> {
-        for (int i = 0; i < readings.size(); i++) {
-          combination.take(i, readings.get(i).get());
-        }
-        return combination.reply();
-      };
     }
-    return this::unsupported;
+    return local::reply;
   }
 
   private Supplier<Reading> read(AtomicStep.Read step) {

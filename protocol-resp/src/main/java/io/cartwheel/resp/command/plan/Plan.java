@@ -18,7 +18,6 @@ import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,19 +25,26 @@ import org.jspecify.annotations.Nullable;
  * carries it out. So a plan can be kept, carried out again, or become part of a larger one.
  */
 public sealed interface Plan {
-  /** The same plan with each of its writes changed. Tasks and scripts make their own requests. */
-  default Plan mapWrites(UnaryOperator<Write> change) {
-    return this;
+  /** Names each record below, so that a switch over plans is exhaustive on Java 17. */
+  enum Kind {
+    READ,
+    WRITE,
+    EACH,
+    COMBINE,
+    STEPS,
+    PAGES,
+    DEFERRED,
+    LOCAL,
+    TASK,
+    WAITING,
+    SCRIPT
   }
+
+  Kind kind();
 
   /** A plan that is one request to the cluster. It may be a part of {@link Each}. */
   sealed interface Single extends Plan {
     List<Key> keys();
-
-    @Override
-    default Single mapWrites(UnaryOperator<Write> change) {
-      return this;
-    }
   }
 
   /**
@@ -57,17 +63,31 @@ public sealed interface Plan {
     public List<Key> keys() {
       return List.of(key);
     }
+
+    @Override
+    public Kind kind() {
+      return Kind.READ;
+    }
   }
 
   /** What a command shows of a key. Called on any thread. */
   @FunctionalInterface
   interface View {
     Reply of(Key key, Reading reading);
+
+    default boolean readsValues() {
+      return true;
+    }
   }
 
   /** A view that does not look at the bytes of values. */
   @FunctionalInterface
-  interface MetadataView extends View {}
+  interface MetadataView extends View {
+    @Override
+    default boolean readsValues() {
+      return false;
+    }
+  }
 
   /**
    * Shows a key's times relative to the instant at which it was read.
@@ -117,13 +137,13 @@ public sealed interface Plan {
       return new Write(keys, update, past, w, hybridTime);
     }
 
-    public boolean isRetry() {
-      return firstAttemptTime != 0;
+    /** Whether it has no token, no W of its own, and no earlier attempt. */
+    boolean hasNoOptions() {
+      return past == null && w == 0 && !isRetry();
     }
 
-    @Override
-    public Write mapWrites(UnaryOperator<Write> change) {
-      return change.apply(this);
+    boolean isRetry() {
+      return firstAttemptTime != 0;
     }
 
     /** Of several writes to one key only the last is left, in the place of the first. */
@@ -136,6 +156,11 @@ public sealed interface Plan {
         last.put(write.keys.get(0), write);
       }
       return new ArrayList<>(last.values());
+    }
+
+    @Override
+    public Kind kind() {
+      return Kind.WRITE;
     }
   }
 
@@ -150,14 +175,13 @@ public sealed interface Plan {
     /** No more parts are under way at once: they would only wait in the queues of the peers. */
     public static final int AT_ONCE = 64;
 
-    @Override
-    public Each mapWrites(UnaryOperator<Write> change) {
-      return new Each(
-          parts.stream().map(part -> part.mapWrites(change)).toList(), join, participle);
-    }
-
     boolean isRetry() {
       return parts.get(0) instanceof Write write && write.isRetry();
+    }
+
+    /** The reply of a single part needs no joining, unless an array is wanted. */
+    boolean needsJoin() {
+      return parts.size() != 1 || join == Join.ARRAY;
     }
 
     /** Whether it only notes versions, as WATCH does, and shows the client nothing of the keys. */
@@ -193,6 +217,11 @@ public sealed interface Plan {
         case OK -> Reply.OK;
       };
     }
+
+    @Override
+    public Kind kind() {
+      return Kind.EACH;
+    }
   }
 
   /** How several replies become one. */
@@ -210,7 +239,12 @@ public sealed interface Plan {
    *
    * @param begin makes what takes it, anew for each time that the plan is carried out
    */
-  record Combine(List<Key> keys, Supplier<Combination> begin) implements Plan {}
+  record Combine(List<Key> keys, Supplier<Combination> begin) implements Plan {
+    @Override
+    public Kind kind() {
+      return Kind.COMBINE;
+    }
+  }
 
   /** Makes one reply of what several keys hold. Need not keep it, so that it does not pile up. */
   interface Combination {
@@ -237,15 +271,13 @@ public sealed interface Plan {
       this(first, sequel, first);
     }
 
+    boolean beginsAsInTransaction() {
+      return first == atOnce;
+    }
+
     @Override
-    public Steps mapWrites(UnaryOperator<Write> change) {
-      return new Steps(
-          first.mapWrites(change),
-          result -> {
-            Plan next = sequel.after(result);
-            return next == null ? null : next.mapWrites(change);
-          },
-          atOnce.mapWrites(change));
+    public Kind kind() {
+      return Kind.STEPS;
     }
   }
 
@@ -269,6 +301,11 @@ public sealed interface Plan {
       implements Plan {
     /** About the size of a full page; a single item can be longer. */
     public static final int PAGE_BYTES = 512 << 10;
+
+    @Override
+    public Kind kind() {
+      return Kind.PAGES;
+    }
   }
 
   /**
@@ -276,7 +313,12 @@ public sealed interface Plan {
    *
    * @param begin is given what takes that plan: once, on any thread
    */
-  record Deferred(Consumer<Consumer<Plan>> begin) implements Plan {}
+  record Deferred(Consumer<Consumer<Plan>> begin) implements Plan {
+    @Override
+    public Kind kind() {
+      return Kind.DEFERRED;
+    }
+  }
 
   /** Answers this, and does nothing. */
   static Plan answering(Reply reply) {
@@ -292,6 +334,11 @@ public sealed interface Plan {
       } catch (ReplyException refused) {
         return refused.reply();
       }
+    }
+
+    @Override
+    public Kind kind() {
+      return Kind.LOCAL;
     }
   }
 
@@ -330,7 +377,12 @@ public sealed interface Plan {
    *
    * @param begin begins it, and is given what takes the reply: once, on any thread
    */
-  record Task(Consumer<Consumer<Reply>> begin) implements Plan {}
+  record Task(Consumer<Consumer<Reply>> begin) implements Plan {
+    @Override
+    public Kind kind() {
+      return Kind.TASK;
+    }
+  }
 
   /**
    * Waits for something, for as long as the client has said.
@@ -342,6 +394,11 @@ public sealed interface Plan {
   record Waiting(Task task, Plan atOnce, @Nullable Write supply) implements Plan {
     public Waiting(Task task, Plan atOnce) {
       this(task, atOnce, null);
+    }
+
+    @Override
+    public Kind kind() {
+      return Kind.WAITING;
     }
   }
 
@@ -360,7 +417,12 @@ public sealed interface Plan {
       @Nullable CommandUpdate asStep,
       Function<UpdateResult, Task> ending,
       ScriptRunner runner)
-      implements Plan {}
+      implements Plan {
+    @Override
+    public Kind kind() {
+      return Kind.SCRIPT;
+    }
+  }
 
   /** Runs the steps of a transaction on a script thread, where its scripts can wait. */
   @FunctionalInterface

@@ -8,7 +8,6 @@ import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.Trait;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.Reading;
-import io.cartwheel.resp.command.plan.Plan.Join;
 import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.command.update.VersionedQuery;
@@ -61,28 +60,17 @@ public final class PlanExecutor {
 
   /** Begins a plan and returns; the reply may come before that or later. */
   public void run(Plan plan, Recipient to) {
-    if (plan instanceof Plan.Single single) {
-      runSingle(single, to);
-    } else if (plan instanceof Plan.Steps steps) {
-      runFirst(steps, to);
-    } else if (plan instanceof Plan.Pages pages) {
-      to.acceptPages(pages);
-    } else if (plan instanceof Plan.Local local) {
-      to.accept(local.reply());
-    } else if (plan instanceof Plan.Each each) {
-      runEach(each, to);
-    } else if (plan instanceof Plan.Combine combine) {
-      runCombined(combine, to);
-    } else if (plan instanceof Plan.Task task) {
-      task.begin().accept(to);
-    } else if (plan instanceof Plan.Deferred deferred) {
-      deferred.begin().accept(next -> run(next, to));
-    } else if (plan instanceof Plan.Waiting waiting) {
-      waiting.task().begin().accept(to);
-    } else if (plan instanceof Plan.Script script) {
-      script.alone().begin().accept(to);
-    } else {
-      throw new AssertionError(plan);
+    switch (plan.kind()) {
+      case READ, WRITE -> runSingle((Plan.Single) plan, to);
+      case EACH -> runEach((Plan.Each) plan, to);
+      case COMBINE -> runCombined((Plan.Combine) plan, to);
+      case STEPS -> runFirst((Plan.Steps) plan, to);
+      case PAGES -> to.acceptPages((Plan.Pages) plan);
+      case DEFERRED -> ((Plan.Deferred) plan).begin().accept(next -> run(next, to));
+      case LOCAL -> to.accept(((Plan.Local) plan).reply());
+      case TASK -> ((Plan.Task) plan).begin().accept(to);
+      case WAITING -> run(((Plan.Waiting) plan).task(), to);
+      case SCRIPT -> run(((Plan.Script) plan).alone(), to);
     }
   }
 
@@ -96,7 +84,7 @@ public final class PlanExecutor {
   }
 
   private void runFirst(Plan.Steps steps, Recipient to) {
-    if (steps.first() != steps.atOnce()
+    if (!steps.beginsAsInTransaction()
         && coordinator.consistencyOf(steps.atOnce().keys()).isTransactional()) {
       runSingle(steps.atOnce(), to);
     } else if (steps.first() instanceof Plan.Write write) {
@@ -125,9 +113,8 @@ public final class PlanExecutor {
     }
   }
 
-  /** The reply to a single part needs no joining, unless an array is wanted. */
   private void runEach(Plan.Each each, Recipient to) {
-    if (each.parts().size() == 1 && each.join() != Join.ARRAY) {
+    if (!each.needsJoin()) {
       runSingle(each.parts().get(0), to);
     } else if (!each.isWatch()
         && areAtomic(each.parts(), part -> part.keys().get(0))
@@ -200,12 +187,10 @@ public final class PlanExecutor {
   }
 
   private void runSingle(Plan.Single plan, Consumer<Reply> to) {
-    if (plan instanceof Plan.Read read) {
-      read(read, to);
-    } else if (plan instanceof Plan.Write write) {
+    if (plan instanceof Plan.Write write) {
       send(write, result -> to.accept(record(write, result).reply()));
     } else {
-      throw new AssertionError(plan);
+      read((Plan.Read) plan, to);
     }
   }
 

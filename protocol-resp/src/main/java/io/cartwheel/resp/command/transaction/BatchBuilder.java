@@ -70,26 +70,6 @@ public final class BatchBuilder extends TransactionBuilder {
     this.onScriptThread = onScriptThread;
   }
 
-  /** Whether a command with this plan and these keys has the same effect in a batch as alone. */
-  public static boolean takes(Plan plan, List<Key> keys) {
-    if (plan instanceof Plan.Read read) {
-      return read.r() == 0;
-    } else if (plan instanceof Plan.Write write) {
-      return write.past() == null && write.w() == 0;
-    } else if (plan instanceof Plan.Steps steps) {
-      return steps.first() == steps.atOnce() && takes(steps.atOnce(), keys);
-    } else if (plan instanceof Plan.Waiting waiting) {
-      return takes(waiting.atOnce(), keys);
-    } else if (plan instanceof Plan.Each each) {
-      return each.parts().stream().allMatch(part -> takes(part, keys));
-    } else if (plan instanceof Plan.Task) {
-      return keys.isEmpty();
-    }
-    return plan instanceof Plan.Script
-        || plan instanceof Plan.Local
-        || plan instanceof Plan.Combine;
-  }
-
   /** Adds a command that only reads keys. */
   public Part addRead(Plan plan) {
     Part part = addPlain(plan);

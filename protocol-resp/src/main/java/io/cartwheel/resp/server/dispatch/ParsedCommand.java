@@ -7,6 +7,7 @@ import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.CommandSpec.Order;
 import io.cartwheel.resp.command.plan.Plan;
+import io.cartwheel.resp.command.plan.Plans;
 import io.cartwheel.resp.command.session.Transaction;
 import io.cartwheel.resp.command.update.NoLoopUpdate;
 import io.cartwheel.resp.protocol.Reply;
@@ -153,7 +154,7 @@ abstract class ParsedCommand extends Ticket implements Call, Transaction.Command
     Plan plan = spec().plan(this);
     Tracker tracker = client.tracker();
     return tracker.isNoLoop()
-        ? plan.mapWrites(write -> write.with(new NoLoopUpdate(write.update(), tracker)))
+        ? Plans.mapWrites(plan, write -> write.with(new NoLoopUpdate(write.update(), tracker)))
         : plan;
   }
 

@@ -3,6 +3,7 @@ package io.cartwheel.resp.server.dispatch;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.plan.Plan;
+import io.cartwheel.resp.command.plan.Plans;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +35,8 @@ final class SoloRun {
    */
   static SoloRun retry(Plan plan, Failure.NoQuorum doubt) {
     return new SoloRun(
-        plan.mapWrites(write -> write.asRetryOf(doubt.executedTime())), Failures.reply(doubt));
+        Plans.mapWrites(plan, write -> write.asRetryOf(doubt.executedTime())),
+        Failures.reply(doubt));
   }
 
   boolean isRefusal() {
