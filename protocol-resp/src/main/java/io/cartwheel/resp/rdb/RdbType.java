@@ -49,7 +49,7 @@ public enum RdbType {
     return code;
   }
 
-  public ValueKind kind() {
+  ValueKind kind() {
     return kind;
   }
 

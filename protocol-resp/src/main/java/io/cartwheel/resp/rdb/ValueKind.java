@@ -25,11 +25,6 @@ public enum ValueKind {
     this.moduleCodec = moduleCodec;
   }
 
-  /** Whether a value is one {@link Part.Text}, and cannot be read or written in pieces. */
-  public boolean isSingleText() {
-    return this == STRING || this == JSON;
-  }
-
   /** Null unless Redis has the type in a module. */
   @Nullable ModuleCodec moduleCodec() {
     return moduleCodec;

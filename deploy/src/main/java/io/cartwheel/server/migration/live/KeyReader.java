@@ -1,5 +1,8 @@
 package io.cartwheel.server.migration.live;
 
+import io.cartwheel.resp.command.type.CollectionType;
+import io.cartwheel.resp.command.type.DataTypes;
+import io.cartwheel.resp.command.type.ValueType;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.rdb.DumpPayload;
 import io.cartwheel.resp.rdb.Part;
@@ -64,6 +67,10 @@ final class KeyReader {
       return new Lookup(name, tornCopies + (isTorn() ? 1 : 0));
     }
 
+    boolean isCollection() {
+      return DataTypes.of(kind) instanceof CollectionType;
+    }
+
     boolean hasValue() {
       return failure == null && !type.equals("none") && kind != ValueKind.OTHER;
     }
@@ -104,7 +111,7 @@ final class KeyReader {
   private List<Lookup> attempt(List<Lookup> batch, KeyVisitor visitor, @Nullable List<byte[]> large)
       throws IOException {
     readTypes(batch);
-    readLengths(batch.stream().filter(one -> one.hasValue() && !one.kind.isSingleText()).toList());
+    readLengths(batch.stream().filter(one -> one.hasValue() && one.isCollection()).toList());
     for (Lookup lookup : batch) {
       if (lookup.hasValue()) {
         requestValue(lookup);
@@ -147,7 +154,7 @@ final class KeyReader {
 
   private void readLengths(List<Lookup> collections) throws IOException {
     for (Lookup lookup : collections) {
-      connection.send(lengthCommand(lookup.kind), lookup.name);
+      connection.send(DataTypes.collection(lookup.kind).clientCommands().count(), lookup.name);
     }
     for (Lookup lookup : collections) {
       try {
@@ -158,22 +165,12 @@ final class KeyReader {
     }
   }
 
-  private static String lengthCommand(ValueKind kind) {
-    return switch (kind) {
-      case LIST -> "LLEN";
-      case SET -> "SCARD";
-      case ZSET -> "ZCARD";
-      case HASH -> "HLEN";
-      default -> "XLEN";
-    };
-  }
-
   private void requestValue(Lookup lookup) throws IOException {
-    if (lookup.kind == ValueKind.JSON) {
+    if (DataTypes.of(lookup.kind) instanceof ValueType type) {
       // Unlike DUMP, this is the same in every server and version.
-      connection.send("JSON.GET", lookup.name);
+      connection.send(type.readCommand(), lookup.name);
     } else if (!lookup.isPaged) {
-      connection.send(lookup.kind == ValueKind.STRING ? "GET" : "DUMP", lookup.name);
+      connection.send("DUMP", lookup.name);
     }
     if (traits.hasExpiryTime()) {
       connection.send("PEXPIRETIME", lookup.name);
@@ -188,7 +185,7 @@ final class KeyReader {
     Parts value = null;
     try {
       if (!lookup.isPaged) {
-        value = lookup.kind.isSingleText() ? receiveString(lookup) : receiveDump(lookup);
+        value = lookup.isCollection() ? receiveDump(lookup) : receiveString(lookup);
       }
     } catch (TooLargeException | ErrorReplyException e) {
       lookup.failure = e;
@@ -224,7 +221,7 @@ final class KeyReader {
       if (DumpPayload.isSealed(payload)) {
         ValueReader value =
             DumpPayload.value(payload, DumpPayload.body(payload, traits.maxValueBytes()));
-        lookup.kind = value.type().kind();
+        lookup.kind = value.kind();
         return value;
       }
     } catch (TooLargeException | ErrorReplyException | RdbException e) {

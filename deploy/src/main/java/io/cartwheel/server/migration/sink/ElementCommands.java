@@ -1,5 +1,6 @@
 package io.cartwheel.server.migration.sink;
 
+import io.cartwheel.resp.command.type.DataTypes;
 import io.cartwheel.resp.protocol.RedisNumbers;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.rdb.EntryId;
@@ -89,7 +90,8 @@ final class ElementCommands implements Closeable {
       }
     }
     if (!elements.isEmpty()) {
-      List<Object> words = new ArrayList<>(List.of(addCommand(), key.name()));
+      String add = DataTypes.collection(key.kind()).clientCommands().add();
+      List<Object> words = new ArrayList<>(List.of(add, key.name()));
       words.addAll(elements);
       commands.add(0, words);
     }
@@ -184,14 +186,5 @@ final class ElementCommands implements Closeable {
 
   private void onAdded(long bytes) {
     batchBytes += bytes + ELEMENT_OVERHEAD_BYTES;
-  }
-
-  private String addCommand() {
-    return switch (key.kind()) {
-      case LIST -> "RPUSH";
-      case SET -> "SADD";
-      case ZSET -> "ZADD";
-      default -> "HSET";
-    };
   }
 }

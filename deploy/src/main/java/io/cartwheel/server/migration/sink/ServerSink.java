@@ -1,5 +1,7 @@
 package io.cartwheel.server.migration.sink;
 
+import io.cartwheel.resp.command.type.DataTypes;
+import io.cartwheel.resp.command.type.ValueType;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.rdb.Part;
 import io.cartwheel.resp.rdb.RdbRecord;
@@ -251,7 +253,7 @@ public final class ServerSink implements KeySink {
     }
     if (!error.concernsOneKey()
         || small.head.parts().isEmpty()
-        || small.head.key().kind().isSingleText()) {
+        || DataTypes.of(small.head.key().kind()) instanceof ValueType) {
       throw failureOf(error);
     }
     // Some services have no RESTORE, and Valkey does not read Redis's expiring fields.

@@ -1,5 +1,7 @@
 package io.cartwheel.server.migration.sink;
 
+import io.cartwheel.resp.command.type.CollectionType;
+import io.cartwheel.resp.command.type.DataTypes;
 import io.cartwheel.resp.rdb.DumpPayload;
 import io.cartwheel.resp.rdb.Part;
 import io.cartwheel.resp.rdb.Parts;
@@ -33,7 +35,7 @@ record ValueHead(RdbRecord.Key key, List<Part> parts, long bytes, int elements, 
       parts.add(part);
       bytes += part.sizeBytes() + PART_OVERHEAD_BYTES;
       elements += elementsOf(part);
-      if (!key.kind().isSingleText()
+      if (DataTypes.of(key.kind()) instanceof CollectionType
           && (elements > MAX_ELEMENTS || bytes > Math.min(MAX_BYTES, maxValueBytes / 2))) {
         return new ValueHead(key, parts, bytes, elements, false);
       }
