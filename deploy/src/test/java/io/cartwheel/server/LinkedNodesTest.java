@@ -89,6 +89,9 @@ class LinkedNodesTest extends BackupFixture {
     checkImportOf("user:2", west);
     restore(west, new RestoreOptions(Mode.REPLACE, bytes("user:"), only(), Set.of(), false));
     assertEquals("old", ask(west, "GET user:1"));
+    run(west, "RING KEYSPACE SET jobs: FLUSH keep", "FLUSHALL");
+    assertEquals("[jobs:1]", ask(west, "KEYS *"), "a key that is skipped need not be writable");
+    run(west, "RING KEYSPACE DEL jobs:", "SET user:1 new");
     run(east, "DEL jobs:1", "RING SITE WAIT 1 0");
     run(west, "FLUSHALL");
     assertEquals("0", ask(west, "DBSIZE"));

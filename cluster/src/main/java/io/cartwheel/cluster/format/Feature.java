@@ -81,7 +81,9 @@ public enum Feature {
   /** Heartbeats that tell whether a node's storage engine has stalled. */
   HEARTBEAT_STALL(4),
   /** Heartbeats carry cluster time, and a handshake carries only a time that has been agreed. */
-  CLUSTER_TIME(4);
+  CLUSTER_TIME(4),
+  /** The keyspace option that spares keys from flushes, also in a site's profile. */
+  FLUSH_KEEP(4);
 
   private final int version;
 

@@ -165,7 +165,11 @@ public final class KeyspaceAgreement {
     boolean allKnowOptions =
         bootstrap.members().stream()
             .map(member -> peers.versions.of(member.name()))
-            .allMatch(known -> known != null && needed.isActiveAt(known.supported().newest()));
+            .allMatch(
+                known ->
+                    known != null
+                        && needed.isActiveAt(known.supported().newest())
+                        && configured.fitVersion(known.supported().newest()));
     if (allKnowOptions && bootstrap.identity().restoredFrom() == 0) {
       bootstrap.onKeyspaces(KeyspaceChange.founding(configured));
     }
@@ -186,7 +190,7 @@ public final class KeyspaceAgreement {
     } else if (change.epoch() > 0) {
       return change.epoch() == 1 && change.isUnderWay();
     }
-    return Feature.KEYSPACE_OPTIONS.isActiveAt(peers.versions.newestOfAll())
+    return configured.fitVersion(peers.versions.newestOfAll())
         && host.view().members().stream()
             .map(member -> peers.reports.keyspacesOf(member.name()))
             .allMatch(
@@ -244,7 +248,7 @@ public final class KeyspaceAgreement {
   void onTick() {
     ticks++;
     if (bootstrap.table() != null) {
-      if (!Feature.KEYSPACE_OPTIONS.isActiveAt(version()) && latest().isFounding()) {
+      if (latest().isFounding() && !latest().to().fitVersion(version())) {
         // The founder may have died between storing the ring and the version.
         peers.versions.raise();
       }

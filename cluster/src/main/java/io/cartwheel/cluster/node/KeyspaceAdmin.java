@@ -47,6 +47,9 @@ public interface KeyspaceAdmin {
 
   Status status();
 
+  /** The keyspaces that requests go by at this node now. */
+  Keyspaces inEffect();
+
   KeyPolicy policyOf(Key key);
 
   /** Why the keyspaces rule out the planned change of members; null if they allow it. */

@@ -48,8 +48,13 @@ record NodeKeyspaces(
   }
 
   @Override
+  public Keyspaces inEffect() {
+    return membership.view().keyspaces();
+  }
+
+  @Override
   public KeyPolicy policyOf(Key key) {
-    return KeyPolicy.of(key, membership.view().keyspaces(), sites.homeName(key));
+    return KeyPolicy.of(key, inEffect(), sites.homeName(key));
   }
 
   @Override

@@ -85,6 +85,10 @@ public record Keyspace(
     return options.maxSizeBytes() > 0;
   }
 
+  public boolean survivesFlush() {
+    return options.flush() == KeyspaceOptions.OnFlush.KEEP;
+  }
+
   public Consistency consistency() {
     return options.consistency();
   }
@@ -253,7 +257,7 @@ public record Keyspace(
    */
   Keyspace limitedLike(Keyspace source) {
     long limit = consistency().isTransactional() ? 0 : source.options.maxSizeBytes();
-    return with(new KeyspaceOptions(limit, consistency()));
+    return with(new KeyspaceOptions(limit, consistency(), options.flush()));
   }
 
   /** What these numbers come to in a partition that has only so many committed owners. */

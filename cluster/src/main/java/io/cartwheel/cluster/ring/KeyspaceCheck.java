@@ -32,10 +32,12 @@ public final class KeyspaceCheck {
   public static @Nullable String ofChange(
       KeyspaceChange latest, Keyspaces present, Keyspaces wanted, Cluster cluster) {
     for (Keyspace keyspace : wanted.all()) {
-      Set<String> options = keyspace.options().nonDefaultTexts().keySet();
-      if (!Feature.KEYSPACE_OPTIONS.isActiveAt(cluster.version) && !options.isEmpty()) {
-        return "%s needs cluster version %d; upgrade all nodes, then run RING UPGRADE FINALIZE"
-            .formatted(options.iterator().next(), Feature.KEYSPACE_OPTIONS.version());
+      for (String option : keyspace.options().nonDefaultTexts().keySet()) {
+        Feature needed = KeyspaceOptions.featureOf(option);
+        if (!needed.isActiveAt(cluster.version)) {
+          return "%s needs cluster version %d; upgrade all nodes, then run RING UPGRADE FINALIZE"
+              .formatted(option, needed.version());
+        }
       }
       String contradiction = ofLevel(keyspace);
       if (contradiction != null) {

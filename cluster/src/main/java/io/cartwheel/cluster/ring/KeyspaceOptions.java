@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.ring;
 
+import io.cartwheel.cluster.format.Feature;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -8,7 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The settings of a keyspace that need cluster version 2. All nodes agree on them.
+ * The settings of a keyspace that need cluster version 2 or later. All nodes agree on them.
  *
  * <p>Commands, files, backups, gossip and the stored ring all carry them as names and texts, and
  * leave out the defaults. So a further option is a component here, a line each in {@link #texts}
@@ -19,12 +20,23 @@ import java.util.regex.Pattern;
  *
  * @param maxSizeBytes how much live data of the keyspace each node keeps; 0 for no limit
  * @param consistency what its keys promise while nodes fail
+ * @param flush what FLUSHDB and FLUSHALL do with its keys
  */
-public record KeyspaceOptions(long maxSizeBytes, Consistency consistency) {
-  public static final KeyspaceOptions DEFAULTS = new KeyspaceOptions(0, Consistency.EVENTUAL);
+public record KeyspaceOptions(long maxSizeBytes, Consistency consistency, OnFlush flush) {
+  /** What a flush does with a key. */
+  public enum OnFlush {
+    /** It deletes the key, as in Redis. */
+    DELETE,
+    /** It skips the key. */
+    KEEP
+  }
+
+  public static final KeyspaceOptions DEFAULTS =
+      new KeyspaceOptions(0, Consistency.EVENTUAL, OnFlush.DELETE);
   public static final List<String> NAMES = List.copyOf(DEFAULTS.texts().keySet());
   public static final String MAX_SIZE = "max-size";
   public static final String CONSISTENCY = "consistency";
+  public static final String FLUSH = "flush";
 
   /** One pebibyte, which keeps sums of sizes far from an overflow. */
   public static final long GREATEST_SIZE_BYTES = 1L << 50;
@@ -35,6 +47,7 @@ public record KeyspaceOptions(long maxSizeBytes, Consistency consistency) {
   public Map<String, String> texts() {
     Map<String, String> texts = new LinkedHashMap<>();
     texts.put(MAX_SIZE, Long.toString(maxSizeBytes));
+    texts.put(FLUSH, flush.name().toLowerCase(Locale.ROOT));
     texts.put(CONSISTENCY, consistency.word());
     return texts;
   }
@@ -47,14 +60,16 @@ public record KeyspaceOptions(long maxSizeBytes, Consistency consistency) {
   public KeyspaceOptions with(Map<String, String> texts) {
     long maxSize = maxSizeBytes;
     Consistency level = consistency;
+    OnFlush onFlush = flush;
     for (Map.Entry<String, String> option : texts.entrySet()) {
       switch (option.getKey()) {
         case MAX_SIZE -> maxSize = parseSize(option.getValue());
         case CONSISTENCY -> level = Consistency.parse(option.getValue());
+        case FLUSH -> onFlush = parseFlush(option.getValue());
         default -> throw new IllegalArgumentException("unknown setting " + option.getKey());
       }
     }
-    return new KeyspaceOptions(maxSize, level);
+    return new KeyspaceOptions(maxSize, level, onFlush);
   }
 
   /** The {@link #texts} that differ from the defaults. */
@@ -74,6 +89,19 @@ public record KeyspaceOptions(long maxSizeBytes, Consistency consistency) {
   /** What a new keyspace takes from the enclosing one. It never becomes a cache unasked. */
   KeyspaceOptions inherited() {
     return with(Map.of(MAX_SIZE, "0"));
+  }
+
+  /** What the cluster needs before an option can have another value than its default. */
+  static Feature featureOf(String name) {
+    return name.equals(FLUSH) ? Feature.FLUSH_KEEP : Feature.KEYSPACE_OPTIONS;
+  }
+
+  private static OnFlush parseFlush(String text) {
+    return switch (text) {
+      case "delete" -> OnFlush.DELETE;
+      case "keep" -> OnFlush.KEEP;
+      default -> throw new IllegalArgumentException("flush must be one of: delete, keep");
+    };
   }
 
   private static long parseSize(String text) {

@@ -242,6 +242,13 @@ public final class Keyspaces {
         .anyMatch(p -> !p.keyspace.options().equals(KeyspaceOptions.DEFAULTS));
   }
 
+  /** Whether a cluster version has all of their options. */
+  public boolean fitVersion(int clusterVersion) {
+    return longestFirst.stream()
+        .flatMap(p -> p.keyspace.options().nonDefaultTexts().keySet().stream())
+        .allMatch(option -> KeyspaceOptions.featureOf(option).isActiveAt(clusterVersion));
+  }
+
   /** These keyspaces as cluster version 1 can store and send them. */
   public Keyspaces withoutOptions() {
     return new Keyspaces(all().stream().map(k -> k.with(KeyspaceOptions.DEFAULTS)).toList());

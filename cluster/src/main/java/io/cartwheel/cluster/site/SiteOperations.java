@@ -120,6 +120,7 @@ final class SiteOperations implements SiteAdmin {
     if (profile != null) {
       found.addAll(compare(site, "conflicts", Keyspace::conflicts, profile.conflicts()));
       found.addAll(compare(site, "consistency", Keyspace::consistency, profile.levels()));
+      found.addAll(compare(site, "flush", one -> one.options().flush(), profile.flushes()));
     }
     return found.stream().distinct();
   }

@@ -4,6 +4,7 @@ import io.cartwheel.cluster.request.SystemDatabase;
 import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.Keyspace;
+import io.cartwheel.cluster.ring.KeyspaceOptions.OnFlush;
 import io.cartwheel.cluster.ring.PrefixMap;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
@@ -25,13 +26,16 @@ import org.jspecify.annotations.Nullable;
  * @param evictable the keys on whose eviction it has last found all sites to agree
  * @param releasedHomes the times of the first homes that have all its writes
  * @param watermarks of its feeds, by the id of the other site; a few seconds behind
+ * @param flushes stored last, and only if some keys are kept, which needs cluster version 4
  */
 record SiteProfile(
     PrefixMap<Keyspace.Conflicts> conflicts,
     PrefixMap<Consistency> levels,
     PrefixMap<Boolean> evictable,
     List<Long> releasedHomes,
-    SortedMap<Long, Long> watermarks) {
+    SortedMap<Long, Long> watermarks,
+    PrefixMap<OnFlush> flushes) {
+  private static final PrefixMap<OnFlush> NONE_KEPT = PrefixMap.of(OnFlush.DELETE, List.of());
   private static final String PREFIX = "sites/profile/";
 
   /** Null if the site has recorded none. Of concurrent ones, the latest counts. */
@@ -50,7 +54,8 @@ record SiteProfile(
         levels,
         evictable,
         Stream.concat(releasedHomes.stream(), homes.stream()).toList(),
-        watermarks);
+        watermarks,
+        flushes);
   }
 
   SystemDatabase.Change toChange(long siteId) {
@@ -62,6 +67,9 @@ record SiteProfile(
     out.writeList(
         List.copyOf(watermarks.entrySet()),
         (to, mark) -> to.writeLong(mark.getKey()).writeLong(mark.getValue()));
+    if (!flushes.equals(NONE_KEPT)) {
+      write(out, flushes, Enum::name);
+    }
     return new SystemDatabase.Change.Put(PREFIX + ClusterIdentity.text(siteId), out.toByteArray());
   }
 
@@ -80,7 +88,8 @@ record SiteProfile(
         readMap(in, Consistency::valueOf),
         readMap(in, Boolean::valueOf),
         in.readList(ByteReader::readLong),
-        readWatermarks(in));
+        readWatermarks(in),
+        in.remaining() == 0 ? NONE_KEPT : readMap(in, OnFlush::valueOf));
   }
 
   private static <T> PrefixMap<T> readMap(ByteReader in, Function<String, T> parse) {

@@ -156,7 +156,8 @@ final class SiteTransitions {
             .filter(home -> home.isFirst() && directory.hasReleased(directory.ownId(), home))
             .map(Home::time)
             .toList(),
-        watermarks(directory));
+        watermarks(directory),
+        PrefixMap.from(ring.keyspaces(), keyspace -> keyspace.options().flush()));
   }
 
   private SortedMap<Long, Long> watermarks(SiteDirectory directory) {

@@ -45,6 +45,16 @@ class KeyspaceOptionsTest {
   }
 
   @Test
+  void keepingKeysFromFlushes_needsItsOwnVersion() {
+    Keyspaces kept = PLAIN.with(CACHE.with(LIMIT.with(Map.of("flush", "keep"))));
+    int version = Feature.FLUSH_KEEP.version();
+
+    assertTrue(refusal(PLAIN, kept, version - 1).startsWith("flush needs cluster version 4"));
+    assertFalse(kept.fitVersion(version - 1));
+    assertNull(refusal(PLAIN, kept, version));
+  }
+
+  @Test
   void limit_isNotInherited() {
     Keyspaces all = PLAIN.with(CACHE);
     assertEquals(2L << 30, all.at(Database.ALL, "c:").options().maxSizeBytes());

@@ -328,6 +328,20 @@ class SiteAdminTest extends TwoSites {
   }
 
   @Test
+  void siteThatFlushesKeptKeys_isReported_untilItKeepsThemToo() {
+    linkWithHomeInEast(1);
+    setOption(east, KeyspaceOptions.FLUSH, "keep");
+
+    assertEquals(
+        List.of(new SiteAdmin.Difference("s1", Database.ALL, "queue:", "flush", "keep", "delete")),
+        admin(east).status().differences());
+    west.await(() -> admin(west).status().differences().size() == 1, "the other site's report");
+
+    setOption(west, KeyspaceOptions.FLUSH, "keep");
+    east.await(() -> admin(east).status().differences().isEmpty(), "agreement");
+  }
+
+  @Test
   void weakerSite_isReported_andCanNeitherTakeNorRemoveTheHome() {
     linkWithHomeInEast(1);
     setOption(east, KeyspaceOptions.CONSISTENCY, "transactional");

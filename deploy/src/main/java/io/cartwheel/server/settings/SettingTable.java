@@ -559,6 +559,16 @@ public final class SettingTable {
                   List.of(),
                   true,
                   "live data per node above which keys are evicted; 0 for no limit; never inherited")),
+          clusterWide(
+              new Setting(
+                  KeyspaceOptions.FLUSH,
+                  CHOICE,
+                  "delete",
+                  0,
+                  0,
+                  List.of("delete", "keep"),
+                  true,
+                  "whether `FLUSHDB` and `FLUSHALL` delete these keys or skip them")),
           text(
               EngineChoice.SETTING,
               "",

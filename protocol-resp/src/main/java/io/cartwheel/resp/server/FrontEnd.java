@@ -97,7 +97,12 @@ public final class FrontEnd {
             router,
             scripts,
             new FunctionStore(backend.system()),
-            new Flushes(backend.coordinator(), loops.get(0), clock, metrics),
+            new Flushes(
+                backend.coordinator(),
+                () -> backend.ring().admin().keyspaces().inEffect(),
+                loops.get(0),
+                clock,
+                metrics),
             accessControl(backend, commands),
             false);
     for (ChannelLoop loop : loops) {

@@ -297,7 +297,13 @@ public final class Console implements Services {
   @Override
   public Flushes flushes() {
     if (flushes == null) {
-      flushes = new Flushes(faults, flushTime.newLoop(), flushTime, frontMetrics);
+      flushes =
+          new Flushes(
+              faults,
+              ring.admin().keyspaces()::inEffect,
+              flushTime.newLoop(),
+              flushTime,
+              frontMetrics);
     }
     return flushes;
   }

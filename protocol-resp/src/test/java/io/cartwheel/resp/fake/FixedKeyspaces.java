@@ -32,8 +32,13 @@ final class FixedKeyspaces implements KeyspaceAdmin {
   }
 
   @Override
+  public Keyspaces inEffect() {
+    return change.inEffect(FILE);
+  }
+
+  @Override
   public KeyPolicy policyOf(Key key) {
-    return KeyPolicy.of(key, change.inEffect(FILE), null);
+    return KeyPolicy.of(key, inEffect(), null);
   }
 
   @Override

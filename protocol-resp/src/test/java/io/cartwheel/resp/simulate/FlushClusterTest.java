@@ -115,4 +115,20 @@ class FlushClusterTest {
     simulation.await("return", first::reachesAll);
     assertEquals(0, size(first));
   }
+
+  @Test
+  void keysThatOneNodeWasToldToKeep_surviveAFlushAtARestartedOther() {
+    start(Consistency.EVENTUAL, 200);
+    assertEquals(
+        List.of("OK"),
+        at(simulation.nodes.get(1), "RING", "KEYSPACE", "SET", "key10", "FLUSH", "keep").texts());
+    first.kill();
+    first.start();
+    simulation.await("return", first::reachesAll);
+
+    assertEquals(List.of("OK"), at(first, "FLUSHALL").texts());
+
+    assertEquals(11, size(first));
+    assertEquals(List.of("100"), at(first, "HGET", "key100", "f").texts());
+  }
 }

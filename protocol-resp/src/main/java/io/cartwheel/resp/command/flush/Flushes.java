@@ -3,6 +3,7 @@ package io.cartwheel.resp.command.flush;
 import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.request.Coordinator;
+import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.cluster.site.ReadOnlyKeys;
 import io.cartwheel.resp.command.plan.WriteLedger;
@@ -11,6 +12,7 @@ import io.cartwheel.resp.protocol.Reply;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * The flushes that run at one node. At a site that may not write some keys, a first pass looks for
@@ -43,8 +45,16 @@ public final class Flushes {
   private final Map<Pass, FlushGroup> groups = new LinkedHashMap<>();
   private int count;
 
-  public Flushes(Coordinator coordinator, EventLoop loop, Clock clock, FrontMetrics metrics) {
-    this.ports = new FlushPorts(coordinator, loop, clock, metrics, new PageQueue());
+  /**
+   * @param keyspaces those in effect, which say what keys a flush skips
+   */
+  public Flushes(
+      Coordinator coordinator,
+      Supplier<Keyspaces> keyspaces,
+      EventLoop loop,
+      Clock clock,
+      FrontMetrics metrics) {
+    this.ports = new FlushPorts(coordinator, keyspaces, loop, clock, metrics, new PageQueue());
   }
 
   /**

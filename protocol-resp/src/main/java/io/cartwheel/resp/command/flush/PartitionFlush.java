@@ -6,6 +6,7 @@ import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.cluster.ring.Position;
 import io.cartwheel.resp.command.plan.Fanout;
@@ -115,15 +116,22 @@ final class PartitionFlush {
     } else if (result.failure() != null) {
       end(Outcome.FAILED);
     } else if (pass.deletes()) {
-      hasFoundKeys |= !result.value().keys().isEmpty();
-      delete(result.value(), result.value().keys());
+      List<Key> keys = withoutKept(result.value().keys());
+      hasFoundKeys |= !keys.isEmpty();
+      delete(result.value(), keys);
     } else {
       check(result.value());
     }
   }
 
+  /** Asked for each page, so that the setting also protects keys from a flush that has begun. */
+  private List<Key> withoutKept(List<Key> keys) {
+    Keyspaces keyspaces = ports.keyspaces().get();
+    return keys.stream().filter(key -> !keyspaces.of(key).survivesFlush()).toList();
+  }
+
   private void check(ScanPage page) {
-    for (Key key : page.keys()) {
+    for (Key key : withoutKept(page.keys())) {
       String reason = pass.sought().refusalOf(key.database(), key.key());
       if (reason != null) {
         end(new Outcome(false, "nothing was deleted, because " + reason));
@@ -181,7 +189,7 @@ final class PartitionFlush {
     if (failed != null) {
       end(failed);
     } else if (!busy.isEmpty()) {
-      retry(BUSY_DELAY_MILLIS, () -> delete(page, busy));
+      retry(BUSY_DELAY_MILLIS, () -> delete(page, withoutKept(busy)));
     } else {
       onPageDone(page);
     }

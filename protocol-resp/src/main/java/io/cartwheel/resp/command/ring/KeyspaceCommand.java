@@ -41,7 +41,8 @@ public final class KeyspaceCommand {
         .group("ring")
         .arguments(
             "SET prefix [DB index] [N n] [R r] [W w] [CONFLICTS mode] [DEFAULT-TTL duration]"
-                + " [FSYNC mode] [DURABLE-REPLICAS count] [MAX-SIZE size] [CONSISTENCY level] [FORCE]"
+                + " [FSYNC mode] [DURABLE-REPLICAS count] [MAX-SIZE size] [CONSISTENCY level]"
+                + " [FLUSH mode] [FORCE]"
                 + " | DEL prefix [DB index] [FORCE] | LIST | STATUS | FORCE")
         .complexity("O(N), N the number of keyspaces; the change goes on after")
         .build("Shows or changes the keyspaces of the whole cluster.", KeyspaceCommand::plan);

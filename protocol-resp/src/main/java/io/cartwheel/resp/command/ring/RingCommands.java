@@ -206,7 +206,7 @@ public final class RingCommands {
                                 "KEYSPACE SET <prefix>|default [DB <index>] [N <n>] [R <r>] [W <w>]"
                                     + " [CONFLICTS siblings|newest] [DEFAULT-TTL <duration>]"
                                     + " [FSYNC always|everysec|no] [DURABLE-REPLICAS all|1]"
-                                    + " [MAX-SIZE <size>]"
+                                    + " [MAX-SIZE <size>] [FLUSH delete|keep]"
                                     + " [CONSISTENCY eventual|transactional|linearizable] [FORCE]",
                                 "Change or add a keyspace on all nodes, while they serve. FORCE does without a majority.",
                                 "KEYSPACE DEL <prefix> [DB <index>] [FORCE]",

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.resp.fake.Console;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -83,5 +84,31 @@ class FlushTest {
   void flush_withoutATable_isToBeTriedAgain() {
     console.ring.notReady("waiting for b");
     assertEquals("-CLUSTERDOWN The cluster is down: waiting for b\r\n", console.line("FLUSHALL"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"FLUSHALL", "FLUSHDB"})
+  void flush_skipsKeptKeys_whichDelStillDeletes(String command) {
+    console.line("MSET jobs:1 a jobs:mail:1 b jobs:cache:1 c page d");
+    for (String setting :
+        List.of(
+            "jobs: FLUSH keep",
+            "jobs:mail: W 3",
+            "jobs:cache: FLUSH delete",
+            "page DB 1 FLUSH keep")) {
+      assertEquals("+OK\r\n", console.line("RING KEYSPACE SET " + setting));
+    }
+
+    assertEquals("+OK\r\n", console.line(command));
+
+    assertEquals(":2\r\n", console.line("DBSIZE"));
+    assertEquals(":2\r\n", console.line("DEL jobs:1 jobs:mail:1"));
+  }
+
+  @Test
+  void unknownValueOfTheSetting_isRefused() {
+    assertEquals(
+        "-ERR flush must be one of: delete, keep\r\n",
+        console.line("RING KEYSPACE SET a FLUSH no"));
   }
 }

@@ -30,7 +30,12 @@ class FlushesTest {
   private final Console console = new Console();
   private final SimulatedTime time = new SimulatedTime(1);
   private final Flushes flushes =
-      new Flushes(console.faults, time.newLoop(), time, console.frontMetrics());
+      new Flushes(
+          console.faults,
+          console.ring.admin().keyspaces()::inEffect,
+          time.newLoop(),
+          time,
+          console.frontMetrics());
   private final Logger logger = (Logger) LoggerFactory.getLogger(FlushProgress.class);
   private final ListAppender<ILoggingEvent> log = new ListAppender<>();
   private int writes;

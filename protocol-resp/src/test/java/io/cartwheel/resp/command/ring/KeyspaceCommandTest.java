@@ -76,13 +76,13 @@ class KeyspaceCommandTest {
     ok("SET a: DB 1 W 3 FSYNC always FORCE");
 
     assertEquals(
-        List.of(DEFAULT + " max-size=0 consistency=eventual home= pending="),
+        List.of(DEFAULT + " max-size=0 flush=delete consistency=eventual home= pending="),
         lines("RING POLICY a:1"));
     ok("SET a: DB 0 W 3 FSYNC always");
     assertEquals(
         List.of(
             "keyspace=a: db=0 n=3 r=2 w=2 conflicts=siblings default-ttl=0ms fsync=always"
-                + " durable-replicas=all max-size=0 consistency=eventual home= pending=w"),
+                + " durable-replicas=all max-size=0 flush=delete consistency=eventual home= pending=w"),
         lines("RING POLICY a:1"));
     ok("DEL a: DB 1 force");
   }
