@@ -83,7 +83,9 @@ public enum Feature {
   /** Heartbeats carry cluster time, and a handshake carries only a time that has been agreed. */
   CLUSTER_TIME(4),
   /** The keyspace option that spares keys from flushes, also in a site's profile. */
-  FLUSH_KEEP(4);
+  FLUSH_KEEP(4),
+  /** The query that lists or stops a node's flushes. */
+  FLUSH_CONTROL(4);
 
   private final int version;
 

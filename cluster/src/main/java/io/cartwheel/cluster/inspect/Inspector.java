@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.inspect;
 
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.AdminMessages;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.replica.ReplicaService;
@@ -35,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * Looks into the cluster for an operator, and answers the same questions of the peers. Safe for use
  * by all threads; results come on a loop of the node.
  */
-public final class Inspector implements ConflictsView, HotKeysView, ShardService {
+public final class Inspector implements ConflictsView, HotKeysView, FlushesView, ShardService {
   private static final Logger log = LoggerFactory.getLogger(Inspector.class);
 
   /** Somebody is watching: a slower node is shown as silent. */
@@ -55,6 +56,10 @@ public final class Inspector implements ConflictsView, HotKeysView, ShardService
   private final int requestTimeoutMillis;
   private final KeySample sample = new KeySample();
   private volatile Reporter reporter = (name, reply) -> {};
+
+  /** No flush runs before the front end has started. */
+  private volatile Local flushes =
+      (stops, reply) -> reply.accept(new OfNode(Long.MAX_VALUE, List.of()));
 
   /** Writes this node's reports, whose names and contents are the caller's business. */
   public interface Reporter {
@@ -160,6 +165,27 @@ public final class Inspector implements ConflictsView, HotKeysView, ShardService
                 new HotKeys(HotKey.busiest(byNode.values(), Integer.MAX_VALUE), byNode.keySet())));
   }
 
+  @Override
+  public void serveFlushes(Local local) {
+    flushes = local;
+  }
+
+  @Override
+  public void flushes(boolean stops, Consumer<SortedMap<NodeName, OfNode>> done) {
+    SortedSet<NodeName> nodes = new TreeSet<>(List.of(home.self()));
+    if (home.ring().isActive(Feature.FLUSH_CONTROL)) {
+      nodes.addAll(home.ring().reachable());
+    }
+    LongFunction<Message> question = Topic.FLUSHES.question(out -> out.writeBoolean(stops));
+    // A node that stops its flushes first waits for the deletions in flight.
+    long timeoutMillis = PATIENCE_MILLIS + (stops ? 2L * requestTimeoutMillis : 0);
+    home.loop()
+        .execute(
+            () ->
+                FanOut.ofTopic(home, OfNode::read, done)
+                    .ask(nodes, node -> question, timeoutMillis));
+  }
+
   private <T> void askAll(
       LongFunction<Message> question,
       Function<ByteReader, T> read,
@@ -201,6 +227,8 @@ public final class Inspector implements ConflictsView, HotKeysView, ShardService
       shards.get(shard).loop().execute(() -> KeyInspection.answer(replica, shard, key, reply));
     } else if (topic == Topic.REPORT.code) {
       reporter.report(question.readString(), reply);
+    } else if (topic == Topic.FLUSHES.code) {
+      flushes.inspect(question.readBoolean(), own -> reply.accept(own.encode()));
     } else if (topic == Topic.HOT_KEYS.code) {
       reply.accept(
           new ByteWriter().writeList(sample.busiest(home.nanos()), HotKey::write).finish());

@@ -15,7 +15,9 @@ enum Topic {
   /** A report that the process around the node writes. */
   REPORT(3),
   /** The keys that the node's clients name most often. */
-  HOT_KEYS(4);
+  HOT_KEYS(4),
+  /** The node's flushes, which the question can also stop. */
+  FLUSHES(5);
 
   /** The first byte of the question. */
   final int code;

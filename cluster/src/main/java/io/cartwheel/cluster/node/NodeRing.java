@@ -3,6 +3,7 @@ package io.cartwheel.cluster.node;
 import io.cartwheel.cluster.antientropy.RepairView;
 import io.cartwheel.cluster.handoff.HintsView;
 import io.cartwheel.cluster.inspect.ConflictsView;
+import io.cartwheel.cluster.inspect.FlushesView;
 import io.cartwheel.cluster.inspect.HotKeysView;
 import io.cartwheel.cluster.inspect.Inspector;
 import io.cartwheel.cluster.membership.Membership;
@@ -106,6 +107,11 @@ final class NodeRing implements RingView {
 
   @Override
   public ConflictsView conflicts() {
+    return inspector;
+  }
+
+  @Override
+  public FlushesView flushes() {
     return inspector;
   }
 

@@ -3,6 +3,7 @@ package io.cartwheel.cluster.node;
 import io.cartwheel.cluster.antientropy.RepairView;
 import io.cartwheel.cluster.handoff.HintsView;
 import io.cartwheel.cluster.inspect.ConflictsView;
+import io.cartwheel.cluster.inspect.FlushesView;
 import io.cartwheel.cluster.inspect.HotKeysView;
 import io.cartwheel.cluster.ring.Load;
 import io.cartwheel.cluster.ring.Member;
@@ -89,6 +90,9 @@ public interface RingView {
 
   /** The keys that clients name most often. */
   HotKeysView hotKeys();
+
+  /** The FLUSHDB and FLUSHALL commands of all nodes. */
+  FlushesView flushes();
 
   /** Begins a compaction of this node's storage, and returns at once. */
   void compact();

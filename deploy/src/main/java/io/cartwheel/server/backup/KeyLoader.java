@@ -40,7 +40,7 @@ final class KeyLoader {
     this.ownsKey = start.ownsKey();
   }
 
-  Counts load(SegmentReader segments, Listener listener) throws IOException {
+  Counts load(SegmentReader segments, FlushWatch flushes, Listener listener) throws IOException {
     if (start.mode() == RestoreOptions.Mode.OVERWRITE) {
       overwriter =
           new Overwriter(
@@ -52,6 +52,7 @@ final class KeyLoader {
           if (load(index, records) && (overwriter == null || !overwriter.holdsParts())) {
             store(index + 1, 0);
           }
+          flushes.pollIfDue(target);
           double fraction = (index + 1.0) / segments.manifest().segments();
           listener.onProgress("restoring", fraction, connections.counts().written());
           return true;

@@ -14,9 +14,11 @@ import java.io.IOException;
 import java.net.URLDecoder;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** A line of RING KEYSPACE LIST. */
@@ -89,16 +91,19 @@ record KeyspaceLine(Map<String, String> pairs) {
     return words;
   }
 
-  /** Only as much of it as decides what a key shows. */
+  /** Only as much of it as decides what a key shows, and whether a flush deletes it. */
   Keyspace forReading() {
+    Map<String, String> flush = new HashMap<>(pairs);
+    flush.keySet().retainAll(Set.of(KeyspaceOptions.FLUSH));
     return new Keyspace(
-        isOfAllDatabases() ? Database.ALL : Integer.parseInt(get("db")),
-        prefix(),
-        1,
-        1,
-        1,
-        Keyspace.Conflicts.valueOf(get("conflicts").toUpperCase(Locale.ROOT)),
-        0,
-        Keyspace.Fsync.NO);
+            isOfAllDatabases() ? Database.ALL : Integer.parseInt(get("db")),
+            prefix(),
+            1,
+            1,
+            1,
+            Keyspace.Conflicts.valueOf(get("conflicts").toUpperCase(Locale.ROOT)),
+            0,
+            Keyspace.Fsync.NO)
+        .with(KeyspaceOptions.DEFAULTS.with(flush));
   }
 }

@@ -1,5 +1,6 @@
 package io.cartwheel.server.backup;
 
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.site.ReadOnlyKeys;
 import io.cartwheel.cluster.version.MalformedException;
 import io.cartwheel.resp.protocol.Reply;
@@ -41,17 +42,37 @@ public final class RestoreJob {
   /** Changes nothing in the target unless the backup is whole and fits it. */
   public Counts run(String id) throws IOException {
     Manifest manifest = verified(id);
+    RestorePosition start;
     try (RedisConnection target = RedisConnection.open(url)) {
-      plan(manifest, target).takeOver(target);
+      start = plan(manifest, target);
+      start.takeOver(target);
     }
+    FlushWatch flushes = flushWatch(manifest);
+    Counts counts;
     try {
-      return persist(manifest);
+      counts = persist(manifest, flushes);
     } catch (RestorePosition.TakenOverException e) {
       throw e;
     } catch (IOException | MalformedException e) {
       throw new IOException(
           "the restore is unfinished: " + e.getMessage() + "; --resume continues it", e);
     }
+    flushes.warnOfUnknown(start.beganMillis());
+    String flush = flushes.harmfulAfter(start.beganMillis());
+    if (flush != null) {
+      throw new IOException(
+          "the restore has written its %d keys, but a %s ran meanwhile, and may have deleted some; restore again with --overwrite or --replace"
+              .formatted(counts.written(), flush));
+    }
+    return counts;
+  }
+
+  private FlushWatch flushWatch(Manifest manifest) {
+    return new FlushWatch(
+        condition ->
+            firstSelected(manifest, part -> condition.test(new Key(part.database(), part.key())))
+                != null,
+        listener);
   }
 
   /** Makes the checks of {@link #run} and lists its changes of definitions, but writes nothing. */
@@ -76,7 +97,7 @@ public final class RestoreJob {
   /** Tells the listener what is going to change, and returns where to start. */
   private RestorePosition plan(Manifest manifest, RedisConnection target) throws IOException {
     requireFit(manifest, target);
-    RestorePosition start = startOf(jobOf(manifest), target);
+    RestorePosition start = startOf(jobOf(manifest), flushWatch(manifest), target);
     requireWritable(manifest, start, target);
     if (start.mode() == Mode.OVERWRITE) {
       listener.note(
@@ -180,17 +201,26 @@ public final class RestoreJob {
     return manifest.id() + "/" + Chunk.sha256(what.getBytes(StandardCharsets.UTF_8));
   }
 
-  private RestorePosition startOf(String job, RedisConnection target) throws IOException {
+  private RestorePosition startOf(String job, FlushWatch flushes, RedisConnection target)
+      throws IOException {
+    long beganMillis = flushes.requireNone(target);
     RestorePosition stored = RestorePosition.load(target);
     boolean isSameJob = stored != null && stored.job().equals(job);
     boolean hasKeys = new TargetKeys(target, options).exist();
     if (options.resumes() && stored != null) {
       if (isSameJob && (options.mode() == Mode.EMPTY || options.mode() == stored.mode())) {
-        // Without keys, the target may have been flushed since.
+        String flush =
+            stored.beganMillis() == 0 ? null : flushes.harmfulAfter(stored.beganMillis());
+        if (flush != null) {
+          listener.note("starting over, because a " + flush + " has run since the restore began");
+        }
+        // Without keys, the target may have been flushed by a node that has restarted since.
         RestorePosition from =
-            hasKeys ? stored : stored.at(RestorePosition.PREPARING, 0, false, Counts.NONE);
+            hasKeys && flush == null
+                ? stored
+                : stored.at(RestorePosition.PREPARING, 0, false, Counts.NONE);
         listener.note("resuming after " + from.counts().written() + " keys");
-        return from.resumedBy(run, options.skipped());
+        return from.resumedBy(run, options.skipped(), beganMillis);
       } else if (hasKeys) {
         throw new IOException(
             "the target's unfinished restore is of another backup, or has other options: it is of "
@@ -212,11 +242,12 @@ public final class RestoreJob {
         RestorePosition.PREPARING,
         0,
         false,
-        Counts.NONE);
+        Counts.NONE,
+        beganMillis);
   }
 
   /** Goes on from the stored position after each failure that may pass, while that advances. */
-  private Counts persist(Manifest manifest) throws IOException {
+  private Counts persist(Manifest manifest, FlushWatch flushes) throws IOException {
     Retries retries = new Retries();
     RestorePosition last = null;
     while (true) {
@@ -224,7 +255,7 @@ public final class RestoreJob {
         RestorePosition position = RestorePosition.loadOwn(target, run);
         retries = position.equals(last) ? retries : new Retries();
         last = position;
-        return load(manifest, position, target);
+        return load(manifest, position, flushes, target);
       } catch (LinkException | ErrorReplyException e) {
         if (e instanceof ErrorReplyException error && !error.isTransient()) {
           throw e;
@@ -235,7 +266,8 @@ public final class RestoreJob {
     }
   }
 
-  private Counts load(Manifest manifest, RestorePosition stored, RedisConnection target)
+  private Counts load(
+      Manifest manifest, RestorePosition stored, FlushWatch flushes, RedisConnection target)
       throws IOException {
     DefinitionLoader definitions =
         new DefinitionLoader(
@@ -246,12 +278,14 @@ public final class RestoreJob {
       position = position.at(0, 0, false, Counts.NONE);
       position.store(target);
     }
+    flushes.poll(target);
     Counts counts;
     try (LoadConnections connections = new LoadConnections(url, position.counts())) {
       counts =
           new KeyLoader(target, connections, options, position)
-              .load(new SegmentReader(manifest, repository.chunks()), listener);
+              .load(new SegmentReader(manifest, repository.chunks()), flushes, listener);
     }
+    flushes.poll(target); // Before the users, which can take this connection's rights away.
     RestorePosition.loadOwn(target, run);
     if (restores(Kind.USERS, position)) {
       definitions.loadUsers(false);

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param record the index in that segment
  * @param ownsKey whether the key of that record is the restore's, even if the target has it
  * @param counts of the keys before it
+ * @param beganMillis the cluster's time before the first write; 0 if an earlier release began it
  */
 record RestorePosition(
     String job,
@@ -34,14 +35,16 @@ record RestorePosition(
     long chunk,
     int record,
     boolean ownsKey,
-    Counts counts) {
+    Counts counts,
+    long beganMillis) {
   static final long PREPARING = -1;
 
   private static final Pattern TEXT =
       Pattern.compile(
           "job=(\\S+) run=(\\S+) mode=(EMPTY|MERGE|OVERWRITE|REPLACE) skipped=(\\S*)"
               + " chunk=(-?\\d{1,18}) record=(\\d{1,9}) owns-key=(true|false)"
-              + " written=(\\d{1,18}) kept=(\\d{1,18}) expired=(\\d{1,18})");
+              + " written=(\\d{1,18}) kept=(\\d{1,18}) expired=(\\d{1,18})"
+              + "(?: began=(\\d{1,18}))?");
 
   /** Another command has begun or resumed a restore into the same target. */
   static final class TakenOverException extends IOException {
@@ -50,13 +53,14 @@ record RestorePosition(
     }
   }
 
-  RestorePosition resumedBy(String nextRun, Set<Kind> alsoSkipped) {
+  RestorePosition resumedBy(String nextRun, Set<Kind> alsoSkipped, long began) {
     Set<Kind> all = Stream.concat(skipped.stream(), alsoSkipped.stream()).collect(toSet());
-    return new RestorePosition(job, nextRun, mode, all, chunk, record, ownsKey, counts);
+    return new RestorePosition(job, nextRun, mode, all, chunk, record, ownsKey, counts, began);
   }
 
   RestorePosition at(long nextChunk, int nextRecord, boolean owns, Counts now) {
-    return new RestorePosition(job, run, mode, skipped, nextChunk, nextRecord, owns, now);
+    return new RestorePosition(
+        job, run, mode, skipped, nextChunk, nextRecord, owns, now, beganMillis);
   }
 
   /** That of the target's unfinished restore; null if there is none. */
@@ -77,7 +81,8 @@ record RestorePosition(
             new Counts(
                 Long.parseLong(text.group(8)),
                 Long.parseLong(text.group(9)),
-                Long.parseLong(text.group(10))));
+                Long.parseLong(text.group(10))),
+            text.group(11) == null ? 0 : Long.parseLong(text.group(11)));
   }
 
   /** The same, unless another run has taken over, and so may have deleted this one's keys. */
@@ -104,7 +109,7 @@ record RestorePosition(
         target,
         "RESTORER",
         "PROGRESS",
-        "job=%s run=%s mode=%s skipped=%s chunk=%s record=%s owns-key=%s written=%s kept=%s expired=%s"
+        "job=%s run=%s mode=%s skipped=%s chunk=%s record=%s owns-key=%s written=%s kept=%s expired=%s began=%s"
             .formatted(
                 job,
                 run,
@@ -115,7 +120,8 @@ record RestorePosition(
                 ownsKey,
                 counts.written(),
                 counts.kept(),
-                counts.expired()));
+                counts.expired(),
+                beganMillis));
   }
 
   static void clear(RedisConnection target) throws IOException {

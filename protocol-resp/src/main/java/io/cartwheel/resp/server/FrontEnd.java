@@ -119,6 +119,9 @@ public final class FrontEnd {
    */
   public void start() {
     router.start();
+    if (services.facts().mode() != ServerMode.SENTINEL) {
+      services.flushes().serve(services.ring().flushes());
+    }
     shares.forEach(this::sweepLater);
     measureLater(shares.get(0));
   }

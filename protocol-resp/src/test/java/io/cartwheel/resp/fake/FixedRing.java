@@ -3,6 +3,7 @@ package io.cartwheel.resp.fake;
 import io.cartwheel.cluster.antientropy.RepairView;
 import io.cartwheel.cluster.handoff.HintsView;
 import io.cartwheel.cluster.inspect.ConflictsView;
+import io.cartwheel.cluster.inspect.FlushesView;
 import io.cartwheel.cluster.inspect.HotKeysView;
 import io.cartwheel.cluster.inspect.KeySample;
 import io.cartwheel.cluster.node.RingAdmin;
@@ -20,6 +21,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -194,6 +197,19 @@ public final class FixedRing implements RingView {
   @Override
   public HintsView hints() {
     return hints;
+  }
+
+  @Override
+  public FlushesView flushes() {
+    return new FlushesView() {
+      @Override
+      public void serveFlushes(Local local) {}
+
+      @Override
+      public void flushes(boolean stops, Consumer<SortedMap<NodeName, OfNode>> done) {
+        done.accept(new TreeMap<>());
+      }
+    };
   }
 
   @Override

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.ring.Consistency;
+import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.simulate.CostMeter.Cost;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -130,5 +131,39 @@ class FlushClusterTest {
 
     assertEquals(11, size(first));
     assertEquals(List.of("100"), at(first, "HGET", "key100", "f").texts());
+  }
+
+  @Test
+  void stop_endsTheFlushesOfOtherNodes_andNothingIsDeletedAfterItsReply() {
+    start(Consistency.EVENTUAL, KEYS);
+    SimulatedNode second = simulation.nodes.get(1);
+    simulation.nodes.get(2).kill();
+    simulation.time.advanceMillis(3_000);
+    List<Call> flushes = List.of(new Call("FLUSHALL"), new Call("FLUSHALL"), new Call("FLUSHDB"));
+    flushes.forEach(flush -> flush.orError("ERR the flush was ended"));
+    flushes.forEach(flush -> new Connection(simulation, first).send(flush, () -> {}));
+    assertTrue(simulation.time.runUntil(() -> first.count("flush.keys") > 0, 1_000));
+
+    Call status = new Call("RING", "FLUSH", "STATUS");
+    Call stop = new Call("RING", "FLUSH", "STOP");
+    new Connection(simulation, second).send(List.of(status, stop), () -> {});
+    assertTrue(simulation.time.runUntil(stop::isAcknowledged, 1_000));
+
+    assertEquals(0, first.count("flush.running") + first.count("flush.partitions-left"));
+    assertTrue(
+        ((Reply.Verbatim) status.reply).text().contains(" running=all:2,0:1 "),
+        status.reply::toString);
+    assertEquals(
+        List.of(
+            "answered=yes stopped=3", "answered=yes stopped=0", "answered=no reason=unreachable"),
+        ((Reply.Verbatim) stop.reply).text().lines().map(line -> line.split(" ", 2)[1]).toList());
+    long deleted = first.count("flush.keys");
+    simulation.time.advanceMillis(3_000);
+    assertEquals(deleted, first.count("flush.keys"));
+    assertTrue(size(second) > 0);
+    flushes.forEach(
+        flush -> assertTrue(flush.toString().contains("RING FLUSH STOP"), flush::toString));
+    assertEquals(List.of("OK"), at(first, "FLUSHALL").texts());
+    assertEquals(0, size(second));
   }
 }

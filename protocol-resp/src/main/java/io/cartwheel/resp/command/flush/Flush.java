@@ -24,6 +24,7 @@ final class Flush {
   private int flushed;
   private int failed;
   private @Nullable String refusal;
+  private boolean isStopped;
 
   Flush(Pass pass, PartitionSet scope, WriteLedger ledger, Consumer<Reply> done) {
     this.pass = pass;
@@ -72,12 +73,20 @@ final class Flush {
     }
   }
 
+  void stop() {
+    isStopped = true;
+    unbegun.clear();
+  }
+
   boolean isOver() {
     return underWay == 0 && unbegun.isEmpty();
   }
 
   Reply reply() {
-    if (refusal != null) {
+    if (isStopped) {
+      return Reply.err(
+          "the flush was ended by RING FLUSH STOP; the keys that it has deleted stay deleted");
+    } else if (refusal != null) {
       return new Reply.Error("READONLY " + refusal);
     }
     return flushed == partitions

@@ -22,6 +22,7 @@ final class FlushGroup {
   private final List<Flush> flushes = new ArrayList<>();
 
   private final BitSet underWay = new BitSet();
+  private final List<PartitionFlush> walks = new ArrayList<>();
 
   FlushGroup(FlushPorts ports, Pass pass, Runnable onEmpty) {
     this.ports = ports;
@@ -35,6 +36,13 @@ final class FlushGroup {
       progress.start();
     }
     flushes.add(flush);
+    advance();
+  }
+
+  /** Ends all its flushes. A later one does not share their walks, which have already begun. */
+  void stop() {
+    flushes.forEach(Flush::stop);
+    walks.forEach(PartitionFlush::stop);
     advance();
   }
 
@@ -70,14 +78,18 @@ final class FlushGroup {
     List<Flush> served = flushes.stream().filter(flush -> flush.needs(partition)).toList();
     served.forEach(flush -> flush.onBegun(partition));
     underWay.set(partition);
-    new PartitionFlush(ports, pass, pageSize, progress, served.stream().map(Flush::ledger).toList())
-        .start(
-            partition,
-            outcome -> {
-              underWay.clear(partition);
-              progress.onPartitionEnded();
-              served.forEach(flush -> flush.onEnded(outcome));
-              advance();
-            });
+    PartitionFlush walk =
+        new PartitionFlush(
+            ports, pass, pageSize, progress, served.stream().map(Flush::ledger).toList());
+    walks.add(walk);
+    walk.start(
+        partition,
+        outcome -> {
+          underWay.clear(partition);
+          walks.remove(walk);
+          progress.onPartitionEnded();
+          served.forEach(flush -> flush.onEnded(outcome));
+          advance();
+        });
   }
 }

@@ -2,6 +2,7 @@ package io.cartwheel.resp.command.flush;
 
 import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.inspect.FlushesView;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.PartitionSet;
@@ -9,8 +10,17 @@ import io.cartwheel.cluster.site.ReadOnlyKeys;
 import io.cartwheel.resp.command.plan.WriteLedger;
 import io.cartwheel.resp.metrics.FrontMetrics;
 import io.cartwheel.resp.protocol.Reply;
+import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -41,9 +51,20 @@ public final class Flushes {
       ReadOnlyKeys readOnly,
       WriteLedger ledger) {}
 
+  /** A RING FLUSH STOP that waits for the commands up to a number. */
+  private record Stop(long lastNumber, Runnable reply) {}
+
   private final FlushPorts ports;
   private final Map<Pass, FlushGroup> groups = new LinkedHashMap<>();
-  private int count;
+
+  /** The databases of the commands under way, by their numbers in order of arrival. */
+  private final SortedMap<Long, Integer> running = new TreeMap<>();
+
+  /** By database, when a flush last ended that may have deleted keys. */
+  private final SortedMap<Integer, Long> endedMillis = new TreeMap<>();
+
+  private final Queue<Stop> stops = new ArrayDeque<>();
+  private long admitted;
 
   /**
    * @param keyspaces those in effect, which say what keys a flush skips
@@ -67,20 +88,22 @@ public final class Flushes {
   }
 
   private void admit(Request request, Consumer<Reply> done) {
-    if (count >= MAX_FLUSHES) {
+    if (running.size() >= MAX_FLUSHES) {
       done.accept(TOO_MANY);
       return;
     }
-    count++;
+    long number = ++admitted;
+    running.put(number, request.database());
     ports.metrics().flushes.inc();
     Consumer<Reply> end =
         reply -> {
-          count--;
+          running.remove(number);
           ports.metrics().flushes.dec();
           done.accept(reply);
+          answerStops();
         };
     if (request.readOnly().refusalWithin(request.database(), new byte[0]) == null) {
-      run(request, ReadOnlyKeys.NONE, end);
+      delete(request, end);
       return;
     }
     run(
@@ -90,8 +113,18 @@ public final class Flushes {
           if (checked instanceof Reply.Error) {
             end.accept(checked);
           } else {
-            run(request, ReadOnlyKeys.NONE, end);
+            delete(request, end);
           }
+        });
+  }
+
+  private void delete(Request request, Consumer<Reply> done) {
+    run(
+        request,
+        ReadOnlyKeys.NONE,
+        reply -> {
+          endedMillis.put(request.database(), ports.coordinator().nowMillis());
+          done.accept(reply);
         });
   }
 
@@ -100,5 +133,54 @@ public final class Flushes {
     groups
         .computeIfAbsent(pass, unused -> new FlushGroup(ports, pass, () -> groups.remove(pass)))
         .add(new Flush(pass, request.scope(), request.ledger(), done));
+  }
+
+  /** Lets all nodes list and stop these flushes. */
+  public void serve(FlushesView cluster) {
+    long startedNanos = ports.clock().monotonicNanos();
+    cluster.serveFlushes(
+        (ends, reply) ->
+            ports
+                .loop()
+                .execute(
+                    () -> {
+                      FlushesView.OfNode state = describe(startedNanos);
+                      if (ends) {
+                        stop(() -> reply.accept(state));
+                      } else {
+                        reply.accept(state);
+                      }
+                    }));
+  }
+
+  private FlushesView.OfNode describe(long startedNanos) {
+    long uptimeMillis =
+        TimeUnit.NANOSECONDS.toMillis(ports.clock().monotonicNanos() - startedNanos);
+    SortedSet<Integer> databases = new TreeSet<>(endedMillis.keySet());
+    databases.addAll(running.values());
+    return new FlushesView.OfNode(
+        ports.coordinator().nowMillis() - uptimeMillis,
+        databases.stream().map(this::describeDatabase).toList());
+  }
+
+  private FlushesView.OfDatabase describeDatabase(int database) {
+    return new FlushesView.OfDatabase(
+        database,
+        Collections.frequency(running.values(), database),
+        endedMillis.getOrDefault(database, 0L));
+  }
+
+  /** On the loop. The reply comes once the flushes that run now have ended. */
+  void stop(Runnable reply) {
+    stops.add(new Stop(admitted, reply));
+    List.copyOf(groups.values()).forEach(FlushGroup::stop);
+    answerStops();
+  }
+
+  private void answerStops() {
+    while (!stops.isEmpty()
+        && (running.isEmpty() || running.firstKey() > stops.element().lastNumber)) {
+      stops.remove().reply.run();
+    }
   }
 }

@@ -66,6 +66,7 @@ final class PartitionFlush {
   private int retries;
   private boolean hasFoundKeys;
   private boolean isSecondWalk;
+  private boolean isStopped;
 
   /**
    * @param ledgers of the connections for which it deletes
@@ -94,7 +95,16 @@ final class PartitionFlush {
     ports.pages().acquire(this::read);
   }
 
+  /** Begins no further request, and ends once those in flight are answered. */
+  void stop() {
+    isStopped = true;
+  }
+
   private void read() {
+    if (isStopped) {
+      ports.loop().execute(() -> end(Outcome.FAILED));
+      return;
+    }
     pageBegunNanos = ports.clock().monotonicNanos();
     ScanRequest request =
         new ScanRequest(
@@ -145,6 +155,10 @@ final class PartitionFlush {
    * @param keys those of the page that are left
    */
   private void delete(ScanPage page, List<Key> keys) {
+    if (isStopped) {
+      end(Outcome.FAILED);
+      return;
+    }
     Result<?>[] results = new Result<?>[keys.size()];
     Fanout.run(
         keys.size(),

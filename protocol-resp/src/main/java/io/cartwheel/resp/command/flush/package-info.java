@@ -8,7 +8,8 @@
  * PartitionFlush} deletes one partition page by page. All of it runs on one event loop.
  *
  * <p>May import {@code command.plan}, {@code command.update}, {@code command.walk}, {@code
- * metrics}, {@code protocol}, and the cluster's {@code environment}, {@code request}, {@code ring}
- * and {@code site}. Start with {@link io.cartwheel.resp.command.flush.Flushes}.
+ * metrics}, {@code protocol}, and the cluster's {@code environment}, {@code inspect}, {@code
+ * request}, {@code ring} and {@code site}. Start with {@link
+ * io.cartwheel.resp.command.flush.Flushes}.
  */
 package io.cartwheel.resp.command.flush;

@@ -41,7 +41,7 @@ public final class RingCommands {
                     + " | HOTKEYS [COUNT count]"
                     + " | SYNC | REPAIR [node] | COMPACT | SCRUB | IMPORT action | KEYSPACE action"
                     + " | DRAIN | UNDRAIN | OKTOSTOP [node] | UPGRADE action | SITE action"
-                    + " | READONLY | HELP")
+                    + " | FLUSH action | READONLY | HELP")
             .subcommands(
                 List.of(
                     ring("nodes", 2)
@@ -146,6 +146,7 @@ public final class RingCommands {
                                             .unblock(keys -> done.accept(new Reply.Int(keys))))),
                     ImportCommand.spec(),
                     KeyspaceCommand.spec(),
+                    FlushCommand.spec(),
                     UpgradeCommand.spec(),
                     SiteCommand.spec(),
                     SiteCommand.readOnlySpec(),
@@ -214,6 +215,8 @@ public final class RingCommands {
                                 "KEYSPACE LIST|STATUS|FORCE",
                                 "Show the keyspaces; show how far their change is; or let it go on without"
                                     + " members that are down.",
+                                "FLUSH STATUS|STOP",
+                                "Show or end the running FLUSHDB and FLUSHALL commands of all nodes.",
                                 "DRAIN",
                                 "Have other nodes coordinate all writes, and report this one as not ready.",
                                 "UNDRAIN",

@@ -105,7 +105,7 @@ final class Authorization {
         : name.startsWith("ring|")
             && argv.length == 3
             && (Args.is(argv[2], "status") || Args.is(argv[2], "list"))
-            && Set.of("ring|import", "ring|keyspace", "ring|upgrade").contains(name);
+            && Set.of("ring|flush", "ring|import", "ring|keyspace", "ring|upgrade").contains(name);
   }
 
   private static byte[][] shownWords(Call call) {

@@ -189,4 +189,21 @@ class FlushesTest {
     assertTrue(error.startsWith("NOQUORUM 1 of 16 partitions"), error);
     assertTrue(logged().get(logged().size() - 1).endsWith(error), logged()::toString);
   }
+
+  @Test
+  void flushThatArrivesDuringAStop_neitherEndsNorDelaysIt() {
+    List<Reply> stopped = start(0);
+    time.advanceMillis(WRITE_MILLIS / 2);
+    List<Reply> stop = new ArrayList<>();
+
+    flushes.stop(() -> stop.add(Reply.OK));
+    assertEquals(List.of(), stop, "deletions are in flight");
+    List<Reply> later = start(0);
+
+    assertEquals(Reply.OK, await(stop));
+    assertTrue(((Reply.Error) stopped.get(0)).text().contains("RING FLUSH STOP"));
+    assertEquals(List.of(), later);
+    assertEquals(Reply.OK, await(later));
+    assertEquals(":0\r\n", console.line("DBSIZE"));
+  }
 }
