@@ -8,6 +8,7 @@ import io.cartwheel.server.settings.SecuritySettings;
 import io.cartwheel.server.settings.SettingSources;
 import io.cartwheel.server.settings.SettingTable;
 import io.cartwheel.server.settings.Settings;
+import io.cartwheel.server.support.NeutralLocale;
 import io.cartwheel.storage.Salvage;
 import java.nio.file.Path;
 import java.util.List;

@@ -6,6 +6,7 @@ import io.cartwheel.server.cli.Cli;
 import io.cartwheel.server.cli.Salvager;
 import io.cartwheel.server.settings.SettingSources;
 import io.cartwheel.server.settings.Settings;
+import io.cartwheel.server.support.NeutralLocale;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.cartwheel.server.support.NeutralLocale;
 import org.junit.jupiter.api.Test;
 
 /** The house as a whole, seen from its top floor: arrows between modules go down only. */

@@ -3,7 +3,6 @@ package io.cartwheel.server.cli;
 import io.cartwheel.server.support.UserError;
 import java.io.IOException;
 import java.time.Instant;
-import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -11,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TimeZone;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -29,17 +27,6 @@ final class BackupChoice {
       this.readings = TimeText.readings(time, now);
     } catch (IllegalArgumentException e) {
       throw UserError.usage("option --before " + e.getMessage());
-    }
-  }
-
-  /** The zone in which the user thinks. The process has replaced its default by UTC. */
-  static ZoneId machineZone() {
-    TimeZone neutral = TimeZone.getDefault();
-    TimeZone.setDefault(null);
-    try {
-      return ZoneId.systemDefault();
-    } finally {
-      TimeZone.setDefault(neutral);
     }
   }
 

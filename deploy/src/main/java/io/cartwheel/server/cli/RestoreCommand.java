@@ -12,6 +12,7 @@ import io.cartwheel.server.backup.RestoreOptions.Kind;
 import io.cartwheel.server.backup.RestoreOptions.Mode;
 import io.cartwheel.server.backup.store.Store;
 import io.cartwheel.server.client.ServerUrl;
+import io.cartwheel.server.support.NeutralLocale;
 import io.cartwheel.server.support.UserError;
 import java.io.IOException;
 import java.time.ZonedDateTime;
@@ -141,7 +142,7 @@ final class RestoreCommand implements Callable<Integer> {
     BackupChoice choice =
         before == null
             ? null
-            : new BackupChoice(before, ZonedDateTime.now(BackupChoice.machineZone()));
+            : new BackupChoice(before, ZonedDateTime.now(NeutralLocale.machineZone()));
     UserError.requireDecoded("option --prefix", prefix);
     RestoreOptions options =
         new RestoreOptions(
