@@ -124,6 +124,10 @@ public final class RepairShard implements ShardService {
     freshness.onRing();
   }
 
+  public CatchUp newCatchUp() {
+    return new CatchUp(ports, settings, metrics);
+  }
+
   EventLoop loop() {
     return ports.loop();
   }

@@ -316,6 +316,12 @@ public final class ShardSyncState {
     return count;
   }
 
+  /** As {@link #awaitsHints}, from a peer that does not own the partition. */
+  boolean awaitsHintsOfFallback(int partition) {
+    return ring.owners(partition).fallbacks().stream()
+        .anyMatch(node -> reports.areHintsForUsAt(node, partition));
+  }
+
   /** Whether none of this node's own replicas is empty; false without a table. */
   boolean isFilled() {
     return table != null && copies.areFilled();

@@ -111,6 +111,12 @@ public final class PeerReports {
     return contains(hintsForUs, partition);
   }
 
+  /** Whether this peer holds rows of this partition for this node. */
+  public boolean areHintsForUsAt(NodeName peer, int partition) {
+    Heartbeat heartbeat = last.get(peer);
+    return heartbeat != null && contains(heartbeat.hintsForYou(), partition);
+  }
+
   /** Whether this peer has yet to scan its rows of the partition, after a start. */
   public boolean isScanning(NodeName peer, int partition) {
     Heartbeat heartbeat = last.get(peer);
