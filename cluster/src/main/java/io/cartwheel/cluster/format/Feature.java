@@ -85,7 +85,11 @@ public enum Feature {
   /** The keyspace option that spares keys from flushes, also in a site's profile. */
   FLUSH_KEEP(4),
   /** The query that lists or stops a node's flushes. */
-  FLUSH_CONTROL(4);
+  FLUSH_CONTROL(4),
+  /** Members tell each other how fit they are to exchange rows with other sites. */
+  SITE_FITNESS(4),
+  /** Sites record their purges, and refuse a site on older disks. Must be active at all sites. */
+  PURGE_HORIZONS(4);
 
   private final int version;
 

@@ -22,6 +22,8 @@ public sealed interface Message
         SiteMessages.CheckEmpty,
         SiteMessages.Publish,
         SiteMessages.Report,
+        SiteMessages.Fitness,
+        SiteMessages.Horizon,
         ScanMessages.Count,
         ScanMessages.RandomKey,
         AdminMessages.Checkpoint,

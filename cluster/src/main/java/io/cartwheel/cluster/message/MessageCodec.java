@@ -42,6 +42,7 @@ public final class MessageCodec {
               SystemFormats.ALL,
               SiteFormats.ALL,
               SiteFormats.OF_JOINS,
+              SiteFormats.OF_FAULTS,
               VoteFormats.ALL,
               DiskFormats.ALL,
               ElementFormats.ALL,

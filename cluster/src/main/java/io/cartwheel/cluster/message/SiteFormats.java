@@ -80,7 +80,45 @@ final class SiteFormats {
                           in.readLong(), in.readBoolean(), in.readBoolean()))
               .since(Feature.SITE_EMPTINESS_CHECK));
 
+  static final List<Format<?>> OF_FAULTS =
+      List.of(
+          new Format<>(
+                  225,
+                  SiteMessages.Fitness.class,
+                  SiteFormats::writeFitness,
+                  SiteFormats::readFitness)
+              .since(Feature.SITE_FITNESS),
+          new Format<>(
+                  226,
+                  SiteMessages.Horizon.class,
+                  (out, m) ->
+                      out.writeLong(m.id()).writeLong(m.receivedTime()).writeLong(m.requiredTime()),
+                  in -> new SiteMessages.Horizon(in.readLong(), in.readLong(), in.readLong()))
+              .since(Feature.PURGE_HORIZONS));
+
   private SiteFormats() {}
+
+  private static void writeFitness(ByteWriter out, SiteMessages.Fitness fitness) {
+    out.writeLong(fitness.id())
+        .writeVarint(fitness.heardMembers())
+        .writeVarint(fitness.heardSites())
+        .writeVarint(fitness.heardNodes())
+        .writeBytes(fitness.handicaps())
+        .writeList(
+            fitness.watermarks(),
+            (to, one) -> to.writeLong(one.fromId()).writeLong(one.toId()).writeLong(one.time()));
+  }
+
+  private static SiteMessages.Fitness readFitness(ByteReader in) {
+    return new SiteMessages.Fitness(
+        in.readLong(),
+        in.readVarint(Integer.MAX_VALUE),
+        in.readVarint(Integer.MAX_VALUE),
+        in.readVarint(Integer.MAX_VALUE),
+        in.readBytes(),
+        in.readList(
+            one -> new SiteMessages.Watermark(one.readLong(), one.readLong(), one.readLong())));
+  }
 
   private static void writeReport(ByteWriter out, Report report) {
     Fields.partitions(out.writeLong(report.id()), report.led());

@@ -57,6 +57,35 @@ public final class SiteMessages {
       implements Message {}
 
   /**
+   * Tells the members of the sender's site how fit it is to lead. There is no answer.
+   *
+   * @param heardMembers how many other members the sender can reach
+   * @param heardSites from how many other sites the sender gets reports
+   * @param heardNodes from how many of their nodes
+   * @param handicaps by partition; the owner with the lowest leads. Trailing zeros are left out.
+   * @param watermarks for members that miss the reports of some leader
+   */
+  public record Fitness(
+      long id,
+      int heardMembers,
+      int heardSites,
+      int heardNodes,
+      byte[] handicaps,
+      List<Watermark> watermarks)
+      implements Message {}
+
+  /** As {@link Progress#watermark}, of all partitions in one direction between two sites. */
+  public record Watermark(long fromId, long toId, long time) {}
+
+  /**
+   * Opens a connection between sites, so that an outdated site is recognized. There is no answer.
+   *
+   * @param receivedTime by the sender's disk, its site has all writes up to this hybrid time
+   * @param requiredTime the sender ignores the receiver until that one shows such a time
+   */
+  public record Horizon(long id, long receivedTime, long requiredTime) implements Message {}
+
+  /**
    * How far some partitions have been shipped to one site.
    *
    * @param watermark that site has all writes acknowledged before this hybrid time; 0 if unknown
