@@ -22,6 +22,7 @@ final class MaintenanceServices {
   final List<ExpiryShard> expiries;
   final AntiEntropy antiEntropy;
   final List<StreamShard> streams;
+  final List<RepairShard> exchanges;
 
   private final List<List<? extends ShardService>> services;
 
@@ -43,7 +44,7 @@ final class MaintenanceServices {
     control.membership.heartbeats().reportIntake(meter::intake);
     this.streams = assembly.streams(meter);
     List<CursorSaver> cursors = assembly.cursorSavers(data.disk, control.store);
-    List<RepairShard> exchanges = assembly.exchanges(streams, control.ports.random());
+    this.exchanges = assembly.exchanges(streams, control.ports.random());
     this.antiEntropy = new AntiEntropy(exchanges, data.freshness, control.membership, data.common);
     List<KeyspaceWork> keyspaceWork =
         assembly.keyspaceWork(requests.coordinators, successions, requests.transactions);

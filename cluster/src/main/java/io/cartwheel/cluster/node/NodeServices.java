@@ -79,6 +79,7 @@ final class NodeServices {
             requests.coordinators,
             requests.hold,
             maintenance.streams,
+            maintenance.exchanges,
             isAnyHandingOn,
             ports.memory()),
         system,

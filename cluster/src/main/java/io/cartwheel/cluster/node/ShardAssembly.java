@@ -289,6 +289,7 @@ record ShardAssembly(
       List<CoordinatorShard> coordinators,
       WriteHold hold,
       List<StreamShard> streams,
+      List<RepairShard> exchanges,
       IntPredicate isAnyHandingOn,
       NodeMemory memory) {
     ByteBudget budget = memory.newBudget(MemoryUse.SENT, NodeBudgets.ofSites(settings.limits()));
@@ -298,6 +299,7 @@ record ShardAssembly(
                 shard,
                 replica,
                 freshness,
+                exchanges.get(shard.index()).newCatchUp(),
                 new RemoteWrites(coordinators.get(shard.index()), hold),
                 streams.get(shard.index()),
                 isAnyHandingOn,

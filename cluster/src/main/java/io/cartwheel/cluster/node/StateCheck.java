@@ -89,6 +89,8 @@ final class StateCheck implements NodeState {
               site.lacksData() && site.removal() != null,
               "this site was removed before it was filled");
       case SITE_REMOVED -> site.lacksData() ? null : site.removal();
+      case SITE_OUTDATED -> site.rollback();
+      case SITE_UNREACHABLE -> site.missingRoutes();
       case KEYS_WITHOUT_QUORUM ->
           has(Condition.NO_QUORUM) ? null : missingQuorum(QuorumCheck::ofLevels);
       case KEYS_BLOCKED ->
@@ -232,13 +234,15 @@ final class StateCheck implements NodeState {
   }
 
   private @Nullable String laggingSite() {
-    long lagMillis =
-        sites == null
-            ? 0
-            : sites.status().links().stream().mapToLong(SiteAdmin.Link::lagMillis).max().orElse(0);
-    return when(
-        lagMillis > SiteAdmin.WORRYING_LAG_MILLIS,
-        "finds another site " + lagMillis / 1000 + " s behind");
+    if (sites == null) {
+      return null;
+    }
+    String lagging =
+        sites.status().links().stream()
+            .filter(link -> link.lagMillis() > SiteAdmin.WORRYING_LAG_MILLIS)
+            .map(link -> "site " + link.site().name() + " " + link.lagMillis() / 1000 + " s behind")
+            .collect(Collectors.joining(", "));
+    return when(!lagging.isEmpty(), "finds " + lagging);
   }
 
   private Stream<NodeName> members() {

@@ -296,8 +296,11 @@ final class Reaper {
       boolean hasLasted = reaping.hasLasted(floorMillis(), nanos, shard.hybrid().nowMillis());
       if (!isSettled(reaping)) {
         end(reaping);
-      } else if (hasLasted && reaping.state() == Reaping.State.WAITING) {
-        enter(reaping, Reaping.State.FORGETTING);
+      } else if (reaping.state() == Reaping.State.WAITING) {
+        // In this order, so that the sites record the purge during the wait.
+        if (shard.ring().sites().requestPurge(reaping.writtenTime) && hasLasted) {
+          enter(reaping, Reaping.State.FORGETTING);
+        }
       } else if (hasLasted) {
         unconfirmed.addAll(reaping.unanswered());
         end(reaping);

@@ -30,6 +30,9 @@ final class Reaping {
   /** Whether the rows were found by their positions, and not by a walk. */
   final boolean isScattered;
 
+  /** The hybrid time of the latest write among the rows. */
+  final long writtenTime;
+
   /** All owners but this node, and one node of each other site. */
   final List<NodeName> others;
 
@@ -57,6 +60,8 @@ final class Reaping {
     this.isScattered = isScattered;
     this.others = others;
     this.rows = rows;
+    this.writtenTime =
+        rows.keyed().stream().mapToLong(row -> row.row().latestTime()).max().orElse(0);
     this.silent = new LinkedHashSet<>(others);
   }
 

@@ -56,6 +56,16 @@ public interface LinkedSites {
     return List.of();
   }
 
+  /**
+   * Asks all sites to record that dead rows up to this hybrid time get purged, so that they refuse
+   * older copies of each other's disks.
+   *
+   * @return whether all have done so
+   */
+  default boolean requestPurge(long writtenTime) {
+    return true;
+  }
+
   /** The name of the key's home site, which is the old one during a move; null for none. */
   default @Nullable String homeName(EntryId key) {
     return null;

@@ -13,6 +13,26 @@ public record OwnSite(SiteView view) {
   }
 
   /**
+   * Says that this node lacks routes to other sites that another member has; null if it does not.
+   */
+  public @Nullable String missingRoutes() {
+    return view.isLinked() ? view.fitness().routeWarning() : null;
+  }
+
+  /** Says that another site refuses this one for its old disks; null if none does. */
+  public @Nullable String rollback() {
+    return view.directory().others().stream()
+        .filter(view::findsThisSiteOutdated)
+        .findFirst()
+        .map(OwnSite::refusalBy)
+        .orElse(null);
+  }
+
+  static String refusalBy(Site other) {
+    return "site " + other.name() + " refuses this site, which runs on old copies of its disks";
+  }
+
+  /**
    * Says that an operator has removed this site, which may still be sending its last writes; null
    * if none has.
    */

@@ -141,7 +141,7 @@ final class PartitionFeed {
 
   /** The replica holds every write that its site acknowledged before this hybrid time. */
   void vouch(long time) {
-    vouchedTime = time;
+    vouchedTime = Math.max(vouchedTime, time);
   }
 
   /** The other site has every write acknowledged before this hybrid time; 0 if unknown. */

@@ -1,10 +1,10 @@
 package io.cartwheel.cluster.site;
 
+import io.cartwheel.cluster.antientropy.CatchUp;
 import io.cartwheel.cluster.coordinate.RemoteWrites;
 import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.replica.ReplicaService;
 import io.cartwheel.cluster.replica.RowRanges;
-import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.shard.InSyncState;
 import io.cartwheel.cluster.shard.Ring;
@@ -25,6 +25,7 @@ public record ShardPorts(
     Shard shard,
     ReplicaService replica,
     InSyncState inSync,
+    CatchUp catchUp,
     RemoteWrites writes,
     StreamShard streams,
     IntPredicate isAnyHandingOn,
@@ -45,15 +46,27 @@ public record ShardPorts(
   }
 
   /** Whether this node is the owner that coordinates the partition's writes, and can compare it. */
-  boolean leads(int partition) {
+  boolean coordinates(int partition) {
     Ring ring = shard.ring();
-    if (ring.table() == null || partition >= partitions() || ring.isSelfRemoved()) {
-      return false;
-    }
-    Owners owners = ring.owners(partition);
-    return owners.ownPlace() >= 0
-        && owners.head(ring::isReachable, ring::isDrained).equals(ring.self())
+    return canCompare(partition)
+        && ring.owners(partition).head(ring::isReachable, ring::isDrained).equals(ring.self());
+  }
+
+  /** Whether this node owns the partition, and has built its hash trees. */
+  boolean canCompare(int partition) {
+    Ring ring = shard.ring();
+    return ring.table() != null
+        && partition < partitions()
+        && !ring.isSelfRemoved()
+        && ring.owners(partition).ownPlace() >= 0
         && replica.roots().isReady(partition);
+  }
+
+  /** False if some keyspace has too few copies for this owner to hold one. */
+  boolean keepsAllKeyspaces(int partition) {
+    int place = shard.ring().owners(partition).ownPlace();
+    return place == 0
+        || shard.ring().keyspaces().all().stream().allMatch(keyspace -> place < keyspace.n());
   }
 
   /**

@@ -5,8 +5,10 @@ import io.cartwheel.cluster.ring.NodeName;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** One shard's feeds to one other site. On the shard's loop only. */
@@ -18,6 +20,9 @@ final class SiteFeeds {
   private final SiteMetrics metrics;
   private final long siteId;
   private final SortedMap<Integer, PartitionFeed> feeds = new TreeMap<>();
+
+  /** By partition, the target of its latest feed. */
+  private final Map<Integer, NodeName> lastTargets = new TreeMap<>();
 
   /** Repairs go round the partitions, so that some that keep failing do not starve the others. */
   private int lastRepaired;
@@ -36,14 +41,14 @@ final class SiteFeeds {
   /**
    * Keeps a feed for each partition that this node leads, to its leader at the other site.
    *
-   * @param complete the partitions whose replicas hold all writes acknowledged before {@code time}
+   * @param completeTime by partition, as for {@link PartitionFeed#vouch}
    */
-  Progress advance(BitSet led, BitSet complete, long time) {
+  Progress advance(BitSet led, IntToLongFunction completeTime) {
     boolean mayShip = mayShip();
     for (PartitionFeed feed : feeds.values()) {
       if (!mayShip
           || !led.get(feed.partition())
-          || !feed.target().equals(view.reports().leader(siteId, feed.partition()))) {
+          || !view.reports().leaders(siteId, feed.partition()).contains(feed.target())) {
         feed.end();
       }
     }
@@ -54,8 +59,8 @@ final class SiteFeeds {
     int unrepaired = 0;
     for (int p = led.nextSetBit(0); p >= 0; p = led.nextSetBit(p + 1)) {
       PartitionFeed feed = mayShip ? feeds.computeIfAbsent(p, this::open) : null;
-      if (feed != null && complete.get(p)) {
-        feed.vouch(time);
+      if (feed != null) {
+        feed.vouch(completeTime.applyAsLong(p));
       }
       watermark = Math.min(watermark, feed == null ? 0 : feed.watermark());
       unrepaired += feed != null && feed.isRepaired() ? 0 : 1;
@@ -96,9 +101,21 @@ final class SiteFeeds {
             || view.reports().watermark(directory.seniorId(), siteId) > 0);
   }
 
+  /**
+   * A node that is cut off from its own site claims to lead too, but finds no write quorum. So
+   * after a gap, the next claimant gets its turn.
+   */
   private @Nullable PartitionFeed open(int partition) {
-    NodeName leader = view.reports().leader(siteId, partition);
-    return leader == null ? null : new PartitionFeed(ports, metrics, partition, leader);
+    List<NodeName> leaders = view.reports().leaders(siteId, partition);
+    if (leaders.isEmpty()) {
+      return null;
+    }
+    NodeName target =
+        lastTargets.merge(
+            partition,
+            leaders.get(0),
+            (last, first) -> leaders.get((leaders.indexOf(last) + 1) % leaders.size()));
+    return new PartitionFeed(ports, metrics, partition, target);
   }
 
   private void beginRepairs() {

@@ -41,14 +41,16 @@ final class SiteFill implements ShardService {
 
   private final ShardPorts ports;
   private final Shard shard;
+  private final Leadership leadership;
   private final SiteView view;
   private final StreamQueue queue;
   private final PageSize pageSize = PageSize.smallest();
   private final Map<Integer, Fill> fills = new TreeMap<>();
 
-  SiteFill(ShardPorts ports, SiteView view) {
+  SiteFill(ShardPorts ports, Leadership leadership, SiteView view) {
     this.ports = ports;
     this.shard = ports.shard();
+    this.leadership = leadership;
     this.view = view;
     this.queue = ports.streams().newWideAreaQueue();
   }
@@ -136,7 +138,8 @@ final class SiteFill implements ShardService {
       for (int place = 0; place < shard.share().size(ports.partitions()); place++) {
         int partition = shard.share().partitionAt(place);
         Fill fill = fills.get(partition);
-        double share = !ports.leads(partition) ? 0 : fill == null ? 1 : fill.cursor.shareLeft();
+        double share =
+            !leadership.leads(partition) ? 0 : fill == null ? 1 : fill.cursor.shareLeft();
         partitions += share > 0 ? 1 : 0;
         shares += share;
       }
@@ -186,7 +189,7 @@ final class SiteFill implements ShardService {
               return latest != null
                   && latest.from.equals(question.from)
                   && shard.nanos() - askedNanos < ABANDONED_NANOS
-                  && ports.leads(partition)
+                  && leadership.leads(partition)
                   && view.directory().isLinkedTo(question.siteId);
             }
 
@@ -205,7 +208,7 @@ final class SiteFill implements ShardService {
         return;
       }
       int partition = held.asked.partition();
-      if (end == PageStream.End.COMPLETE && ports.leads(partition)) {
+      if (end == PageStream.End.COMPLETE && leadership.leads(partition)) {
         held.compare.run();
       } else {
         shard.send(held.from, new Message.NotServing(held.asked.id(), partition));

@@ -92,6 +92,12 @@ final class SiteOperations implements SiteAdmin {
     if (view.reports().isHeard(site.id())) {
       return null;
     }
+    if (view.outdated().isRefused(site.id())) {
+      return OutdatedSites.REASON;
+    }
+    if (view.findsThisSiteOutdated(site)) {
+      return OwnSite.refusalBy(site);
+    }
     if (!view.reports().of(site.id()).isEmpty()) {
       return "its nodes are connected, but silent";
     }

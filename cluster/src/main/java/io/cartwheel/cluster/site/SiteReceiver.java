@@ -33,21 +33,28 @@ final class SiteReceiver {
 
   private final ShardPorts ports;
   private final Shard shard;
+  private final Leadership leadership;
   private final SiteSender sender;
   private final SiteFill fill;
   private final SiteMetrics metrics;
   private int walks;
 
-  SiteReceiver(ShardPorts ports, SiteSender sender, SiteFill fill, SiteMetrics metrics) {
+  SiteReceiver(
+      ShardPorts ports,
+      Leadership leadership,
+      SiteSender sender,
+      SiteFill fill,
+      SiteMetrics metrics) {
     this.ports = ports;
     this.shard = ports.shard();
+    this.leadership = leadership;
     this.sender = sender;
     this.fill = fill;
     this.metrics = metrics;
   }
 
   void onRequest(long siteId, NodeName from, Message.Request request) {
-    if (!ports.leads(request.partition())) {
+    if (!leadership.leads(request.partition())) {
       refuse(from, request);
     } else if (request instanceof Ship ship && isValid(ship)) {
       fill.onShipped(ship.rows());
@@ -112,7 +119,7 @@ final class SiteReceiver {
   }
 
   private boolean servesPages(int partition) {
-    return ports.leads(partition) && shard.ring().isActive(Feature.PAGE_STREAMS);
+    return leadership.leads(partition) && shard.ring().isActive(Feature.PAGE_STREAMS);
   }
 
   private void count(StreamMessages.FetchedPage page) {

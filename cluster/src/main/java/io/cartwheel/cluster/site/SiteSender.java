@@ -17,6 +17,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntToLongFunction;
 
 /**
  * Ships every change of the replicas that this shard leads, whatever made it: a write, a
@@ -33,8 +34,13 @@ final class SiteSender implements RowStore.Listener, ShardService {
   /** Long enough for the reapers of other sites to notice a disturbance, however short it was. */
   private static final long UNCALM_NANOS = 3 * SiteReports.FRESH_NANOS;
 
-  /** This shard's part of a {@link SiteMessages.Report}. */
-  record State(List<Integer> led, boolean isCalm, List<Progress> progress, long nanos) {
+  /** This shard's part of a {@link SiteMessages.Report} and a {@link SiteMessages.Fitness}. */
+  record State(
+      List<Integer> led,
+      boolean isCalm,
+      List<Progress> progress,
+      Map<Integer, Handicap> handicaps,
+      long nanos) {
     Progress progressTo(long siteId) {
       return progress.stream()
           .filter(one -> one.siteId() == siteId)
@@ -48,6 +54,7 @@ final class SiteSender implements RowStore.Listener, ShardService {
   private final ShardPorts ports;
   private final Shard shard;
   private final SiteView view;
+  private final Leadership leadership;
   private final SiteMetrics metrics;
   private final Set<PartitionFeed> unflushed = new LinkedHashSet<>();
 
@@ -61,13 +68,14 @@ final class SiteSender implements RowStore.Listener, ShardService {
   private long lastTickTime;
   private volatile State state;
 
-  SiteSender(ShardPorts ports, SiteView view, SiteMetrics metrics) {
+  SiteSender(ShardPorts ports, SiteView view, Leadership leadership, SiteMetrics metrics) {
+    this.leadership = leadership;
     this.ports = ports;
     this.shard = ports.shard();
     this.view = view;
     this.metrics = metrics;
     this.disturbedNanos = shard.clock().monotonicNanos();
-    this.state = new State(List.of(), false, List.of(), disturbedNanos);
+    this.state = new State(List.of(), false, List.of(), Map.of(), disturbedNanos);
   }
 
   State state() {
@@ -147,38 +155,35 @@ final class SiteSender implements RowStore.Listener, ShardService {
   private void tick() {
     shard.loop().schedule(TICK_MILLIS, this::tick);
     followDirectory();
+    leadership.onTick();
     long nanos = shard.clock().monotonicNanos();
     long now = shard.hybrid().now();
     BitSet led = new BitSet();
-    BitSet complete = new BitSet();
     boolean isCalm = shard.ring().isWhole() && nanos - state.nanos < SiteReports.FRESH_NANOS;
     int partitions = sites.isEmpty() || shard.ring().table() == null ? 0 : ports.partitions();
     for (int p = shard.index(); p < partitions; p += shard.share().shards()) {
-      if (ports.leads(p)) {
+      if (leadership.leads(p)) {
         led.set(p);
-        complete.set(p, ports.inSync().isCurrent(p) && keepsAllKeyspaces(p));
         isCalm &= shard.ring().owners(p).isSettled() && !ports.isAnyHandingOn().test(p);
       }
     }
     // A transaction is acknowledged before its rows are here, but its locks last until they are.
     long time = shard.locks().isEmpty() ? now : lastTickTime;
-    if (!complete.isEmpty()) {
-      complete.andNot(shard.locks().partitionsLockedFor(nanos - state.nanos, partitions));
-    }
+    BitSet locked =
+        led.isEmpty()
+            ? new BitSet()
+            : shard.locks().partitionsLockedFor(nanos - state.nanos, partitions);
+    IntToLongFunction completeTime =
+        p -> locked.get(p) ? 0 : Math.min(time, leadership.completeTime(p, now));
     disturbedNanos = isCalm ? disturbedNanos : nanos;
     lastTickTime = now;
     state =
         new State(
             led.stream().boxed().toList(),
             nanos - disturbedNanos >= UNCALM_NANOS,
-            sites.stream().map(site -> site.advance(led, complete, time)).toList(),
+            sites.stream().map(site -> site.advance(led, completeTime)).toList(),
+            leadership.handicaps(),
             nanos);
-  }
-
-  private boolean keepsAllKeyspaces(int partition) {
-    int place = shard.ring().owners(partition).ownPlace();
-    return place == 0
-        || shard.ring().keyspaces().all().stream().allMatch(keyspace -> place < keyspace.n());
   }
 
   /**

@@ -2,6 +2,7 @@ package io.cartwheel.cluster.site;
 
 import io.cartwheel.cluster.collection.ExecutionContext;
 import io.cartwheel.cluster.environment.Clock;
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.request.SystemDatabase;
 import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.Database;
@@ -39,10 +40,13 @@ public final class SiteView implements LinkedSites {
   private final LongSupplier clusterId;
   private final Supplier<Keyspaces> keyspaces;
   private final SiteReports reports;
+  private final MemberFitness fitness;
   private final CacheAgreement caches;
   private volatile @Nullable Parsed parsed;
   private volatile long stableTime;
   private final AtomicLong receivedTime = new AtomicLong();
+  private final AtomicLong wantedPurgeTime = new AtomicLong();
+  private final OutdatedSites outdated = new OutdatedSites();
   private final AtomicInteger homeChecks = new AtomicInteger();
 
   /**
@@ -61,6 +65,7 @@ public final class SiteView implements LinkedSites {
     this.clusterId = clusterId;
     this.keyspaces = keyspaces;
     this.reports = new SiteReports(partitions, clock);
+    this.fitness = new MemberFitness(clock);
     this.caches = new CacheAgreement(reports);
   }
 
@@ -81,12 +86,25 @@ public final class SiteView implements LinkedSites {
     return reports;
   }
 
+  MemberFitness fitness() {
+    return fitness;
+  }
+
   void onRemovedBy(long siteId) {
     removers.add(siteId);
   }
 
   boolean hasRemovedThisSite(Site other) {
     return removers.contains(other.id());
+  }
+
+  OutdatedSites outdated() {
+    return outdated;
+  }
+
+  /** Whether another site refuses this one, because its disks predate a purge. */
+  boolean findsThisSiteOutdated(Site other) {
+    return outdated.requiredBy(other.id()) > horizonOf(directory().ownId()).receivedTime();
   }
 
   CacheAgreement caches() {
@@ -173,6 +191,29 @@ public final class SiteView implements LinkedSites {
       peers.add(leader);
     }
     return peers;
+  }
+
+  boolean hasPurgeHorizons() {
+    return isLinked() && Feature.PURGE_HORIZONS.isActiveAt(directory().versions().shared());
+  }
+
+  PurgeHorizon horizonOf(long siteId) {
+    return PurgeHorizon.of(contents.get(), siteId);
+  }
+
+  long wantedPurgeTime() {
+    return wantedPurgeTime.get();
+  }
+
+  @Override
+  public boolean requestPurge(long writtenTime) {
+    if (!hasPurgeHorizons()) {
+      return true;
+    }
+    wantedPurgeTime.accumulateAndGet(writtenTime, Math::max);
+    return directory().all().stream()
+        .filter(site -> site.state() != Site.State.REMOVED)
+        .allMatch(site -> horizonOf(site.id()).purgeableTime() >= writtenTime);
   }
 
   @Override

@@ -11,12 +11,14 @@ import io.cartwheel.cluster.message.SiteMessages.Progress;
 import io.cartwheel.cluster.message.SiteMessages.Report;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.shard.ShardService;
 import io.cartwheel.cluster.system.SystemReplica;
 import io.cartwheel.cluster.transport.Network;
 import io.cartwheel.cluster.transport.Transport;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.ToLongFunction;
@@ -32,12 +34,15 @@ public final class Sites implements ShardService {
   private final SiteView view;
   private final SystemReplica system;
   private final SiteLinks links;
+  private final List<Leadership> leaderships = new ArrayList<>();
   private final List<SiteSender> senders = new ArrayList<>();
   private final List<SiteReceiver> receivers = new ArrayList<>();
   private final List<SiteFill> fills = new ArrayList<>();
   private final SiteBarriers barriers;
   private final SiteTransitions transitions;
   private final HandOvers handOvers;
+  private final HorizonWriter horizon;
+  private final RollbackCheck rollbacks;
   private final SiteJoin join;
   private final SiteAdmin admin;
   private volatile long purgeBlockedMillis;
@@ -60,16 +65,20 @@ public final class Sites implements ShardService {
     this.barriers = new SiteBarriers(first, view);
     this.transitions = new SiteTransitions(first.ring(), view, system, links);
     this.handOvers = new HandOvers(view, system, barriers);
+    this.horizon = new HorizonWriter(shards.get(0), view, system);
+    this.rollbacks = new RollbackCheck(first, view, links, system);
     DirectoryWriter writer = new DirectoryWriter(first, view, system);
     this.join = new SiteJoin(shards, view, writer);
     this.admin = new SiteOperations(writer, links, barriers, join);
     SiteMetrics metrics = new SiteMetrics(registry);
     for (ShardPorts ports : shards) {
-      SiteSender sender = new SiteSender(ports, view, metrics);
+      Leadership leadership = new Leadership(ports, view);
+      leaderships.add(leadership);
+      SiteSender sender = new SiteSender(ports, view, leadership, metrics);
       senders.add(sender);
-      SiteFill fill = new SiteFill(ports, view);
+      SiteFill fill = new SiteFill(ports, leadership, view);
       fills.add(fill);
-      receivers.add(new SiteReceiver(ports, sender, fill, metrics));
+      receivers.add(new SiteReceiver(ports, leadership, sender, fill, metrics));
     }
     registry.gauge(SiteMetrics.LAG, () -> () -> ofLinks(SiteAdmin.Link::lagMillis).max().orElse(0));
     registry.gauge(SiteMetrics.UNREPAIRED, () -> () -> ofLinks(SiteAdmin.Link::toSend).sum());
@@ -108,7 +117,8 @@ public final class Sites implements ShardService {
   }
 
   public boolean send(int shard, NodeName to, Message message) {
-    return links.send(shard, to, message);
+    return (message instanceof SiteMessages.Horizon || rollbacks.hasPassed(to))
+        && links.send(shard, to, message);
   }
 
   @Override
@@ -121,11 +131,19 @@ public final class Sites implements ShardService {
     view.reports()
         .retain(node -> links.connected().contains(node) || first.ring().isReachable(node));
     links.maintain();
+    rollbacks.onTick();
     if (view.isLinked() && first.ring().isActive(Feature.SITES)) {
       Report report = report();
       view.reports().onReport(view.directory().ownId(), first.self(), report);
       first.ring().reachable().forEach(member -> first.send(member, report));
       links.connected().forEach(node -> first.send(node, report));
+    }
+    if (view.isLinked()
+        && first.ring().table() != null
+        && first.ring().isActive(Feature.SITE_FITNESS)) {
+      SiteMessages.Fitness fitness = fitness();
+      view.fitness().compareRoutes(fitness);
+      first.ring().reachable().forEach(member -> first.send(member, fitness));
     }
     view.updateStableTime();
     if (first.ring().table() != null) {
@@ -134,7 +152,8 @@ public final class Sites implements ShardService {
     purgeBlockedMillis =
         view.purgePeers(0) == null ? purgeBlockedMillis + SiteSender.TICK_MILLIS : 0;
     barriers.advance();
-    if (shards.get(0).leads(0)) {
+    horizon.advance(leaderships.get(0).leads(0));
+    if (leaderships.get(0).leads(0)) {
       transitions.advance();
       handOvers.advance();
     }
@@ -166,11 +185,42 @@ public final class Sites implements ShardService {
         CacheAgreement.describe(first.ring().keyspaces().declared()));
   }
 
+  private SiteMessages.Fitness fitness() {
+    List<SiteSender.State> states = senders.stream().map(SiteSender::state).toList();
+    byte[] handicaps = new byte[shards.get(0).partitions()];
+    int length = 0;
+    for (int p = 0; p < handicaps.length; p++) {
+      SiteSender.State state = states.get(Share.shardOf(p, states.size()));
+      Handicap handicap =
+          first.nanos() - state.nanos() < SiteReports.FRESH_NANOS
+              ? state.handicaps().getOrDefault(p, Handicap.NONE)
+              : Handicap.UNAVAILABLE;
+      handicaps[p] = handicap.encode();
+      length = handicap == Handicap.NONE ? length : p + 1;
+    }
+    SiteDirectory directory = view.directory();
+    int[] heard =
+        directory.others().stream()
+            .mapToInt(site -> view.reports().heardNodes(site.id()).size())
+            .filter(nodes -> nodes > 0)
+            .toArray();
+    return new SiteMessages.Fitness(
+        0,
+        first.ring().reachable().size(),
+        heard.length,
+        Arrays.stream(heard).sum(),
+        Arrays.copyOf(handicaps, length),
+        view.reports().toRelay(id -> id == directory.ownId() || directory.isLinkedTo(id)));
+  }
+
   /** From the members of this site. */
   @Override
   public boolean onMessage(NodeName from, Message message) {
     if (message instanceof Report report) {
       view.reports().onReport(view.directory().ownId(), from, report);
+    } else if (message instanceof SiteMessages.Fitness fitness) {
+      view.fitness().onFitness(from, fitness);
+      view.reports().onRelayed(fitness.watermarks());
     } else if (message instanceof SiteMessages.CheckEmpty asked) {
       join.onCheckEmpty(from, asked);
     } else if (message instanceof Flush flush && first.ring().isActive(Feature.SITES)) {
@@ -199,16 +249,21 @@ public final class Sites implements ShardService {
   private boolean listensTo(NodeName remote) {
     SiteDirectory directory = view.directory();
     return directory.own() == null
-        ? !directory.givenSeeds().isEmpty() && shards.get(0).leads(0)
+        ? !directory.givenSeeds().isEmpty() && shards.get(0).coordinates(0)
         : links.isOfOwnGroup(remote);
   }
 
   private final class LinkEvents implements Transport.Listener {
     @Override
     public void onMessage(int shard, NodeName from, Message message) {
-      if (!listensTo(from)) {
-        return;
+      if (message instanceof SiteMessages.Horizon theirs) {
+        rollbacks.onHorizon(from, theirs);
+      } else if (listensTo(from) && rollbacks.hasPassed(from)) {
+        route(shard, from, message);
       }
+    }
+
+    private void route(int shard, NodeName from, Message message) {
       long siteId = links.siteOf(from);
       if (message instanceof Message.Reply reply) {
         shards.get(shard).shard().calls().onReply(from, reply);
@@ -236,6 +291,7 @@ public final class Sites implements ShardService {
 
     @Override
     public void onDisconnected(NodeName peer) {
+      rollbacks.onDisconnected(peer);
       onConnection(peer, false);
       for (ShardPorts ports : shards) {
         ports.shard().loop().execute(() -> ports.shard().calls().onDisconnected(peer));
@@ -248,7 +304,14 @@ public final class Sites implements ShardService {
           .execute(
               () -> {
                 links.onConnection(peer, isUp);
-                system.onReachability(peer, isUp);
+                if (isUp) {
+                  rollbacks.onConnected(peer);
+                } else {
+                  // Again, because this loop may have passed the node on a message of the old
+                  // connection.
+                  rollbacks.onDisconnected(peer);
+                  system.onReachability(peer, false);
+                }
               });
     }
 

@@ -60,6 +60,11 @@ public enum Condition {
       "Site removed",
       "in a site that has been removed",
       "Send its clients to another site. It can still be backed up and exported."),
+  SITE_OUTDATED(
+      Severity.UNAVAILABLE,
+      "Site outdated",
+      "in a site that runs on old copies of its disks",
+      "Start it on its latest disks. Or remove it with FORCE at another site, and link a new, empty cluster."),
   KEYS_WITHOUT_QUORUM(
       Severity.DEGRADED,
       "Degraded",
@@ -120,6 +125,11 @@ public enum Condition {
       "Clocks differ",
       "reporting a wrong clock; RING NODES says whose",
       "Run NTP on all machines, and check it with timedatectl or chronyc tracking."),
+  SITE_UNREACHABLE(
+      Severity.WARNING,
+      "No site route",
+      "cut off from nodes of another site",
+      "Check its routes and firewall rules to the site ports. Other members replicate in its place."),
   SITE_LAGGING(
       Severity.WARNING,
       "Site lags",

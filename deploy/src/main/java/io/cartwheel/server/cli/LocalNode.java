@@ -201,7 +201,11 @@ final class LocalNode {
     return state.conditions().stream()
         .filter(condition -> !condition.severity().isReady())
         .allMatch(
-            EnumSet.of(Condition.SITE_FILLING, Condition.SITE_INCOMPLETE, Condition.SITE_REMOVED)
+            EnumSet.of(
+                    Condition.SITE_FILLING,
+                    Condition.SITE_INCOMPLETE,
+                    Condition.SITE_REMOVED,
+                    Condition.SITE_OUTDATED)
                 ::contains);
   }
 

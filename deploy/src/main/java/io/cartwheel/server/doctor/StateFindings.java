@@ -40,7 +40,13 @@ final class StateFindings {
     return switch (condition) {
       case DISK_LOW, STORAGE_STALLED, STORAGE_UNREACHABLE, SCRUB_FINDINGS, SCRUB_OVERDUE -> "disk";
       case KEYS_BLOCKED, WITHOUT_VOTE -> "linearizable";
-      case SITE_FILLING, SITE_INCOMPLETE, SITE_REMOVED, SITE_LAGGING -> "sites";
+      case SITE_FILLING,
+          SITE_INCOMPLETE,
+          SITE_REMOVED,
+          SITE_OUTDATED,
+          SITE_UNREACHABLE,
+          SITE_LAGGING ->
+          "sites";
       case HINTS_WAITING -> "hints";
       case SETTINGS_DIFFER -> "settings";
       case CLOCKS_DIFFER, TIME_DISPUTED -> "clocks";

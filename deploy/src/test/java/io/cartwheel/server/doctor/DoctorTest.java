@@ -104,7 +104,7 @@ class DoctorTest {
         .putAll(Map.of("health", condition.severity().word(), "reason_" + condition.code(), "why"));
     assertFindings(
         switch (condition) {
-          case SITE_FILLING, SITE_INCOMPLETE, SITE_REMOVED ->
+          case SITE_FILLING, SITE_INCOMPLETE, SITE_REMOVED, SITE_OUTDATED ->
               "sites FAILURE b cannot serve all requests: why";
           case KEYS_WITHOUT_QUORUM -> "members FAILURE b why";
           case SETTINGS_DIFFER -> "settings WARNING b why";
