@@ -8,6 +8,7 @@ import io.cartwheel.cluster.environment.ReadLimiter;
 import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.format.VersionRange;
 import io.cartwheel.cluster.kit.FakeEventLoop;
+import io.cartwheel.cluster.kit.LastingFault;
 import io.cartwheel.cluster.kit.MachineClock;
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.kit.TestUpdate;
@@ -35,8 +36,11 @@ import io.cartwheel.cluster.site.SitePort;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.VersionVector;
+import io.cartwheel.storage.Durability;
 import io.cartwheel.storage.StorageEngines;
 import io.cartwheel.storage.StorageIterator;
+import io.cartwheel.storage.Table;
+import io.cartwheel.storage.WriteBatch;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -142,7 +146,7 @@ final class SimulatedCluster implements AutoCloseable {
   }
 
   /** A machine with its disk; the node on it comes and goes. */
-  final class Machine {
+  final class Machine implements LastingFault.Host {
     final int index;
     private final List<String> seeds;
     StallingEngine disk = newDisk();
@@ -168,6 +172,8 @@ final class SimulatedCluster implements AutoCloseable {
 
     /** On its disk, from the next start on. */
     DiskSpace space = DiskSpace.AMPLE;
+
+    private boolean isDiskFull;
 
     /** How far its wall clock is ahead of true time. */
     long aheadMillis;
@@ -310,6 +316,45 @@ final class SimulatedCluster implements AutoCloseable {
       control.resume();
     }
 
+    /** From the next start on, the node watches its free space, as {@link #setDiskFull} needs. */
+    void watchDiskSpace() {
+      space = () -> new DiskSpace.Reading(isDiskFull ? 1L << 20 : 1L << 40, 1L << 30);
+    }
+
+    @Override
+    public void setDiskFull(boolean isFull) {
+      isDiskFull = isFull;
+    }
+
+    @Override
+    public void setDiskStalled(boolean isStalled) {
+      stallEngine(isStalled);
+    }
+
+    @Override
+    public void setPaused(boolean isPaused) {
+      if (isPaused) {
+        pause();
+      } else {
+        resume();
+      }
+    }
+
+    /** As a snapshot of its volume; the caller closes it, or makes it the {@link #disk}. */
+    StallingEngine copyDisk() {
+      StallingEngine copy = newDisk();
+      for (Table table : Node.TABLES) {
+        try (StorageIterator all = disk.iterate(table, null, null);
+            WriteBatch batch = copy.newBatch()) {
+          while (all.next()) {
+            batch.put(table, all.key(), all.value());
+          }
+          copy.write(batch, Durability.SYNCED);
+        }
+      }
+      return copy;
+    }
+
     /** What its disk holds of a key. */
     Row row(String key) {
       byte[] rowKey = RowProbe.rowKey(TestUpdates.key(key));
@@ -321,11 +366,13 @@ final class SimulatedCluster implements AutoCloseable {
       return metrics.counter(metric).getCount();
     }
 
-    String address() {
+    @Override
+    public String address() {
       return SimulatedCluster.this.address(index);
     }
 
-    String siteAddress() {
+    @Override
+    public String siteAddress() {
       return address().replace(":16379", ":17379");
     }
 

@@ -8,6 +8,7 @@ import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.format.VersionRange;
+import io.cartwheel.cluster.kit.LastingFault;
 import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.kit.VirtualNetwork;
@@ -32,7 +33,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -66,6 +69,9 @@ final class SimulatedSites implements AutoCloseable {
 
   /** Which messages within a site are lost, with the rest of their batch. */
   Predicate<Message> isLostLocally = message -> false;
+
+  /** The same by the receiver's address. */
+  BiPredicate<String, Message> isLostAt = (to, message) -> false;
 
   /** Sees what is sent between sites. */
   Consumer<Message> onCrossing = message -> {};
@@ -112,6 +118,7 @@ final class SimulatedSites implements AutoCloseable {
     all.add(site);
     site.network.setWeather(this::passage);
     machines(site).forEach(node -> node.build = build);
+    machines(site).forEach(Machine::watchDiskSpace);
     machines(site).forEach(onNew);
     site.startAll();
     site.awaitLasting(
@@ -127,7 +134,10 @@ final class SimulatedSites implements AutoCloseable {
       List<Message> parts =
           message instanceof Message.Batch batch ? batch.messages() : List.of(message);
       return new VirtualNetwork.Passage(
-          parts.stream().anyMatch(isLostLocally) ? List.of() : List.of(fairNanos), false);
+          parts.stream().anyMatch(isLostLocally.or(part -> isLostAt.test(to, part)))
+              ? List.of()
+              : List.of(fairNanos),
+          false);
     }
     onCrossing.accept(message);
     long nanos = fairNanos + oneWayMillis * 1_000_000;
@@ -208,10 +218,20 @@ final class SimulatedSites implements AutoCloseable {
             a -> machines(other).forEach(b -> one.network.cut(a.siteAddress(), b.siteAddress())));
   }
 
+  /** Returns what ends the fault. */
+  Runnable impair(
+      SimulatedCluster site, Machine victim, LastingFault fault, SplittableRandom random) {
+    List<Machine> peers = machines(site).filter(node -> node != victim).toList();
+    List<Machine> remote =
+        all.stream().filter(other -> other != site).flatMap(SimulatedSites::machines).toList();
+    return fault.begin(new LastingFault.Target(victim, peers, remote), site.network, random);
+  }
+
   void heal() {
     all.get(0).network.heal();
     all.get(0).network.setWeather(this::passage);
     isLostLocally = message -> false;
+    isLostAt = (to, message) -> false;
     isLost = message -> false;
     isDoubled = message -> false;
   }

@@ -64,7 +64,9 @@ class SiteLinkTest extends TwoSites {
     sites.isLost = message -> message instanceof SiteMessages.Ship;
     owners.get(0).kill();
     assertNull(east.set(owners.get(1).index, "k", "v").failure());
-    sites.isLostLocally = message -> message instanceof Message.Request;
+    // Without the other owners' fitness, the first owner leads although it is behind.
+    sites.isLostLocally =
+        message -> message instanceof Message.Request || message instanceof SiteMessages.Fitness;
     owners.get(0).start();
     east.awaitLasting(east::allSeeEachOther, "return");
     assertEquals(0, await(east, 1, 8_000));

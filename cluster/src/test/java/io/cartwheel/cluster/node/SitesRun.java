@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.collection.Draft;
+import io.cartwheel.cluster.kit.LastingFault;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.message.SiteMessages;
 import io.cartwheel.cluster.node.SimulatedCluster.Machine;
@@ -23,7 +24,10 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
-/** One seed: two or three sites under load and faults, and then the checks of what they hold. */
+/**
+ * One seed: two or three sites under load and faults, the checks of what they hold, and a {@link
+ * SitesLastingPhase}.
+ */
 final class SitesRun {
   private static final int STEPS = 80;
   private static final List<String> CARTS = List.of("cart:a", "cart:b", "cart:c");
@@ -75,6 +79,19 @@ final class SitesRun {
     sites.heal();
     sites.all.forEach(SitesRun::restart);
     check(first);
+    runLastingFault(first);
+  }
+
+  private void runLastingFault(SimulatedCluster first) {
+    sites.onCrossing = message -> {};
+    if (sites.all.stream().allMatch(site -> site.size() == 1)) {
+      sites.add(3, 1);
+    }
+    SimulatedCluster impaired = any(sites.all.stream().filter(site -> site.size() > 1).toList());
+    new SitesLastingPhase(sites, impaired, random.split()).run(any(LastingFault.possible(true)));
+    sites.sync();
+    first.awaitLasting(this::haveEqualRows, "convergence after the lasting fault");
+    sites.all.forEach(this::checkContents);
   }
 
   private <T> T any(List<T> some) {
@@ -114,7 +131,9 @@ final class SitesRun {
     if (site.size() != 3 || !site.machine(0).isRunning()) {
       return;
     }
-    site.add().start();
+    Machine joining = site.add();
+    joining.watchDiskSpace();
+    joining.start();
     RingAdmin ring = site.machine(0).node.ring().admin();
     site.awaitLasting(() -> ring.seats().size() == 4, "new node");
     site.call(
