@@ -139,6 +139,11 @@ final class SiteFeeds {
     }
   }
 
+  /** The node may return without rows that it has acknowledged, so even an idle feed has a gap. */
+  void onDisconnected(NodeName node) {
+    feeds.values().stream().filter(feed -> feed.target().equals(node)).forEach(PartitionFeed::end);
+  }
+
   void endAll() {
     feeds.values().forEach(PartitionFeed::end);
   }

@@ -96,6 +96,11 @@ final class SiteSender implements RowStore.Listener, ShardService {
     received.put(entry, new Received(siteId, merged));
   }
 
+  void onDisconnected(NodeName remote) {
+    shard.calls().onDisconnected(remote);
+    sites.forEach(site -> site.onDisconnected(remote));
+  }
+
   /** Later watermarks also vouch for the rows that have come from third sites so far. */
   void onBarrier() {
     sites.forEach(site -> site.onBarrier(shard.hybrid().tick()));

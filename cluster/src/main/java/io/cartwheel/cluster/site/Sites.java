@@ -294,7 +294,7 @@ public final class Sites implements ShardService {
       rollbacks.onDisconnected(peer);
       onConnection(peer, false);
       for (ShardPorts ports : shards) {
-        ports.shard().loop().execute(() -> ports.shard().calls().onDisconnected(peer));
+        ports.shard().loop().execute(() -> senders.get(ports.shard().index()).onDisconnected(peer));
       }
     }
 
