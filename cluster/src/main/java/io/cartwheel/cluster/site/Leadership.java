@@ -31,12 +31,12 @@ final class Leadership {
   private final ShardPorts ports;
   private final Shard shard;
   private final SiteView view;
-  private final BitSet led = new BitSet();
 
   /** For each replica that is behind, the hybrid time up to which it has to catch up. */
   private final Map<Integer, Long> behind = new TreeMap<>();
 
   private SortedMap<Integer, Handicap> handicaps = new TreeMap<>();
+  private BitSet led = new BitSet();
   private boolean isElecting;
   private long tickNanos;
   private long listeningSinceNanos;
@@ -106,13 +106,14 @@ final class Leadership {
     listeningSinceNanos = wasAway ? nanos : listeningSinceNanos;
     tickNanos = nanos;
     isElecting = view.isLinked() && ring.table() != null && ring.isActive(Feature.SITE_FITNESS);
-    led.clear();
     handicaps = new TreeMap<>();
     ports.catchUp().onTick(isElecting ? elect(wasAway) : new BitSet(), this::impairedOwners);
   }
 
   /** Returns the partitions that have to catch up with the other owners. */
   private BitSet elect(boolean wasAway) {
+    BitSet ledBefore = led;
+    led = new BitSet();
     BitSet toCatchUp = new BitSet();
     boolean canStore = !shard.ring().isImpaired(shard.self());
     Handicap ofNode = judgeNode(canStore);
@@ -126,7 +127,7 @@ final class Leadership {
         handicaps.put(p, own);
       }
       if (own != Handicap.UNAVAILABLE) {
-        led.set(p, isBestOwner(p, own));
+        led.set(p, isBestOwner(p, own) && (ledBefore.get(p) || !hasOtherLeader(p)));
         toCatchUp.set(p, canStore && needsCatchUp(p));
       }
     }
@@ -169,6 +170,14 @@ final class Leadership {
         .reduce(BinaryOperator.minBy(byHandicap))
         .orElseThrow()
         .equals(shard.self());
+  }
+
+  /** A successor waits for the leader to step down, or each would ship what the other receives. */
+  private boolean hasOtherLeader(int partition) {
+    return view.reports().leaders(view.directory().ownId(), partition).stream()
+        .anyMatch(
+            node ->
+                !node.equals(shard.self()) && handicapOf(node, partition) != Handicap.UNAVAILABLE);
   }
 
   /** A node that has just started or woken up gives the other owners time to report. */

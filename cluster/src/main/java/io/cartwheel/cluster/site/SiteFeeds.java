@@ -34,6 +34,10 @@ final class SiteFeeds {
     this.siteId = siteId;
   }
 
+  long siteId() {
+    return siteId;
+  }
+
   @Nullable PartitionFeed of(int partition) {
     return feeds.get(partition);
   }

@@ -113,18 +113,16 @@ final class SiteSender implements RowStore.Listener, ShardService {
     }
     int partition = id.partition(ports.partitions());
     Received merged = received.remove(id);
-    // A replica that is behind may learn a write of its own site this way, which a third site
-    // lacks.
-    if (merged != null
-        && knowsAllOf(merged.row, after.row())
-        && ports.inSync().isCurrent(partition)) {
-      sites.forEach(site -> site.onSkipped(partition, merged.siteId));
+    long originId = merged != null && knowsAllOf(merged.row, after.row()) ? merged.siteId : 0;
+    // A replica that is behind may learn its own site's write this way, which a third site lacks.
+    if (originId != 0 && ports.inSync().isCurrent(partition)) {
+      sites.forEach(site -> site.onSkipped(partition, originId));
       return;
     }
     KeyedRow row = new KeyedRow(id, after.row());
     for (SiteFeeds site : sites) {
       PartitionFeed feed = site.of(partition);
-      if (feed != null) {
+      if (feed != null && site.siteId() != originId) {
         queue(feed, row);
       }
     }
