@@ -34,6 +34,8 @@
       </exclusions>
     </dependency>
     <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId></dependency>
+    <!-- Calls _exit, which Java 17 cannot. -->
+    <dependency><groupId>net.java.dev.jna</groupId><artifactId>jna</artifactId></dependency>
     <!-- Reads private keys in all forms of PEM. -->
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>
     <!-- Makes the throw-away CA of cartwheel local. -->

@@ -23,7 +23,7 @@ x-node: &node
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
   restart: unless-stopped
-  stop_grace_period: 2m
+  stop_grace_period: 15m
 
 services:
   node-1:

@@ -9,7 +9,9 @@ import io.cartwheel.server.settings.SettingSources;
 import io.cartwheel.server.settings.SettingTable;
 import io.cartwheel.server.settings.Settings;
 import io.cartwheel.server.support.NeutralLocale;
+import io.cartwheel.server.support.UserError;
 import io.cartwheel.storage.Salvage;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +34,7 @@ public final class Main {
             .run(args);
     // No System.exit(0): a server that runs ends by itself.
     if (code != 0) {
-      System.exit(code);
+      ProcessExit.exit(code);
     }
   }
 
@@ -41,6 +43,7 @@ public final class Main {
     if (LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME) instanceof Logger root) {
       root.setLevel(Level.ERROR);
     }
+    ProcessExit.prepare();
     SettingSources sources = new SettingSources();
     settings.forEach((name, value) -> sources.addOverride(name + "=" + value));
     return Server.start(new Settings(sources.texts()), "")::close;
@@ -78,13 +81,30 @@ public final class Main {
             () -> new Settings(readSources(file, overrides).texts()),
             file,
             () -> readSources(file, overrides).texts().getOrDefault(SecuritySettings.SECRET, ""));
-    supervisor.start(new Settings(sources.texts()));
-    Runtime.getRuntime().addShutdownHook(new Thread(supervisor::close, "stop"));
+    Settings settings = new Settings(sources.texts());
+    ProcessExit.prepare();
+    Runtime.getRuntime().addShutdownHook(new Thread(supervisor::onShutdown, "stop"));
+    try {
+      supervisor.start(settings);
+      ProcessExit.skipNativeDestructors();
+    } catch (UserError | InvalidPathException reportedByTheCaller) {
+      throw reportedByTheCaller;
+    } catch (RuntimeException | Error e) {
+      // The threads of a half-started node would keep the process alive.
+      ProcessExit.fail(e);
+    }
   }
 
   private static Salvager.Result salvage(
       String file, List<String> overrides, Salvage.Mode mode, boolean isDryRun) {
-    return new NodeSalvage(new Settings(readSources(file, overrides).texts()))
-        .forOperator(mode, isDryRun);
+    NodeSalvage salvage = new NodeSalvage(new Settings(readSources(file, overrides).texts()));
+    ProcessExit.prepare();
+    Thread onSignal = new Thread(() -> ProcessExit.halt(ProcessExit.TERMINATED), "stop");
+    Runtime.getRuntime().addShutdownHook(onSignal);
+    try {
+      return salvage.forOperator(mode, isDryRun);
+    } finally {
+      Runtime.getRuntime().removeShutdownHook(onSignal);
+    }
   }
 }

@@ -8,7 +8,6 @@ import io.cartwheel.cluster.membership.StartRefusedException;
 import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.cluster.node.KeyspaceAdmin;
 import io.cartwheel.cluster.node.NettyNode;
-import io.cartwheel.cluster.node.SalvageCheck;
 import io.cartwheel.cluster.transport.loop.Io;
 import io.cartwheel.resp.acl.Account;
 import io.cartwheel.resp.command.ServerFacts;
@@ -90,7 +89,7 @@ final class Server implements AutoCloseable {
    */
   static Server start(Settings given, String file) {
     try {
-      return launch(given, file, () -> given.text(SecuritySettings.SECRET), Server::halt);
+      return launch(given, file, () -> given.text(SecuritySettings.SECRET), ProcessExit::fail);
     } catch (StorageException e) {
       throw new UserError(UserError.OTHER, String.valueOf(e.getMessage()));
     }
@@ -322,6 +321,11 @@ final class Server implements AutoCloseable {
     }
   }
 
+  /** A number that changes while {@link #close} advances; from any thread. */
+  long stopProgress() {
+    return StopProgress.of(node);
+  }
+
   /** Ends a node that has failed, without answering what is under way. */
   void abort() {
     if (closed.compareAndSet(false, true)) {
@@ -358,20 +362,5 @@ final class Server implements AutoCloseable {
     byte[] id = new byte[RUN_ID_BYTES];
     new SecureRandom().nextBytes(id);
     return HexFormat.of().formatHex(id);
-  }
-
-  /**
-   * Ends the process at once: an invariant or the disk has failed, and going on could lose data.
-   */
-  static void halt(Throwable cause) {
-    // A refusal is no defect, and a stack trace would bury its reason.
-    log.error(
-        "stopping at once: {}",
-        cause.getMessage(),
-        cause instanceof StartRefusedException || cause instanceof UserError ? null : cause);
-    if (cause instanceof StorageException) {
-      log.error("if files are damaged, this node has discarded nothing. {}", SalvageCheck.STEPS);
-    }
-    Runtime.getRuntime().halt(UserError.OTHER);
   }
 }

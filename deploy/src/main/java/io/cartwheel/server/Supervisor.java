@@ -18,17 +18,21 @@ import org.slf4j.LoggerFactory;
  * can mend: damaged files, which it salvages first; an old copy of the data directory; and a time
  * that has run far ahead. Any other failure ends the process.
  */
-final class Supervisor implements AutoCloseable {
+final class Supervisor {
   private static final Logger log = LoggerFactory.getLogger(Supervisor.class);
 
   /** A failed node that takes longer to end is left to the service manager. */
   private static final int ABORT_SECONDS = 60;
+
+  /** How long a clean stop may make no progress, beyond its wait for the requests under way. */
+  private static final int STALL_SECONDS = 30;
 
   private final Supplier<Settings> settings;
   private final String file;
   private final Supplier<String> secretAtNextStart;
   private volatile @Nullable Server server;
   private volatile boolean closed;
+  private volatile long stallLimitSeconds;
 
   /**
    * @param settings read anew for each restart, as a new process would
@@ -45,6 +49,8 @@ final class Supervisor implements AutoCloseable {
    * @throws UserError as {@link Server#launch}, or if the damage needs an operator
    */
   synchronized void start(Settings present) {
+    stallLimitSeconds =
+        STALL_SECONDS + TimeUnit.MILLISECONDS.toSeconds(present.number("request-timeout"));
     while (server == null && !closed) {
       AtomicBoolean hasFailed = new AtomicBoolean();
       try {
@@ -56,7 +62,7 @@ final class Supervisor implements AutoCloseable {
                 cause -> {
                   // What follows the first failure are its effects.
                   if (!hasFailed.getAndSet(true)) {
-                    onFailed(new NodeSalvage(present), cause);
+                    onFailed(present, cause);
                   }
                 });
       } catch (StorageException failure) {
@@ -72,54 +78,73 @@ final class Supervisor implements AutoCloseable {
     return cause instanceof OldCopyException || cause instanceof ClockAheadException;
   }
 
-  private void onFailed(NodeSalvage salvage, Throwable cause) {
-    if (closed || !(needsOnlyRestart(cause) || salvage.isDamage(cause))) {
-      Server.halt(cause);
-    } else {
-      Thread thread = new Thread(() -> restart(salvage, cause), "restart");
-      // It is the only thread that keeps the process alive meanwhile.
-      thread.setDaemon(false);
-      thread.start();
+  private void onFailed(Settings present, Throwable cause) {
+    try {
+      // The deadline comes first: each later step can wait for the disk, the log or a stuck thread.
+      CompletableFuture<Void> aborted = new CompletableFuture<>();
+      aborted
+          .orTimeout(ABORT_SECONDS, TimeUnit.SECONDS)
+          .exceptionally(
+              late -> {
+                ProcessExit.fail(cause);
+                return null;
+              });
+      NodeSalvage salvage = new NodeSalvage(present);
+      if (!closed && (needsOnlyRestart(cause) || salvage.isDamage(cause))) {
+        Thread thread = new Thread(() -> restart(salvage, cause, aborted), "restart");
+        // It is the only thread that keeps the process alive meanwhile.
+        thread.setDaemon(false);
+        thread.start();
+        return;
+      }
+    } catch (RuntimeException | Error e) { // No later failure would end the process.
+      cause.addSuppressed(e);
     }
+    ProcessExit.fail(cause);
   }
 
-  private synchronized void restart(NodeSalvage salvage, Throwable cause) {
+  private synchronized void restart(
+      NodeSalvage salvage, Throwable cause, CompletableFuture<Void> aborted) {
     try {
       log.error("restarting the node: {}", cause.getMessage());
-      abort(cause);
+      Server failed = server;
+      server = null;
+      if (failed != null) {
+        failed.abort();
+      }
+      aborted.complete(null);
       if (!needsOnlyRestart(cause)) {
         salvage.mend(cause);
       }
       start(settings.get());
     } catch (RuntimeException | Error e) { // The edge of the thread.
-      Server.halt(e);
+      ProcessExit.fail(e);
     }
   }
 
-  private void abort(Throwable cause) {
-    Server failed = server;
-    server = null;
-    if (failed != null) {
-      CompletableFuture<Void> ended = new CompletableFuture<>();
-      CompletableFuture.delayedExecutor(ABORT_SECONDS, TimeUnit.SECONDS)
-          .execute(
-              () -> {
-                if (!ended.isDone()) {
-                  Server.halt(cause);
-                }
-              });
-      failed.abort();
-      ended.complete(null);
-    }
-  }
-
-  /** Stops the node cleanly. Does not wait for a salvage, which the next start repeats. */
-  @Override
-  public void close() {
+  /**
+   * The shutdown hook. Stops the node cleanly, for as long as that makes progress. Does not wait
+   * for a start or a salvage, which the next process repeats.
+   */
+  void onShutdown() {
     closed = true;
     Server running = server;
-    if (running != null) {
-      running.close();
+    if (running == null) {
+      ProcessExit.halt(ProcessExit.TERMINATED);
+      return;
     }
+    try {
+      new StopWatchdog(running::stopProgress, stallLimitSeconds, this::onStopStalled).start();
+      running.close();
+    } catch (RuntimeException | Error e) { // The edge of the thread.
+      ProcessExit.fail(e);
+    }
+  }
+
+  private void onStopStalled() {
+    ProcessExit.fail(
+        new UserError(
+            UserError.OTHER,
+            "the clean stop has made no progress for " + stallLimitSeconds + " s"));
   }
 }

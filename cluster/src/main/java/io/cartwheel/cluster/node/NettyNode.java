@@ -29,6 +29,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -90,6 +91,8 @@ public final class NettyNode implements AutoCloseable {
   private @Nullable NettyNetwork siteNetwork;
   private volatile PeerSecurity peerSecurity;
   private final Node node;
+  private final AtomicLong closeSteps = new AtomicLong();
+  private volatile boolean isClosingStorage;
   private boolean closed;
 
   private NettyNode(
@@ -291,6 +294,7 @@ public final class NettyNode implements AutoCloseable {
       return;
     }
     closed = true;
+    closeSteps.incrementAndGet();
     Completion stopped = new Completion();
     Completion drained = new Completion();
     node.ring().admin().drain().drain(drained::complete);
@@ -298,6 +302,7 @@ public final class NettyNode implements AutoCloseable {
     if (!drained.await(patienceMillis)) {
       log.warn("stopping although the drain has not ended in time");
     }
+    closeSteps.incrementAndGet();
     node.stop(stopped::complete);
     long progress = node.stopProgress();
     while (!stopped.await(patienceMillis)) {
@@ -309,6 +314,16 @@ public final class NettyNode implements AutoCloseable {
       progress = node.stopProgress();
     }
     release();
+  }
+
+  /** A number that changes while {@link #close} advances; from any thread. */
+  public long closeProgress() {
+    return closeSteps.get() + node.stopProgress() + (isClosingStorage ? engine.progress() : 0);
+  }
+
+  /** Whether the loops have been ended, and only the storage's work is left; from any thread. */
+  public boolean isClosingStorage() {
+    return isClosingStorage;
   }
 
   /** After a failure: from now on the node commits nothing. From any thread; returns at once. */
@@ -335,9 +350,12 @@ public final class NettyNode implements AutoCloseable {
   }
 
   private void release() {
+    closeSteps.incrementAndGet();
     loops.close();
+    isClosingStorage = true;
     io.close();
     readers.close();
+    closeSteps.incrementAndGet();
     engine.close();
   }
 

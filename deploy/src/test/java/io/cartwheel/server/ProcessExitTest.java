@@ -1,0 +1,169 @@
+package io.cartwheel.server;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.turbo.TurboFilter;
+import ch.qos.logback.core.spi.FilterReply;
+import com.sun.jna.NativeLibrary;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Marker;
+
+/** Processes with a native destructor that never returns, like RocksDB's during a compaction. */
+@EnabledOnOs(OS.LINUX)
+class ProcessExitTest {
+  @TempDir Path directory;
+
+  private enum Scenario {
+    FAILURE,
+    FULL_HEAP,
+    BLOCKED_LOG,
+    STUCK_LOOP
+  }
+
+  @Test
+  void failure_isLogged_andEndsTheProcess() throws Exception {
+    String log = runToFailure(Scenario.FAILURE);
+
+    assertTrue(log.contains("stopping at once: the disk is gone"), log);
+  }
+
+  @Test
+  void fullHeap_endsTheProcess() throws Exception {
+    assertTrue(runToFailure(Scenario.FULL_HEAP).contains("OutOfMemoryError"));
+  }
+
+  @Test
+  @Tag("long")
+  @Tag("faults")
+  void failure_endsTheProcess_alsoIfTheLogBlocks() throws Exception {
+    assertEquals(-1, runToFailure(Scenario.BLOCKED_LOG).indexOf("the disk is gone"));
+  }
+
+  @Test
+  @Tag("long")
+  @Tag("faults")
+  void cleanStop_isGivenUp_ifAnEventLoopIsStuck() throws Exception {
+    String log = runToFailure(Scenario.STUCK_LOOP);
+
+    assertTrue(log.contains("the clean stop has made no progress"), log);
+  }
+
+  private String runToFailure(Scenario scenario) throws Exception {
+    Path log = directory.resolve("log");
+    Process process =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx384m",
+                "-XX:+ExitOnOutOfMemoryError",
+                "-XX:TieredStopAtLevel=1",
+                "-Djna.tmpdir=" + directory,
+                "-cp",
+                System.getProperty("java.class.path"),
+                Victim.class.getName(),
+                scenario.name(),
+                directory.resolve("data").toString())
+            .redirectErrorStream(true)
+            .redirectOutput(log.toFile())
+            .start();
+    try {
+      assertTrue(process.waitFor(3, TimeUnit.MINUTES), Files.readString(log));
+      assertEquals(
+          scenario == Scenario.FULL_HEAP ? 3 : 1, process.exitValue(), Files.readString(log));
+      return Files.readString(log);
+    } finally {
+      process.destroyForcibly();
+    }
+  }
+
+  static final class Victim {
+    private Victim() {}
+
+    public static void main(String[] args) throws Exception {
+      NativeLibrary libc = NativeLibrary.getProcess();
+      libc.getFunction("__cxa_atexit")
+          .invokeInt(new Object[] {libc.getFunction("pause"), null, null});
+      Scenario scenario = Scenario.valueOf(args[0]);
+      if (scenario == Scenario.STUCK_LOOP) {
+        stopWithStuckLoop(args[1]);
+      } else if (scenario == Scenario.FULL_HEAP) {
+        ProcessExit.prepare();
+        ProcessExit.skipNativeDestructors();
+        System.out.println(new long[1 << 30].length);
+      } else {
+        if (scenario == Scenario.BLOCKED_LOG) {
+          blockLogAt("stopping", () -> {});
+        }
+        ProcessExit.prepare();
+        ProcessExit.fail(new IOException("the disk is gone"));
+      }
+    }
+
+    /** The loop that serves the client hangs when it logs the command. */
+    private static void stopWithStuckLoop(String data) throws Exception {
+      int port = freePort();
+      Main.main(
+          new String[] {
+            "server",
+            "-Dnode.data-dir=" + data,
+            "-Dnode.loops=1",
+            "-Dcluster.partitions=16",
+            "-Dresp.port=" + port,
+            "-Dresp.cluster-port=0",
+            "-Dhttp.port=0",
+            "-Dpeer.port=" + freePort()
+          });
+      Semaphore stuck = new Semaphore(0);
+      blockLogAt("a client has sent SHUTDOWN", stuck::release);
+      try (Socket client = new Socket(InetAddress.getLoopbackAddress(), port)) {
+        client.getOutputStream().write("SHUTDOWN\r\n".getBytes(UTF_8));
+        stuck.acquire();
+        System.exit(0);
+      }
+    }
+
+    private static void blockLogAt(String prefix, Runnable onBlocked) {
+      ((LoggerContext) LoggerFactory.getILoggerFactory())
+          .addTurboFilter(
+              new TurboFilter() {
+                @Override
+                public FilterReply decide(
+                    Marker marker,
+                    Logger logger,
+                    Level level,
+                    String format,
+                    Object[] values,
+                    Throwable cause) {
+                  if (format != null && format.startsWith(prefix)) {
+                    onBlocked.run();
+                    new Semaphore(0).acquireUninterruptibly();
+                  }
+                  return FilterReply.NEUTRAL;
+                }
+              });
+    }
+
+    private static int freePort() throws IOException {
+      try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        return socket.getLocalPort();
+      }
+    }
+  }
+}
