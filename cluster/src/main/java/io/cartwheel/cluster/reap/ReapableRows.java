@@ -16,9 +16,12 @@ import org.jspecify.annotations.Nullable;
 final class ReapableRows {
   private final Map<EntryId, Row> rows = new LinkedHashMap<>();
 
-  /** Whether two rows have the same siblings and hide the same writes. */
+  /**
+   * Whether two rows have the same siblings and hide the same writes, and both or neither are bare.
+   */
   static boolean isSame(Row one, Row other) {
     return one.sameDots(other)
+        && isBare(one) == isBare(other)
         && one.context().covers(other.context())
         && other.context().covers(one.context());
   }

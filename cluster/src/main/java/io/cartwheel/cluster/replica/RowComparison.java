@@ -103,10 +103,10 @@ public record RowComparison(
         return;
       }
       Row theirs = asked.rows().get(next).row();
-      if (!theirs.includes(ours)) {
+      if (!theirs.includes(ours, nowMillis)) {
         give(id, ours);
       }
-      if (!ours.includes(theirs)) {
+      if (!ours.includes(theirs, nowMillis)) {
         wanted.add(id);
       }
       next++;

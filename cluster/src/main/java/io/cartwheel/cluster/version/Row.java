@@ -392,6 +392,11 @@ public final class Row {
     return elements.covers(other.elements);
   }
 
+  /** The same, if {@code other} also brings back no {@linkplain ErasedValues erased value}. */
+  public boolean includes(Row other, long nowMillis) {
+    return includes(other) && !ErasedValues.areRepairedBy(this, other, nowMillis);
+  }
+
   /**
    * Whether it holds the sibling with this dot and no other.
    *

@@ -61,12 +61,16 @@ public final class Sibling {
 
   /** How much of the value a copy holds. When copies of one dot are merged, the later form wins. */
   public enum Form {
+    /**
+     * The write has expired, and its bytes are gone. Any copy with the value wins, because the
+     * clock that stripped this one may have been wrong.
+     */
+    STRIPPED,
     /** The value exists but was left out of this copy, which tells versions only; never stored. */
     OMITTED,
     /** The value is here. */
     VALUE,
-    /** The write has expired, and its bytes are gone. */
-    STRIPPED,
+
     /** The write was a delete. */
     TOMBSTONE
   }

@@ -53,7 +53,7 @@ class DeadRowsTest {
     Row stripped = DEAD_ROWS.stripped(row, 50 + TOLERANCE);
     assertEquals(Form.STRIPPED, stripped.siblings().get(0).form());
     assertEquals(row.context(), stripped.context());
-    assertSame(stripped, row.merge(stripped).merge(stripped).equals(stripped) ? stripped : row);
+    assertEquals(stripped, DEAD_ROWS.stripped(row.merge(stripped), 50 + TOLERANCE));
     assertEquals(Fate.KEEP, DEAD_ROWS.of(stripped, 50 + FLOOR - 1));
     assertEquals(Fate.REAP, DEAD_ROWS.of(stripped, 50 + FLOOR));
   }

@@ -2,6 +2,7 @@ package io.cartwheel.cluster.replica;
 
 import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.collection.PackCodec;
+import io.cartwheel.cluster.reap.DeadRows;
 import io.cartwheel.cluster.replica.hints.HintKey;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
@@ -10,9 +11,14 @@ import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.StorageKey;
+import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.RowCodec;
 import io.cartwheel.cluster.version.StoredRow;
+import io.cartwheel.storage.Durability;
+import io.cartwheel.storage.StorageEngine;
+import io.cartwheel.storage.StorageIterator;
 import io.cartwheel.storage.Table;
+import io.cartwheel.storage.WriteBatch;
 import java.util.Arrays;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -93,6 +99,22 @@ public final class RowProbe {
   /** The row, absent where {@code stored} is null. */
   public static StoredRow row(byte[] stored) {
     return Disk.decode(stored);
+  }
+
+  /** Strips all strings that will expire, as a clock far ahead would; returns how many. */
+  public static int stripAll(StorageEngine disk) {
+    WriteBatch batch = new WriteBatch();
+    int count = 0;
+    try (StorageIterator rows = disk.iterate(ROWS, null, null)) {
+      while (rows.next()) {
+        StoredRow stored = row(rows.value());
+        Row stripped = new DeadRows(0, 0, 0).stripped(stored.row(), Long.MAX_VALUE);
+        count += stripped.equals(stored.row()) ? 0 : 1;
+        batch.put(ROWS, rows.key(), RowCodec.encode(new StoredRow(stripped, stored.mint())));
+      }
+    }
+    disk.write(batch, Durability.SYNCED);
+    return count;
   }
 
   /** Whether an entry is one of the summaries of a clean stop, or their mark. */

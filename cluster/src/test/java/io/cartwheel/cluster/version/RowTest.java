@@ -55,9 +55,9 @@ class RowTest {
     Row stripped = row(form(A1, Sibling.Form.STRIPPED));
     assertEquals(row(A1), omitted.merge(row(A1)));
     assertEquals(row(A1), row(A1).merge(omitted));
-    assertEquals(stripped, row(A1).merge(stripped));
-    assertEquals(stripped, stripped.merge(row(A1)));
-    assertSame(stripped, stripped.merge(omitted));
+    assertEquals(row(A1), row(A1).merge(stripped));
+    assertEquals(row(A1), stripped.merge(row(A1)));
+    assertEquals(omitted, stripped.merge(omitted));
   }
 
   @Test

@@ -11,6 +11,7 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.Quorum;
 import io.cartwheel.cluster.shard.Calls;
+import io.cartwheel.cluster.version.ErasedValues;
 import io.cartwheel.cluster.version.Row;
 import java.util.List;
 
@@ -72,6 +73,7 @@ final class DigestRead extends Operation implements Calls.TimedAnswer {
     Owners owners = key.owners();
     List<NodeName> all = owners.committed();
     if (own.count() > 1
+        || ErasedValues.areIn(own, shard.hybrid().expiry())
         || own.sizeBytes() > ByteBudget.SMALL_BYTES
         || all.size() > Long.SIZE
         || !quorum.isMetBy(

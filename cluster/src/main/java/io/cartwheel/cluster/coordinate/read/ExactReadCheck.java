@@ -11,6 +11,7 @@ import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Quorum;
 import io.cartwheel.cluster.shard.LocalElements;
+import io.cartwheel.cluster.version.ErasedValues;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
 import org.jspecify.annotations.Nullable;
@@ -86,7 +87,10 @@ final class ExactReadCheck extends ReadCheck {
   @Override
   @Nullable AttemptResult refusal() {
     try {
-      return isConfirmed && key.arrivals() == arrivals && isSameHead(ownHead())
+      return isConfirmed
+              && !ErasedValues.areIn(head, shard.hybrid().expiry())
+              && key.arrivals() == arrivals
+              && isSameHead(ownHead())
           ? null
           : UNCONFIRMED;
     } catch (CacheMiss miss) {

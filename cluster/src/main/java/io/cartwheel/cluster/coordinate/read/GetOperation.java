@@ -14,6 +14,7 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.Quorum;
+import io.cartwheel.cluster.version.ErasedValues;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
@@ -68,7 +69,9 @@ public final class GetOperation {
     boolean isEnough =
         keyspace.quorums(owners.copies()).read(request.r()).isOne() && owners.ownPlace() >= 0;
     StoredRow stored = isEnough ? lookIfCurrent(shard, entry, owners.partition()) : null;
-    return stored == null ? null : show(shard, keyspace, stored.row(), JUST_NOW);
+    return stored == null || ErasedValues.areIn(stored.row(), shard.hybrid().expiry())
+        ? null
+        : show(shard, keyspace, stored.row(), JUST_NOW);
   }
 
   /** The loop itself sees more, and notes which rows are read. */
@@ -115,7 +118,9 @@ public final class GetOperation {
       return null;
     }
     StoredRow stored = shard.rows().ifResident(entry);
-    return stored == null ? null : stored.row();
+    return stored == null || ErasedValues.areIn(stored.row(), shard.hybrid().expiry())
+        ? null
+        : stored.row();
   }
 
   private void gather() {

@@ -60,7 +60,7 @@ final class LatestVersions {
       boolean holds =
           own.isEmpty()
               ? latest.getValue().liveCount(nowMillis) == 0
-              : own.includes(latest.getValue());
+              : own.includes(latest.getValue(), nowMillis);
       if (!holds && until.isAfter(latest.getKey())) {
         return false;
       }

@@ -2,6 +2,7 @@ package io.cartwheel.cluster.coordinate.read;
 
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.version.Dot;
+import io.cartwheel.cluster.version.ErasedValues;
 import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
@@ -125,11 +126,14 @@ final class ReadResolver {
     return null;
   }
 
-  /** All replicas that have answered and hold this sibling, in the order of the candidates. */
+  /**
+   * All replicas that have answered and hold this sibling's value, in the order of the candidates.
+   */
   List<NodeName> holders(Dot dot) {
     List<NodeName> holders = new ArrayList<>();
     for (int i = 0; i < rows.length; i++) {
-      if (rows[i] != null && rows[i].siblings().stream().anyMatch(s -> s.dot().equals(dot))) {
+      if (rows[i] != null
+          && rows[i].siblings().stream().anyMatch(s -> s.hasValue() && s.dot().equals(dot))) {
         holders.add(tracker.candidates().get(i));
       }
     }
@@ -147,7 +151,7 @@ final class ReadResolver {
     for (int i = 0; i < rows.length; i++) {
       if (rows[i] != null
           && tracker.isOwner(tracker.candidates().get(i))
-          && !rows[i].sameDots(merged)
+          && (!rows[i].sameDots(merged) || ErasedValues.areRepairedBy(rows[i], merged, nowMillis))
           && !(rows[i].isEmpty() && merged.liveCount(nowMillis) == 0)
           && HybridClock.millisOf(latestUnknownTo(rows[i].context())) <= youngestMillis) {
         stale.add(tracker.candidates().get(i));

@@ -8,6 +8,7 @@ import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.ReadMessages;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.version.ErasedValues;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
 import java.util.List;
@@ -109,10 +110,14 @@ final class RowQuorumRead extends QuorumRead {
   private void onOwn(Row row) {
     if (!isEnded() && !ownWasRead) {
       ownWasRead = true;
-      answers.add(shard.self(), row, isCurrent());
+      answers.add(shard.self(), row, isCurrent() && isIntact(row));
       step();
       keepOrOmitValues();
     }
+  }
+
+  private boolean isIntact(Row row) {
+    return !ErasedValues.areIn(row, shard.hybrid().expiry());
   }
 
   private boolean isCurrent() {
@@ -130,7 +135,7 @@ final class RowQuorumRead extends QuorumRead {
       answers.addFetched(from, read.row(), read.current());
     } else {
       shard.hedgeDelay().onAnswered(shard.time().nanos() - tracker.askedAtNanos(from));
-      answers.add(from, read.row(), read.current());
+      answers.add(from, read.row(), read.current() && isIntact(read.row()));
     }
     step();
     keepOrOmitValues();

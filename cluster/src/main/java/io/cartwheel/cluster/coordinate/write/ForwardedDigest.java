@@ -11,6 +11,7 @@ import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Trait;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.version.ErasedValues;
 import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.List;
@@ -96,6 +97,8 @@ public final class ForwardedDigest {
       return shard.elements().digestIfResident(key).orElse(NO_DIGEST);
     }
     StoredRow own = shard.rows().latestVersions(key);
-    return own == null ? NO_DIGEST : KeyDigest.of(own.row(), 0);
+    return own == null || ErasedValues.areIn(own.row(), shard.hybrid().expiry())
+        ? NO_DIGEST
+        : KeyDigest.of(own.row(), 0);
   }
 }

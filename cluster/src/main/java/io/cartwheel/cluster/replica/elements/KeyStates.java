@@ -3,6 +3,7 @@ package io.cartwheel.cluster.replica.elements;
 import io.cartwheel.cluster.collection.KeyDigest;
 import io.cartwheel.cluster.message.ElementState;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.version.ErasedValues;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.OptionalLong;
 import java.util.function.BiConsumer;
@@ -48,7 +49,7 @@ final class KeyStates {
 
   private OptionalLong digestOf(KeyLayout layout, long elements) {
     StoredRow head = headOf(layout);
-    return head == null
+    return head == null || ErasedValues.areIn(head.row(), ports.shard().hybrid().expiry())
         ? OptionalLong.empty()
         : OptionalLong.of(KeyDigest.of(head.row(), elements));
   }

@@ -292,7 +292,9 @@ final class PinnedKey implements LocalElements.Held {
     if (head == null) {
       throw new CacheMiss();
     }
-    return head.row().includes(answer.head()) && peers.knows(peer, answer.state(), index());
+    long nowMillis = head.row().mayExpire() ? open.ports.shard().hybrid().expiry().nowMillis() : 0;
+    return head.row().includes(answer.head(), nowMillis)
+        && peers.knows(peer, answer.state(), index());
   }
 
   @Override

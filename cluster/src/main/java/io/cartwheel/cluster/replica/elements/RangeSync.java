@@ -147,7 +147,7 @@ final class RangeSync {
                     if (isEnded) {
                       return;
                     }
-                    if (!own.row().includes(checked.head())) {
+                    if (!own.row().includes(checked.head(), shard.hybrid().expiry().nowMillis())) {
                       tasks.push(() -> read(open.key));
                     }
                     if (owners.include(peer)
@@ -284,7 +284,7 @@ final class RangeSync {
   }
 
   private StoredRow merge(EntryId entry, StoredRow own, Row theirs, long askedMillis) {
-    if (isEnded || own.row().includes(theirs)) {
+    if (isEnded || own.row().includes(theirs, shard.hybrid().expiry().nowMillis())) {
       return own;
     }
     if (!theirs.isWhole()

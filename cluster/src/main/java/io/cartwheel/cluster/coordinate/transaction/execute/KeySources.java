@@ -11,6 +11,7 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.version.Dot;
+import io.cartwheel.cluster.version.ErasedValues;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.List;
@@ -84,7 +85,7 @@ record KeySources(
         key.source() == Source.OWN_REPLICA
             ? executor.replica().peek(key.replicas(), attempt)
             : null;
-    if (pack == null) {
+    if (pack == null || ErasedValues.areIn(pack.head().row(), executor.shard().hybrid().expiry())) {
       return false;
     }
     if (pack.entries().isEmpty() && pack.head().row().sizeBytes() > maxValueBytes) {

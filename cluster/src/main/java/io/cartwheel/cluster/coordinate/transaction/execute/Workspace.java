@@ -16,6 +16,7 @@ import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.shard.LinkedSites;
 import io.cartwheel.cluster.shard.Ring;
+import io.cartwheel.cluster.version.ErasedValues;
 import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.cluster.version.Row;
@@ -228,6 +229,10 @@ final class Workspace {
 
   /** Returns false if the snapshot is known to be stale. */
   boolean onGranted(WorkspaceKey key, TransactionMessages.Granted grant) {
+    if (key.source() != WorkspaceKey.Source.QUORUM
+        && ErasedValues.areIn(grant.head(), sources.executor().shard().hybrid().expiry())) {
+      return false;
+    }
     // Before cluster version 3 every value comes along.
     boolean mayOmit = grant.head().elements().isEmpty();
     boolean isLoaded =
