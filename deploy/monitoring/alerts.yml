@@ -213,12 +213,12 @@ groups:
           summary: Another site has kept tombstones from being purged for six hours
           description: Bring back its missing nodes, or remove them or the site.
       - alert: CartwheelClockWrong
-        expr: max by (job) (cartwheel_clock_wrong_members) > 0
+        expr: cartwheel_clock_wrong == 1
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: A node's clock is off by more than clock.tolerance
-          description: Fix NTP on the node that RING NODES names.
+          summary: "The clock of {{ $labels.instance }} is off by more than clock.tolerance"
+          description: Fix NTP on that machine. The node needs no restart.
       - alert: CartwheelSettingsDiffer
         # Long enough for a rolling change of a setting.
         expr: max by (job) (cartwheel_settings_differing) > 0
