@@ -10,6 +10,8 @@ public final class MachineClock implements Clock {
   private long offsetMillis;
   private long monotonicOffsetNanos;
   private double rate = 1;
+  private long setAtMillis;
+  private Runnable beforeStart = () -> {};
 
   public MachineClock(SimulatedTime time) {
     this.time = time;
@@ -21,6 +23,7 @@ public final class MachineClock implements Clock {
   }
 
   public void jumpTo(long newOffsetMillis) {
+    setAtMillis = newOffsetMillis == offsetMillis ? setAtMillis : time.wallMillis();
     offsetMillis = newOffsetMillis;
   }
 
@@ -40,7 +43,20 @@ public final class MachineClock implements Clock {
 
   /** Right again; the monotonic reading stays as it runs. */
   public void correct() {
-    offsetMillis = 0;
+    jumpTo(0);
+  }
+
+  long millisSinceSet() {
+    return time.wallMillis() - setAtMillis;
+  }
+
+  void onStart(Runnable action) {
+    beforeStart = action;
+  }
+
+  /** A process is about to start on this machine. */
+  public void beforeStart() {
+    beforeStart.run();
   }
 
   @Override

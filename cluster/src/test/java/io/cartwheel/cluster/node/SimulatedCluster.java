@@ -226,6 +226,7 @@ final class SimulatedCluster implements AutoCloseable {
     }
 
     void start() {
+      clock.beforeStart();
       loops = new ArrayList<>();
       for (int i = 0; i < loopCount; i++) {
         loops.add(time.newLoop());

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.simulate;
 
+import io.cartwheel.cluster.kit.ClockFaults;
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.membership.StartRefusedException;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets storms and lulls alternate. In a storm the faults that the plan knows begin and end at
@@ -81,6 +83,7 @@ final class FaultInjector {
   /** Faults that last and can be drawn. */
   private final List<Fault> lasting = new ArrayList<>();
 
+  private @Nullable ClockFaults clocks;
   private boolean storm;
   private int aimed;
   private int streamsHit;
@@ -147,6 +150,14 @@ final class FaultInjector {
 
   /** Begins with a storm, if the plan has any. */
   void begin() {
+    if (plan.clocksAreRight() && ClockFaults.areIn(plan.seed())) {
+      List<ClockFaults.Host> hosts =
+          machines.stream()
+              .map(it -> new ClockFaults.Host(it.clock, () -> it.isRunning() ? it.node : null))
+              .toList();
+      clocks = new ClockFaults(time, hosts, log, () -> calm.disturb(feltNanos(Fault.PAUSE)));
+      clocks.begin(plan.has(Fault.PAUSE) && !plan.isMild());
+    }
     if (plan.faults().isEmpty()) {
       heal();
       return;
@@ -157,6 +168,9 @@ final class FaultInjector {
   /** For good. */
   void end() {
     ended = true;
+    if (clocks != null) {
+      clocks.end();
+    }
     season++;
     heal();
   }
@@ -225,7 +239,7 @@ final class FaultInjector {
       calm.end(fault, feltNanos(fault));
     }
     for (Machine machine : machines) {
-      if (machine.clock.isWrong()) {
+      if (clocks == null && machine.clock.isWrong()) {
         // It jumps, as it does when it becomes wrong.
         calm.disturb(0);
         machine.clock.correct();

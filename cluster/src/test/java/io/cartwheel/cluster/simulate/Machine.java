@@ -24,6 +24,8 @@ import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.version.ExpiryClock;
+import io.cartwheel.cluster.version.TimeSource;
 import io.cartwheel.storage.StorageException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -216,6 +218,7 @@ final class Machine {
    * @throws StartRefusedException if the disk is a copy that is too old to rejoin
    */
   void start() {
+    clock.beforeStart();
     process++;
     startedNanos = around.time.monotonicNanos();
     heldNanos = 0;
@@ -299,6 +302,16 @@ final class Machine {
     if (process > 1) {
       started.ring().scrub();
     }
+  }
+
+  /** Whether its node has learned cluster time; until then, requests wait. */
+  boolean hasTime() {
+    return ((ExpiryClock) node.clusterClock()).source() != TimeSource.NONE;
+  }
+
+  /** The time that a client of this machine goes by. */
+  long nowMillis() {
+    return hasTime() ? node.coordinator().nowMillis() : around.time.wallMillis();
   }
 
   private DiskSpace.Reading space() {

@@ -470,7 +470,7 @@ record Plan(
     return Math.floorMod(seed, COUNTERS_ONE_IN) == 3;
   }
 
-  /** Whether all clocks are right and run alike. */
+  /** Whether cluster time is the true time, whatever {@code ClockFaults} does to the clocks. */
   boolean clocksAreRight() {
     return clocksAreRight(faults);
   }

@@ -103,9 +103,9 @@ final class Requests {
             at.process(),
             time.monotonicNanos(),
             at.heldNanos(),
-            at.node.coordinator().nowMillis(),
+            at.nowMillis(),
             calm.isNow());
-    request.begunHybridMillis = NodeProbe.hybridMillis(at.node);
+    request.begunHybridMillis = at.hasTime() ? NodeProbe.hybridMillis(at.node) : at.nowMillis();
     checkExpiryClock(at);
     for (String key : keys) {
       for (Machine machine : machines) {
@@ -135,7 +135,11 @@ final class Requests {
         || !calm.isSince(since)) {
       return;
     }
-    long[] clocks = members.stream().mapToLong(m -> m.clock.wallMillis()).sorted().toArray();
+    long[] clocks =
+        members.stream()
+            .mapToLong(m -> plan.clocksAreRight() ? time.wallMillis() : m.clock.wallMillis())
+            .sorted()
+            .toArray();
     long nowMillis = at.node.coordinator().nowMillis();
     long median =
         Math.max(clocks[(clocks.length - 1) / 2], Math.min(clocks[clocks.length / 2], nowMillis));

@@ -415,7 +415,7 @@ final class Run implements Disks {
   public long nowMillis() {
     return machines.stream()
         .filter(Machine::isRunning)
-        .mapToLong(machine -> machine.node.coordinator().nowMillis())
+        .mapToLong(Machine::nowMillis)
         .max()
         .orElse(0);
   }

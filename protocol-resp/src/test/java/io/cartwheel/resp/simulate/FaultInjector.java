@@ -1,5 +1,6 @@
 package io.cartwheel.resp.simulate;
 
+import io.cartwheel.cluster.kit.ClockFaults;
 import io.cartwheel.cluster.kit.Salvages;
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.kit.VirtualNetwork;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
 
 /** Turns each fault of a run on and off at random times, independently of the others. */
 final class FaultInjector {
@@ -54,6 +56,7 @@ final class FaultInjector {
   private final int percent;
 
   private boolean stopped;
+  private @Nullable ClockFaults clocks;
   private boolean awaitsCommit;
   private BiPredicate<String, Message> isOfLostStep = (to, message) -> false;
 
@@ -68,11 +71,30 @@ final class FaultInjector {
   void start() {
     network.setWeather(this::passage);
     simulation.setup.faults().forEach(this::beginLater);
+    if (simulation.setup.hasWrongClocks()) {
+      List<ClockFaults.Host> hosts =
+          nodes.stream()
+              .map(
+                  it ->
+                      new ClockFaults.Host(
+                          it.clock, () -> it.isRunning() ? it.process().node() : null))
+              .toList();
+      clocks =
+          new ClockFaults(
+              simulation.time,
+              hosts,
+              line -> simulation.log(() -> line),
+              () -> simulation.timeline.open(Fault.PAUSE).closeOnRecovery());
+      clocks.begin(simulation.setup.hasAny(Fault.PAUSE));
+    }
   }
 
   /** Ends all faults for good. */
   void stop() {
     stopped = true;
+    if (clocks != null) {
+      clocks.end();
+    }
     List.copyOf(active.keySet()).forEach(this::end);
   }
 
@@ -141,8 +163,8 @@ final class FaultInjector {
         yield () -> group.forEach(node -> node.disk().isCold = false);
       }
       case CLOCK -> {
-        victim.clockAheadMillis = random.nextInt(-MAX_CLOCK_ERROR_MILLIS, MAX_CLOCK_ERROR_MILLIS);
-        yield () -> victim.clockAheadMillis = 0;
+        victim.clock.jumpTo(random.nextInt(-MAX_CLOCK_ERROR_MILLIS, MAX_CLOCK_ERROR_MILLIS));
+        yield victim.clock::correct;
       }
       case MOVE -> () -> operator.replace(victim, random.nextBoolean());
       case LEVEL -> operator::changeLevel;

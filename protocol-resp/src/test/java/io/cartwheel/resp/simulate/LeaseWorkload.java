@@ -1,5 +1,6 @@
 package io.cartwheel.resp.simulate;
 
+import io.cartwheel.cluster.kit.ClockFaults;
 import io.cartwheel.cluster.kit.LeaseHistory;
 import io.cartwheel.cluster.kit.LeaseHistory.Kind;
 import java.util.ArrayList;
@@ -25,7 +26,9 @@ final class LeaseWorkload implements Workload {
   LeaseWorkload(Simulation simulation) {
     this.simulation = simulation;
     this.skewMillis =
-        simulation.setup.hasAny(Fault.CLOCK) ? 2L * FaultInjector.MAX_CLOCK_ERROR_MILLIS : 0;
+        simulation.setup.hasAny(Fault.CLOCK)
+            ? 2L * FaultInjector.MAX_CLOCK_ERROR_MILLIS
+            : simulation.setup.hasWrongClocks() ? ClockFaults.MAX_ERROR_MILLIS : 0;
     Lease lock = new Lease("lock", false, 200);
     Lease leader = new Lease("leader", false, simulation.any(List.of(300, 700, 2_000)));
     Lease field = new Lease("field", true, simulation.any(List.of(300, 700, 2_000)));

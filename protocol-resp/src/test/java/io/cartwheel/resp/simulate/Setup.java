@@ -1,5 +1,6 @@
 package io.cartwheel.resp.simulate;
 
+import io.cartwheel.cluster.kit.ClockFaults;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -73,6 +74,11 @@ record Setup(long seed, int nodes, int loops, Set<Fault> faults, boolean isAcros
   boolean hasSeveralFaults() {
     return hasAny(Fault.LOST, Fault.LATE, Fault.CUT, Fault.ONE_WAY, Fault.KILL_MANY)
         || (hasAny(Fault.KILL) && hasAny(Fault.PAUSE));
+  }
+
+  /** They are not among the faults, because they excuse nothing. */
+  boolean hasWrongClocks() {
+    return ClockFaults.areIn(seed) && !hasAny(Fault.CLOCK);
   }
 
   boolean hasAny(Fault... some) {

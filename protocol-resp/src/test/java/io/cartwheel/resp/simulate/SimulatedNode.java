@@ -2,11 +2,11 @@ package io.cartwheel.resp.simulate;
 
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
-import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.environment.DiskSpace;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.environment.ReadLimiter;
 import io.cartwheel.cluster.kit.FakeEventLoop;
+import io.cartwheel.cluster.kit.MachineClock;
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.membership.Build;
@@ -78,7 +78,7 @@ final class SimulatedNode {
 
   // These two take effect only after makeFallible.
   boolean isDiskLow;
-  long clockAheadMillis;
+  final MachineClock clock;
 
   /** While set, nothing starts it. */
   boolean isRetired;
@@ -96,7 +96,7 @@ final class SimulatedNode {
   private StorageEngine disk;
   private NodeSettings.Repair repair = REPAIR;
   private DiskSpace space = DiskSpace.AMPLE;
-  private Clock clock;
+
   private MetricRegistry metrics = new MetricRegistry();
   private final Map<String, Long> earlierCounts = new HashMap<>();
   private @Nullable ServerProcess process;
@@ -125,7 +125,7 @@ final class SimulatedNode {
     this.setup = setup;
     this.founders = setup.nodes();
     this.time = time;
-    this.clock = time;
+    this.clock = new MachineClock(time);
     this.network = network;
     this.disk = StorageEngines.open("memory", directory.resolve(name), Node.TABLES, Map.of());
   }
@@ -142,25 +142,11 @@ final class SimulatedNode {
     return address.replace(":16379", SITE_PORT);
   }
 
-  /**
-   * Before the first start: lets its disk and clock fail, and has it purge tombstones within
-   * seconds.
-   */
+  /** Before the first start: lets its disk fail, and has it purge tombstones within seconds. */
   void makeFallible() {
     disk = new VolatileDisk(disk);
     space = () -> new DiskSpace.Reading(isDiskLow ? 1 << 20 : 1L << 40, 1 << 30);
-    clock =
-        new Clock() {
-          @Override
-          public long wallMillis() {
-            return time.wallMillis() + clockAheadMillis;
-          }
 
-          @Override
-          public long monotonicNanos() {
-            return time.monotonicNanos();
-          }
-        };
     repair =
         new NodeSettings.Repair(
                 REPAIR.hintsMaxBytes(),
@@ -226,6 +212,7 @@ final class SimulatedNode {
     if (process != null || isRetired) {
       return;
     }
+    clock.beforeStart();
     List<FakeEventLoop> loops = Stream.generate(time::newLoop).limit(setup.loops()).toList();
     FakeEventLoop control = time.newLoop();
     Executor threads = time.newExecutor(1, 3);
@@ -299,7 +286,7 @@ final class SimulatedNode {
             facts,
             new FakeProcess(),
             metrics,
-            time,
+            node.clusterClock(),
             ports.memory());
     ServerLimits limits = ServerLimits.of(NodeSettings.Timeouts.DEFAULTS.request());
     process =
