@@ -2,6 +2,7 @@ package io.cartwheel.cluster.coordinate;
 
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.request.Failure;
+import io.cartwheel.cluster.time.ClockSettings;
 import io.cartwheel.cluster.time.MemberClocks;
 import io.cartwheel.cluster.version.ExpiryClock;
 import io.cartwheel.cluster.version.TimeSource;
@@ -42,7 +43,7 @@ public final class TimeHold {
 
   /** The node begins to dial its peers; on the control loop. */
   public void start() {
-    control.schedule(MemberClocks.PATIENCE_MILLIS, () -> mayUseOwnClock = true);
+    control.schedule(ClockSettings.PATIENCE_MILLIS, () -> mayUseOwnClock = true);
   }
 
   /** Whether every request may begin. */

@@ -14,6 +14,7 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.SharedSettings;
 import io.cartwheel.cluster.time.ClockAheadException;
+import io.cartwheel.cluster.time.ClockSettings;
 import io.cartwheel.cluster.time.MemberClocks;
 import io.cartwheel.cluster.transport.Network;
 import io.cartwheel.cluster.version.ExpiryClock;
@@ -123,7 +124,7 @@ public final class Membership {
             self.name(),
             clock,
             machine.hybrid,
-            new MemberClocks.Settings(
+            new ClockSettings(
                 settings.clockToleranceMillis(),
                 settings.clockStepDelayMillis(),
                 settings.heartbeatTimeoutMillis(),

@@ -57,6 +57,6 @@ final class ClockLeads {
   boolean needsRestart(long nowMillis) {
     return hasGuessedAhead
         || (refusedSinceMillis != null
-            && nowMillis - refusedSinceMillis >= MemberClocks.PATIENCE_MILLIS);
+            && nowMillis - refusedSinceMillis >= ClockSettings.PATIENCE_MILLIS);
   }
 }

@@ -8,11 +8,11 @@ import org.slf4j.LoggerFactory;
 
 /** Tells the operator of wrong clocks, and of what cluster time does about them. */
 final class ClockLog {
-  private static final Logger log = LoggerFactory.getLogger(MemberClocks.class);
+  private static final Logger log = LoggerFactory.getLogger(ClockLog.class);
 
-  private final MemberClocks.Settings settings;
+  private final ClockSettings settings;
 
-  ClockLog(MemberClocks.Settings settings) {
+  ClockLog(ClockSettings settings) {
     this.settings = settings;
   }
 

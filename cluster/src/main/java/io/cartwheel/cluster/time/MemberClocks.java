@@ -20,21 +20,11 @@ import org.jspecify.annotations.Nullable;
  * On the control loop, unless a method says otherwise.
  */
 public final class MemberClocks {
-  /** How long a node waits for more clocks before it acts on too few. */
-  public static final long PATIENCE_MILLIS = 5_000;
 
   /** A reading votes for so many heartbeat timeouts. */
   private static final int FRESH_TIMEOUTS = 2;
 
   private static final long NANOS_PER_MILLI = 1_000_000;
-
-  /**
-   * @param toleranceMillis a clock that is off by more is wrong
-   * @param stepDelayMillis a step of most clocks is followed once it has lasted this long
-   * @param storedMillis a cluster time that the data directory has seen; 0 for none
-   */
-  public record Settings(
-      long toleranceMillis, long stepDelayMillis, long heartbeatTimeoutMillis, long storedMillis) {}
 
   /** What to answer a peer's last heartbeat with, and when it came. */
   private record Stamp(long nanos, long receivedNanos) {}
@@ -43,7 +33,7 @@ public final class MemberClocks {
   private final Clock clock;
   private final HybridClock hybrid;
   private final ExpiryClock expiry;
-  private final Settings settings;
+  private final ClockSettings settings;
   private final Consumer<ClockAheadException> onAhead;
   private final WallOffset wall;
   private final TimeKeeper keeper;
@@ -69,7 +59,7 @@ public final class MemberClocks {
       NodeName self,
       Clock clock,
       HybridClock hybrid,
-      Settings settings,
+      ClockSettings settings,
       Consumer<ClockAheadException> onAhead) {
     this.self = self;
     this.clock = clock;
@@ -78,7 +68,7 @@ public final class MemberClocks {
     this.settings = settings;
     this.onAhead = onAhead;
     this.wall = new WallOffset(clock, expiry::steadyNanos);
-    this.keeper = new TimeKeeper(settings.stepDelayMillis, settings.storedMillis);
+    this.keeper = new TimeKeeper(settings.stepDelayMillis(), settings.storedMillis());
     this.leads = new ClockLeads(hybrid);
     this.log = new ClockLog(settings);
   }
@@ -115,7 +105,7 @@ public final class MemberClocks {
   private long roundTripNanos(NodeName peer, ClockReading reading, long now) {
     if (reading.answersNanos() == 0) {
       long linkAgeNanos = now - connectedNanos.getOrDefault(peer, now);
-      return Math.max(linkAgeNanos, settings.heartbeatTimeoutMillis * NANOS_PER_MILLI);
+      return Math.max(linkAgeNanos, settings.heartbeatTimeoutMillis() * NANOS_PER_MILLI);
     }
     // If the peer's monotonic clock runs faster, it may claim to have held the message for longer
     // than the whole round trip took here.
@@ -164,7 +154,7 @@ public final class MemberClocks {
   }
 
   private long freshMillis() {
-    return FRESH_TIMEOUTS * settings.heartbeatTimeoutMillis;
+    return FRESH_TIMEOUTS * settings.heartbeatTimeoutMillis();
   }
 
   private boolean isFresh(PeerClock peer, long steadyNanos) {
@@ -181,7 +171,7 @@ public final class MemberClocks {
     }
     int members = voters == null ? Integer.MAX_VALUE : voters.size();
     ClockVotes votes =
-        new ClockVotes(wall.measureMillis(), voting.values(), members, settings.toleranceMillis);
+        new ClockVotes(wall.measureMillis(), voting.values(), members, settings.toleranceMillis());
     decide(votes, nowMillis);
     confirm(votes, nowMillis);
     if (source != TimeSource.NONE) {
@@ -232,7 +222,7 @@ public final class MemberClocks {
       undisputedMillis = nowMillis;
       isDisputed = false;
     } else {
-      isDisputed = nowMillis - undisputedMillis >= PATIENCE_MILLIS;
+      isDisputed = nowMillis - undisputedMillis >= ClockSettings.PATIENCE_MILLIS;
     }
   }
 
@@ -241,7 +231,7 @@ public final class MemberClocks {
     voting.forEach((name, peer) -> walls.put(name, peer.wall()));
     walls.put(self, new ClockBounds(ownMillis - 1, ownMillis + 2, 0));
     ClockVerdict before = verdict;
-    ClockVerdict after = before.next(walls, keeper.offsetMillis(), settings.toleranceMillis);
+    ClockVerdict after = before.next(walls, keeper.offsetMillis(), settings.toleranceMillis());
     verdict = after;
     log.onVerdict(before, after);
   }

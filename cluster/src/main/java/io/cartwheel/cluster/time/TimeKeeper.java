@@ -88,7 +88,7 @@ final class TimeKeeper {
         later - earlier > STEP_MILLIS
             && votes.members() > 2
             && chosen.isEmpty()
-            && nowMillis - sinceMillis < MemberClocks.PATIENCE_MILLIS;
+            && nowMillis - sinceMillis < ClockSettings.PATIENCE_MILLIS;
     if (awaitsThirdClock) {
       return;
     }

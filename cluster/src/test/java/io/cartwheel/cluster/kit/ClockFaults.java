@@ -1,7 +1,7 @@
 package io.cartwheel.cluster.kit;
 
 import io.cartwheel.cluster.node.Node;
-import io.cartwheel.cluster.time.MemberClocks;
+import io.cartwheel.cluster.time.ClockSettings;
 import io.cartwheel.cluster.version.ExpiryClock;
 import io.cartwheel.cluster.version.TimeSource;
 import java.util.List;
@@ -93,7 +93,7 @@ public final class ClockFaults {
       }
     }
     unsetMillis = haveAllAgreed ? 0 : unsetMillis + LOOK_MILLIS;
-    if (unsetMillis > MemberClocks.PATIENCE_MILLIS / 2) {
+    if (unsetMillis > ClockSettings.PATIENCE_MILLIS / 2) {
       correct();
     } else if (time.wallMillis() >= nextMillis && haveAllAgreed) {
       strike(withLeaps);

@@ -38,7 +38,7 @@ class MemberClocksTest {
           SELF,
           clock,
           hybrid,
-          new MemberClocks.Settings(5_000, 30_000, 1_000, 0),
+          new ClockSettings(5_000, 30_000, 1_000, 0),
           ahead -> {
             throw ahead;
           });
