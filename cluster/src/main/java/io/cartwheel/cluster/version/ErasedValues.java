@@ -18,19 +18,6 @@ public final class ErasedValues {
     return false;
   }
 
-  /** Whether {@code other} has a live value that {@code row} has stripped. */
-  public static boolean areRepairedBy(Row row, Row other, long nowMillis) {
-    for (int i = 0; i < row.count(); i++) {
-      for (int k = 0; isStripped(row.sibling(i)) && k < other.count(); k++) {
-        Sibling copy = other.sibling(k);
-        if (copy.compareDots(row.sibling(i)) == 0 && copy.isLive(nowMillis)) {
-          return true;
-        }
-      }
-    }
-    return false;
-  }
-
   /** The head that ends an expired collection is written without bytes. */
   private static boolean isStripped(Sibling sibling) {
     return sibling.form() == Sibling.Form.STRIPPED && sibling.type() != Sibling.EMPTIED;

@@ -392,9 +392,21 @@ public final class Row {
     return elements.covers(other.elements);
   }
 
-  /** The same, if {@code other} also brings back no {@linkplain ErasedValues erased value}. */
+  /** The same, if {@code other} also brings back no live value that is stripped here. */
   public boolean includes(Row other, long nowMillis) {
-    return includes(other) && !ErasedValues.areRepairedBy(this, other, nowMillis);
+    return includes(other) && !lacksValueOf(other, nowMillis);
+  }
+
+  /** Whether {@code other} has a live value that is stripped here. */
+  public boolean lacksValueOf(Row other, long nowMillis) {
+    for (int i = 0; i < count(); i++) {
+      for (int k = 0; sibling(i).form() == Sibling.Form.STRIPPED && k < other.count(); k++) {
+        if (other.sibling(k).compareDots(sibling(i)) == 0 && other.sibling(k).isLive(nowMillis)) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   /**
