@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.collection.Draft;
+import io.cartwheel.cluster.kit.ClockFaults;
 import io.cartwheel.cluster.kit.LastingFault;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.message.SiteMessages;
@@ -36,6 +37,7 @@ final class SitesRun {
 
   private final SimulatedSites sites;
   private final SplittableRandom random;
+  private final boolean hasWrongClocks;
   private final List<Item> added = new ArrayList<>();
   private final List<Item> removed = new ArrayList<>();
   private final Map<SimulatedCluster, List<String>> acknowledgedKeys = new HashMap<>();
@@ -51,6 +53,7 @@ final class SitesRun {
   SitesRun(SimulatedSites sites, long seed) {
     this.sites = sites;
     this.random = new SplittableRandom(seed);
+    this.hasWrongClocks = ClockFaults.areIn(seed);
   }
 
   void run() {
@@ -66,6 +69,9 @@ final class SitesRun {
       sites.write(first, CARTS.get(0), SimulatedSites.put(-1 - i));
     }
     sites.sync();
+    List<ClockFaults> clocks =
+        hasWrongClocks ? sites.all.stream().map(SitesRun::clockFaults).toList() : List.of();
+    clocks.forEach(faults -> faults.begin(true));
     for (int step = 0; step < STEPS; step++) {
       SimulatedCluster site = any(sites.all);
       if (random.nextInt(6) == 0) {
@@ -78,6 +84,7 @@ final class SitesRun {
     }
     sites.heal();
     sites.all.forEach(SitesRun::restart);
+    clocks.forEach(ClockFaults::end);
     check(first);
     runLastingFault(first);
   }
@@ -92,6 +99,12 @@ final class SitesRun {
     sites.sync();
     first.awaitLasting(this::haveEqualRows, "convergence after the lasting fault");
     sites.all.forEach(this::checkContents);
+  }
+
+  private static ClockFaults clockFaults(SimulatedCluster site) {
+    List<ClockFaults.Host> hosts =
+        machines(site).map(it -> new ClockFaults.Host(it.clock, () -> it.node)).toList();
+    return new ClockFaults(site.time, hosts, line -> {}, () -> {});
   }
 
   private <T> T any(List<T> some) {
@@ -113,7 +126,7 @@ final class SitesRun {
         restart(site);
         node.kill();
       }
-      case 4 -> node.aheadMillis = random.nextInt(-3_000, 3_000);
+      case 4 -> node.aheadMillis = hasWrongClocks ? 0 : random.nextInt(-3_000, 3_000);
       case 5 -> {
         sites.isLost = message -> random.nextInt(30) == 0;
         sites.isDoubled = message -> message instanceof SiteMessages.Ship && random.nextInt(5) == 0;

@@ -156,7 +156,9 @@ final class FaultInjector {
               .map(it -> new ClockFaults.Host(it.clock, () -> it.isRunning() ? it.node : null))
               .toList();
       clocks = new ClockFaults(time, hosts, log, () -> calm.disturb(feltNanos(Fault.PAUSE)));
-      clocks.begin(plan.has(Fault.PAUSE) && !plan.isMild());
+      // A leap is a pause to its node, and some runs promise that only one node is faulty.
+      clocks.begin(
+          plan.has(Fault.PAUSE) && !plan.isMild() && plan.victim() == TransactionPlans.ANY_NODE);
     }
     if (plan.faults().isEmpty()) {
       heal();

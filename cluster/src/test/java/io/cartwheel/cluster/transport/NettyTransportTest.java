@@ -14,6 +14,7 @@ import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.ReadMessages.ReadRow;
 import io.cartwheel.cluster.message.ScanMessages.Count;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.transport.frame.Frames;
 import io.cartwheel.cluster.transport.loop.Io;
 import io.cartwheel.cluster.transport.loop.Ios;
@@ -274,6 +275,29 @@ class NettyTransportTest {
     SocketNode.awaitLinked(a, b);
     assertTrue(b.hybrid.nowMillis() > System.currentTimeMillis() + 20_000);
     assertTrue(a.hybrid.nowMillis() >= b.hybrid.nowMillis() - 5_000);
+  }
+
+  @Test
+  void memberFarAhead_getsOnlyControlMessagesThrough_andReconnectsOnceTheTimesAgree() {
+    SocketNode a = nodes.start(new SocketNode.Builder("a").sharingTime().aheadMillis(3_600_000));
+    SocketNode b = nodes.start(new SocketNode.Builder("b").sharingTime());
+    SocketNode.dial(a, b);
+    SocketNode.awaitLinked(a, b);
+
+    a.send(0, b.name, new Message.Overloaded(0));
+    a.send(Share.CONTROL, b.name, SocketNode.heartbeat(a.name, 0));
+    SocketNode.await(
+        "both read",
+        () ->
+            !b.arrived.isEmpty()
+                && b.metrics.counter("transport.messages.received").getCount() == 2);
+    assertEquals(
+        List.of(Share.CONTROL), b.arrived.stream().map(SocketNode.Arrived::shard).toList());
+    assertTrue(b.hybrid.nowMillis() < System.currentTimeMillis() + 60_000);
+
+    b.hybrid.catchUp(a.hybrid.now());
+    a.send(0, b.name, new Message.Overloaded(0));
+    SocketNode.await("a new link", () -> b.changes().size() >= 3);
   }
 
   /** What a node sent before it died must not be lost because one loop is slower than another. */

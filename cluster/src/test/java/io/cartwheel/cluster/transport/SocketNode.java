@@ -2,6 +2,7 @@ package io.cartwheel.cluster.transport;
 
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.environment.Clock;
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.format.NodeVersions;
 import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.cluster.message.Control.ClockReading;
@@ -12,6 +13,7 @@ import io.cartwheel.cluster.ring.Load;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.transport.handshake.ClusterFacts;
+import io.cartwheel.cluster.transport.handshake.LinkClock;
 import io.cartwheel.cluster.transport.handshake.PeerSecurity;
 import io.cartwheel.cluster.transport.loop.Io;
 import io.cartwheel.cluster.transport.loop.Ios;
@@ -67,6 +69,7 @@ final class SocketNode implements Transport.Listener, Network.Gate, AutoCloseabl
     private int partitions = 16;
     private long dataId;
     private long aheadMillis;
+    private boolean sharesTime;
     private String announced;
     private int maxMessageBytes = 64 << 20;
     private long maxQueueBytes = 64 << 20;
@@ -133,6 +136,12 @@ final class SocketNode implements Transport.Listener, Network.Gate, AutoCloseabl
 
     Builder aheadMillis(long millis) {
       aheadMillis = millis;
+      return this;
+    }
+
+    /** It treats its peers' time as that of members, not of other sites. */
+    Builder sharingTime() {
+      sharesTime = true;
       return this;
     }
 
@@ -241,6 +250,13 @@ final class SocketNode implements Transport.Listener, Network.Gate, AutoCloseabl
                         metrics,
                         NodeMemory.unlimited()))
                 .open(self, hybrid, this, this);
+  }
+
+  @Override
+  public LinkClock linkClock(HybridClock clock) {
+    return config.sharesTime
+        ? LinkClock.withinCluster(clock, Feature.CLUSTER_TIME::version)
+        : LinkClock.betweenSites(clock);
   }
 
   @Override

@@ -42,6 +42,21 @@ class WrongClockTest {
     }
   }
 
+  @Test
+  void aYearAheadOrBehindAtTheStart_isOutvoted() throws IOException {
+    try (FaultyCluster faulty = FaultyCluster.prepare(3, "cartwheel.clock.tolerance=2s")) {
+      TestNode wrong = faulty.node(WRONG);
+      FakeTime.setClock(wrong, "+365d");
+      faulty.startAll();
+      check(faulty, TimeUnit.DAYS.toMillis(365), "ahead of");
+      wrong.kill();
+      FakeTime.setClock(wrong, "-365d");
+      wrong.start().awaitServing();
+      faulty.awaitReachable(3);
+      check(faulty, -TimeUnit.DAYS.toMillis(365), "behind");
+    }
+  }
+
   private static void check(FaultyCluster faulty, long aheadMillis, String words)
       throws IOException {
     TestNode wrong = faulty.node(WRONG);

@@ -85,7 +85,8 @@ final class FaultInjector {
               hosts,
               line -> simulation.log(() -> line),
               () -> simulation.timeline.open(Fault.PAUSE).closeOnRecovery());
-      clocks.begin(simulation.setup.hasAny(Fault.PAUSE));
+      // A leap is a pause to its node, and may coincide with the pause of another.
+      clocks.begin(simulation.setup.hasAny(Fault.PAUSE) && simulation.setup.hasSeveralFaults());
     }
   }
 
