@@ -76,6 +76,8 @@ enum Fault {
   REMOVED,
   /** A fault is aimed at the sender or the receiver of a stream's page. */
   STREAM_HIT,
+  /** A fault of one node stays, in the last phase. */
+  LASTING,
 
   /** A write is decided more than once. */
   RETRIED,

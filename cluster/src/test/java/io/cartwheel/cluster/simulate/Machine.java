@@ -11,6 +11,7 @@ import io.cartwheel.cluster.kit.FakeEventLoop;
 import io.cartwheel.cluster.kit.MachineClock;
 import io.cartwheel.cluster.kit.Salvages;
 import io.cartwheel.cluster.kit.SimulatedTime;
+import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.membership.Build;
 import io.cartwheel.cluster.membership.StartRefusedException;
@@ -91,6 +92,12 @@ final class Machine {
   /** Whether there is less room on the disk than is to be left. */
   boolean isDiskLow;
 
+  /** Whether its next process looks at that. */
+  boolean measuresFreeSpace;
+
+  /** Whether the run's workload has ended, and clients send {@link TestUpdates} instead. */
+  boolean readsTestUpdates;
+
   /** Reads of the disk take this much longer now. */
   long ioDelayNanos;
 
@@ -121,6 +128,7 @@ final class Machine {
     this.seeds = seeds;
     this.disk = disk;
     this.around = around;
+    this.measuresFreeSpace = around.plan.has(Fault.LOW_DISK);
     this.clock = new MachineClock(around.time);
     this.random = around.time.newRandom();
   }
@@ -286,15 +294,12 @@ final class Machine {
                 control,
                 around.network.forProcess(control, loops),
                 engine,
-                around.plan.has(Fault.LOW_DISK) ? this::space : DiskSpace.AMPLE,
+                measuresFreeSpace ? this::space : DiskSpace.AMPLE,
                 task -> io(present, task),
                 task -> io(present, task),
                 around.time.newRandom(),
                 new Build(build, version -> true)),
-            CacheWrite.besides(
-                around.plan.collections()
-                    ? around.elements.apply(new Decision.Place(index, process))
-                    : updates),
+            decoder(),
             metrics,
             cause -> around.onDiskFailed.run());
     node = started;
@@ -312,6 +317,15 @@ final class Machine {
   /** The time that a client of this machine goes by. */
   long nowMillis() {
     return hasTime() ? node.coordinator().nowMillis() : around.time.wallMillis();
+  }
+
+  private Update.Decoder decoder() {
+    Update.Decoder ofWorkload =
+        around.plan.collections()
+            ? around.elements.apply(new Decision.Place(index, process))
+            : updates;
+    return CacheWrite.besides(
+        bytes -> (readsTestUpdates ? new TestUpdates() : ofWorkload).decode(bytes));
   }
 
   private DiskSpace.Reading space() {

@@ -27,7 +27,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** One seed from beginning to end: formation, safety under faults, healing, liveness. */
+/**
+ * One seed from beginning to end: formation, safety under faults, healing, liveness, and progress
+ * while a fault lasts.
+ */
 final class Run implements Disks {
   /** Nobody wants to know. */
   static final Consumer<String> SILENT = line -> {};
@@ -70,6 +73,8 @@ final class Run implements Disks {
 
   /** Row keys of the clients' keys, as disks have them. */
   private final Map<String, byte[]> rowKeys = new HashMap<>();
+
+  private boolean isJudged;
 
   private Run(Plan plan, String engine, Convergence convergence, Consumer<String> log) {
     this.plan = plan;
@@ -140,7 +145,9 @@ final class Run implements Disks {
 
               @Override
               public void onWrite(Table table, byte[] key, byte[] before, byte[] after) {
-                Run.this.onWrite(index, table, key, before, after);
+                if (!isJudged) {
+                  Run.this.onWrite(index, table, key, before, after);
+                }
               }
 
               @Override
@@ -188,6 +195,7 @@ final class Run implements Disks {
     String failure = null;
     try {
       run.run(changes);
+      run.runLastingPhase();
     } catch (Violation violation) {
       failure = run.at() + violation.getMessage();
     } catch (RuntimeException | AssertionError | StackOverflowError broken) {
@@ -309,6 +317,16 @@ final class Run implements Disks {
       awaitInSteps(
           () -> remains.deadRow() == null, () -> "no end of the dead rows: " + remains.deadRow());
       oracle.checkNothingIsLost(nowMillis());
+    }
+  }
+
+  private void runLastingPhase() {
+    if (ring.members().size() >= LastingLoad.COPIES) {
+      // The workload's oracles have judged, and know nothing of the keys that follow.
+      isJudged = true;
+      network.observe((from, to, message, arrives) -> {});
+      counts.add(Fault.LASTING);
+      new LastingPhase(this, network, log).run();
     }
   }
 

@@ -100,6 +100,7 @@ final class CombinedRun {
     }
     Set<Feature> happened = EnumSet.allOf(Feature.class);
     happened.removeIf(feature -> !combination.has(feature) || !hasHappened(feature));
+    LastingPhase.run(first);
     return new Result(first.report(), happened);
   }
 

@@ -144,8 +144,7 @@ final class SimulatedNode {
 
   /** Before the first start: lets its disk fail, and has it purge tombstones within seconds. */
   void makeFallible() {
-    disk = new VolatileDisk(disk);
-    space = () -> new DiskSpace.Reading(isDiskLow ? 1 << 20 : 1L << 40, 1 << 30);
+    makeDiskFallible();
 
     repair =
         new NodeSettings.Repair(
@@ -158,7 +157,17 @@ final class SimulatedNode {
     nodeLimits = new NodeSettings.Limits(16 << 20, 2, 100, PURGE_MILLIS, 1_000, 64L << 20);
   }
 
-  /** After {@link #makeFallible}. */
+  /** While no process runs. */
+  void makeDiskFallible() {
+    disk = new VolatileDisk(disk);
+    space = () -> new DiskSpace.Reading(isDiskLow ? 1 << 20 : 1L << 40, 1 << 30);
+  }
+
+  boolean hasFallibleDisk() {
+    return disk instanceof VolatileDisk;
+  }
+
+  /** After {@link #makeDiskFallible}. */
   VolatileDisk disk() {
     return (VolatileDisk) disk;
   }

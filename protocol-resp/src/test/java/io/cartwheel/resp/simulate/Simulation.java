@@ -61,6 +61,7 @@ final class Simulation {
   private final boolean verbose;
   private final Map<String, Long> counts;
   private boolean healthy = true;
+  private boolean hasLastingFault;
   private Consistency level = Consistency.EVENTUAL;
 
   /**
@@ -189,6 +190,13 @@ final class Simulation {
     healthy = true;
   }
 
+  /** From now on the workloads' remaining workers may get errors; see {@link LastingPhase}. */
+  void expectLastingFault() {
+    healthy = false;
+    hasLastingFault = true;
+    failedNode = null;
+  }
+
   /** Waits until each site has converged, and has the writes of the other. */
   void awaitAllSites() {
     sites.forEach(Simulation::awaitConvergence);
@@ -240,9 +248,13 @@ final class Simulation {
 
   /** Lets time pass until the condition holds. */
   void await(String what, BooleanSupplier condition) {
+    await(() -> what, condition);
+  }
+
+  void await(Supplier<String> what, BooleanSupplier condition) {
     for (long waited = 0; !condition.getAsBoolean(); waited += POLL_MILLIS) {
       if (waited >= LIMIT_MILLIS) {
-        throw new AssertionError("no " + what + " within " + LIMIT_MILLIS + " ms");
+        throw new AssertionError("no " + what.get() + " within " + LIMIT_MILLIS + " ms");
       }
       time.advanceMillis(POLL_MILLIS);
     }
@@ -344,7 +356,7 @@ final class Simulation {
     log(() -> node + " " + call);
     count(call.outcome.name());
     call.healthy &= healthy;
-    boolean mayFail = !call.healthy && setup.losesNodes();
+    boolean mayFail = !call.healthy && (setup.losesNodes() || hasLastingFault);
     if (failedNode != null && node != failedNode) {
       mayFail = false;
       long limitMillis = failedNode.isRunning() ? SILENT_WAIT_MILLIS : KILLED_WAIT_MILLIS;

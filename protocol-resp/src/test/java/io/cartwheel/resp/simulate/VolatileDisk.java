@@ -20,6 +20,7 @@ final class VolatileDisk implements StorageEngine {
   private final ArrayDeque<Undo> unsynced = new ArrayDeque<>();
 
   boolean isCold;
+  boolean isStalled;
 
   VolatileDisk(StorageEngine engine) {
     this.engine = engine;
@@ -71,6 +72,14 @@ final class VolatileDisk implements StorageEngine {
     if (durability == Durability.SYNCED) {
       sync();
     }
+  }
+
+  @Override
+  public boolean tryWrite(WriteBatch batch, Durability durability) {
+    if (!isStalled) {
+      write(batch, durability);
+    }
+    return !isStalled;
   }
 
   @Override

@@ -12,7 +12,7 @@ import java.util.function.Function;
 
 /**
  * One seed from beginning to end: the workloads run under the seed's faults, the cluster recovers,
- * they run again without faults, and their oracles judge.
+ * they run again without faults, and their oracles judge. A {@link LastingPhase} ends the run.
  */
 final class WorkloadRun {
   /** By name, in a fixed order. */
@@ -65,6 +65,7 @@ final class WorkloadRun {
           simulation,
           workloads.stream().map(name -> WORKLOADS.get(name).apply(simulation)).toList(),
           FAULTY_MILLIS);
+      LastingPhase.run(simulation);
       return simulation.report();
     } finally {
       simulation.nodes.forEach(SimulatedNode::close);
@@ -86,6 +87,7 @@ final class WorkloadRun {
       runPhases(simulation, workloads, STRICT_FAULTY_MILLIS);
       simulation.count(
           "purged rows", simulation.nodes.stream().mapToLong(node -> node.count("reaped")).sum());
+      LastingPhase.run(simulation);
       return simulation.report();
     } finally {
       simulation.nodes.forEach(SimulatedNode::close);

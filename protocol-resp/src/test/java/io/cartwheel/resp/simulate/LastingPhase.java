@@ -1,0 +1,203 @@
+package io.cartwheel.resp.simulate;
+
+import io.cartwheel.cluster.eviction.EvictionMetrics;
+import io.cartwheel.cluster.kit.LastingFault;
+import io.cartwheel.cluster.node.ProgressOracle;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The last phase of a run: one node of any site gets a {@link LastingFault}, which never ends. The
+ * other nodes must serve, become equal, expire, evict and feed the other site.
+ */
+@NullMarked
+final class LastingPhase {
+  private static final int CLIENTS = 16;
+  private static final int CLIENT_GAP_MILLIS = 400;
+  private static final int CACHE_BYTES = 800;
+  private static final int SITE_WAIT_MILLIS = 30_000;
+
+  /** A warning takes half a minute, as long as the rest of a run. */
+  private static final int WARNINGS_ONE_IN = 4;
+
+  private final Simulation first;
+  private final SplittableRandom random;
+  private final LastingFault fault;
+  private final Simulation struck;
+  private final SimulatedNode victim;
+
+  private static final class Host implements LastingFault.Host {
+    private final SimulatedNode node;
+    private Runnable resume = () -> {};
+
+    Host(SimulatedNode node) {
+      this.node = node;
+    }
+
+    @Override
+    public String address() {
+      return node.address;
+    }
+
+    @Override
+    public String siteAddress() {
+      return node.siteAddress();
+    }
+
+    @Override
+    public void setDiskFull(boolean isFull) {
+      node.isDiskLow = isFull;
+    }
+
+    @Override
+    public void setDiskStalled(boolean isStalled) {
+      node.disk().isStalled = isStalled;
+    }
+
+    @Override
+    public void setPaused(boolean isPaused) {
+      resume.run();
+      resume = isPaused ? node.pause() : () -> {};
+    }
+  }
+
+  private LastingPhase(Simulation first) {
+    this.first = first;
+    this.random = new SplittableRandom(first.setup.seed() ^ 0x923f_82a4_af19_4f9bL);
+    this.fault = any(LastingFault.possible(first.sites.size() > 1));
+    this.struck = any(first.sites);
+    this.victim = any(struck.nodes);
+  }
+
+  /** Once all sites have recovered, and the workloads have judged. */
+  static void run(Simulation first) {
+    LastingPhase phase = new LastingPhase(first);
+    try {
+      phase.prepare();
+      phase.inject();
+      phase.serve();
+      phase.demandProgress();
+    } catch (AssertionError broken) {
+      throw new AssertionError(
+          "with lasting %s at %s: %s"
+              .formatted(phase.fault.label(), phase.victim, broken.getMessage()),
+          broken);
+    }
+  }
+
+  private void prepare() {
+    first.sites.forEach(Simulation::expectLastingFault);
+    if (!victim.hasFallibleDisk()) {
+      victim.kill();
+      victim.makeDiskFallible();
+      victim.start();
+      struck.awaitConvergence();
+    }
+    for (Simulation site : first.sites) {
+      site.setKeyspace(
+          LastingClient.CACHE,
+          "CONSISTENCY",
+          "eventual",
+          "CONFLICTS",
+          "newest",
+          "MAX-SIZE",
+          CACHE_BYTES);
+    }
+    demand(oracle()::replicaOutOfSync);
+  }
+
+  private void inject() {
+    first.log(() -> fault.label() + " lasts at " + victim);
+    first.count("lasting " + fault.label());
+    if (fault == LastingFault.ONE_WAY_LINK || fault == LastingFault.SHORT_PAUSES) {
+      struck.timeline.open(fault == LastingFault.ONE_WAY_LINK ? Fault.ONE_WAY : Fault.PAUSE);
+    }
+    List<Host> peers = healthy(struck).stream().map(Host::new).toList();
+    List<Host> remote =
+        first.sites.stream()
+            .filter(site -> site != struck)
+            .flatMap(site -> site.nodes.stream())
+            .map(Host::new)
+            .toList();
+    fault.begin(new LastingFault.Target(new Host(victim), peers, remote), first.network, random);
+  }
+
+  private void serve() {
+    long faultNanos = first.time.monotonicNanos();
+    List<LastingClient> clients = new ArrayList<>();
+    for (int i = 0; i < CLIENTS; i++) {
+      clients.add(
+          new LastingClient(connect(any(first.writableSites())), "c" + i, fault, faultNanos));
+      clients.get(i).start();
+      first.time.advanceMillis(CLIENT_GAP_MILLIS);
+    }
+    first.await("reply to every command", () -> clients.stream().allMatch(LastingClient::isDone));
+  }
+
+  private void demandProgress() {
+    ProgressOracle oracle = oracle();
+    demand(oracle::undeliveredHint);
+    demand(oracle::difference);
+    for (Simulation site : first.sites) {
+      if (first.sites.size() > 1) {
+        Call wait = query(site, "RING", "SITE", "WAIT", 1, SITE_WAIT_MILLIS);
+        if (!wait.texts().equals(List.of("1"))) {
+          throw new AssertionError(wait + " at " + site.nodes);
+        }
+      }
+      demand(() -> overfullCache(site));
+      demand(() -> wrongKeys(site, "lasting:*:string", CLIENTS));
+      demand(() -> wrongKeys(site, "lasting:*:expiring", 0));
+    }
+    if (random.nextInt(WARNINGS_ONE_IN) == 0) {
+      demand(oracle::unreportedHints);
+    }
+    for (SimulatedNode node : healthy(struck)) {
+      demand(node.process().node().ring()::unavailableReason);
+    }
+  }
+
+  private @Nullable String overfullCache(Simulation site) {
+    return healthy(site).stream()
+        .filter(node -> node.gauge(EvictionMetrics.name(LastingClient.CACHE, "size")) > CACHE_BYTES)
+        .map(node -> "the cache at " + node + " exceeds its limit")
+        .findFirst()
+        .orElse(null);
+  }
+
+  private @Nullable String wrongKeys(Simulation site, String pattern, int count) {
+    Call keys = query(site, "KEYS", pattern);
+    return keys.texts().size() == count ? null : keys + " at " + site.nodes;
+  }
+
+  /** Lets time pass until nothing is outstanding. */
+  private void demand(Supplier<@Nullable String> outstanding) {
+    first.await(() -> "progress (" + outstanding.get() + ")", () -> outstanding.get() == null);
+  }
+
+  private ProgressOracle oracle() {
+    return new ProgressOracle(
+        healthy(struck).stream().map(node -> node.process().node()).toList(),
+        victim.process().node());
+  }
+
+  private Call query(Simulation site, Object... words) {
+    return site.query(connect(site), List.of(new Call(words)));
+  }
+
+  private Connection connect(Simulation site) {
+    return new Connection(site, any(healthy(site)), LastingClient.DATABASE);
+  }
+
+  private List<SimulatedNode> healthy(Simulation site) {
+    return site.nodes.stream().filter(node -> node != victim).toList();
+  }
+
+  private <T> T any(List<T> choices) {
+    return choices.get(random.nextInt(choices.size()));
+  }
+}
