@@ -3,9 +3,11 @@ package io.cartwheel.cluster.bus;
 import io.cartwheel.cluster.message.ClusterEvent;
 import io.cartwheel.cluster.request.ClusterBus;
 import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.version.Lifetimes;
 import io.cartwheel.cluster.version.Row;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -23,6 +25,8 @@ final class Expiries {
   /** What a boxed long takes in a hash set. */
   private static final int ENTRY_BYTES = 64;
 
+  private static final int WATCH_MILLIS = 500;
+
   private final Shard shard;
   private final Interests interests;
   private final KeyEvents events;
@@ -31,6 +35,11 @@ final class Expiries {
   /** The 64-bit hashes of the keys whose event is out while their value is still stored. */
   private final Set<Long> published = new HashSet<>();
 
+  // The latest period in which only this node was impaired, so that other owners have published.
+  private boolean isReplaced;
+  private long replacedFromMillis;
+  private long replacedUntilMillis;
+
   Expiries(Shard shard, Interests interests, KeyEvents events, long maxBytes) {
     this.shard = shard;
     this.interests = interests;
@@ -38,12 +47,34 @@ final class Expiries {
     this.maxPublished = maxBytes / ENTRY_BYTES;
   }
 
+  /** Called once, and then by its own timer. */
+  void watchDisk() {
+    Ring ring = shard.ring();
+    boolean wasReplaced = isReplaced;
+    isReplaced = ring.isImpaired(ring.self()) && !ring.isAnyPeerImpaired();
+    if (isReplaced) {
+      replacedUntilMillis = shard.hybrid().expiry().nowMillis();
+      // The peers need a heartbeat to find out, and a second event is better than none.
+      replacedFromMillis = wasReplaced ? replacedFromMillis : replacedUntilMillis + WATCH_MILLIS;
+    }
+    shard.loop().schedule(WATCH_MILLIS, this::watchDisk);
+  }
+
+  /** A node that recovers comes across the keys that have expired meanwhile. */
+  private boolean isToPublish(EntryId key, long expiryMillis) {
+    Ring ring = shard.ring();
+    boolean wasReplaced = replacedFromMillis < expiryMillis && expiryMillis < replacedUntilMillis;
+    return ring.heads(key)
+        && !(wasReplaced
+            && !Collections.disjoint(ring.reachable(), ring.ownersOf(key).committed()));
+  }
+
   /** All values of the key have expired; may be called more than once. */
-  void onExpired(EntryId key) {
+  void onExpired(EntryId key, long expiryMillis) {
     if (interests.isWanted(ClusterBus.EXPIRED)
         && published.size() < maxPublished
         && published.add(key.hash())
-        && shard.ring().heads(key)) {
+        && isToPublish(key, expiryMillis)) {
       events.tell(key, ClusterBus.EXPIRED);
     }
   }
@@ -55,7 +86,7 @@ final class Expiries {
     if (Lifetimes.lastMillis(after) != Lifetimes.lastMillis(before)
         && !published.remove(id.hash())
         && Lifetimes.endsExpired(before, after, shard.hybrid().expiry().nowMillis())
-        && shard.ring().heads(id)) {
+        && isToPublish(id, Lifetimes.lastMillis(before))) {
       events.tellNow(new ClusterEvent.Happened(id, ClusterBus.EXPIRED));
     }
   }

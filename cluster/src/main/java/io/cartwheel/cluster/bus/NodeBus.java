@@ -75,8 +75,8 @@ public final class NodeBus implements ClusterBus {
   }
 
   /** All values of a key have expired; on the loop of its shard, perhaps more than once. */
-  public void onExpired(Key key) {
-    partOf(key).expiries.onExpired(key);
+  public void onExpired(Key key, long expiryMillis) {
+    partOf(key).expiries.onExpired(key, expiryMillis);
   }
 
   @Override
@@ -184,6 +184,11 @@ public final class NodeBus implements ClusterBus {
       this.events = new KeyEvents(interests, streams, lines, NodeBus.this::invalidate);
       this.expiries = new Expiries(shard, interests, events, budgetBytes / 4);
       this.tracked = new TrackedKeys(shard, rows, interests, streams, budgetBytes / 2);
+    }
+
+    @Override
+    public void start() {
+      expiries.watchDisk();
     }
 
     @Override

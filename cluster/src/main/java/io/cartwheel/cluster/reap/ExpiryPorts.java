@@ -7,6 +7,7 @@ import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.shard.Shard;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 
 /**
  * What one shard needs to expire keys.
@@ -14,7 +15,7 @@ import java.util.function.Consumer;
  * @param rows of the shard
  * @param index of the same rows
  * @param reader of the same rows
- * @param onExpired told of a key whose values have all expired, perhaps more than once
+ * @param onExpired told of a key whose values have all expired, and when; perhaps more than once
  * @param settle deletes an expired collection with a replicated write, if this node is the one to
  * @param isSettlingBusy whether so many collections wait for that write that no more should come
  */
@@ -23,6 +24,6 @@ public record ExpiryPorts(
     RowStore rows,
     ExpiryIndex index,
     VersionReader reader,
-    Consumer<Key> onExpired,
+    ObjLongConsumer<Key> onExpired,
     Consumer<Key> settle,
     BooleanSupplier isSettlingBusy) {}

@@ -166,7 +166,7 @@ public final class ExpiryShard implements ShardService, RowStore.Listener {
       return;
     }
     if (Lifetimes.lastMillis(row) <= nowMillis) {
-      ports.onExpired().accept(key);
+      ports.onExpired().accept(key, Lifetimes.lastMillis(row));
       if (!row.elements().isEmpty()
           && entry.atMillis() < expiryMillis + deadRows.toleranceMillis()) {
         onCollectionExpired.accept(key, row);

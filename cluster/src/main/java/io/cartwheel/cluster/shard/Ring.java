@@ -139,6 +139,11 @@ public interface Ring {
     return isDiskLow(node) || isStalled(node);
   }
 
+  /** The same for any reachable peer. */
+  default boolean isAnyPeerImpaired() {
+    return reachable().stream().anyMatch(this::isImpaired);
+  }
+
   /**
    * The id of the data directory with which a node, perhaps this one, last connected; 0 if unknown.
    */
