@@ -5,12 +5,15 @@ import io.cartwheel.cluster.message.CacheMessage.Evict;
 import io.cartwheel.cluster.message.CacheMessage.EvictEnded;
 import io.cartwheel.cluster.message.CacheMessage.Victim;
 import io.cartwheel.cluster.message.CacheMessage.Victim.Fate;
+import io.cartwheel.cluster.message.MergeMessages.Merge;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.shard.Calls;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.version.Row;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -113,6 +116,9 @@ final class Victims {
                     fate -> {
                       evicted.inc(fate == Fate.EVICTED ? 1 : 0);
                       obsolete.addAndGet(fate == Fate.OBSOLETE ? 1 : 0);
+                      if (fate != Fate.FAILED) {
+                        repairFallback(shard, from, victim.key());
+                      }
                       ended.run();
                     });
           }
@@ -122,6 +128,43 @@ final class Victims {
         Victim::key,
         work,
         () -> home.send(from, new EvictEnded(asked.id(), obsolete.get())));
+  }
+
+  /**
+   * Sends a victim's tombstone to an asker that keeps the key only as a hint. Neither replication
+   * nor anti-entropy is sure to reach that copy, and its owner may refuse it for days.
+   */
+  private static void repairFallback(EvictionPorts ports, NodeName asker, Key key) {
+    Shard shard = ports.shard();
+    Owners owners = shard.ring().ownersOf(key);
+    if (owners.isKeeper(asker) || asker.equals(shard.self())) {
+      return;
+    }
+    long readTime = shard.hybrid().now();
+    ports
+        .rows()
+        .read(
+            key,
+            stored -> {
+              Row row = stored.row();
+              if (!row.isEmpty() && !row.hasValueBeside(Row.EMPTY)) {
+                shard
+                    .calls()
+                    .tell(
+                        asker,
+                        id ->
+                            new Merge(
+                                id,
+                                owners.partition(),
+                                owners.epoch(),
+                                key,
+                                row,
+                                readTime,
+                                false,
+                                null,
+                                false));
+              }
+            });
   }
 
   private <T> void onShards(

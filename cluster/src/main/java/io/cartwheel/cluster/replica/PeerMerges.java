@@ -69,13 +69,21 @@ final class PeerMerges {
     if (asked.passesOver()) {
       inSync.onPassedOver(from, asked.partition());
     }
-    if (hasForeignRow(asked) && (!hints.hasCapacity() || ring.isToGo(ring.self()))) {
+    if (hasForeignRow(asked) && (lacksRoomFor(asked) || ring.isToGo(ring.self()))) {
       // A node that cannot store a hint does not take in another's row, nor does one that may be
       // gone before it could hand the row off.
       hints.onRefused();
       return false;
     }
     return true;
+  }
+
+  /** Tombstones for rows that are held already only make room. */
+  private boolean lacksRoomFor(Merge asked) {
+    return !hints.hasCapacity()
+        && asked.rows().stream()
+            .anyMatch(
+                one -> one.row().hasValueBeside(Row.EMPTY) || !hints.table().isHeld(one.entry()));
   }
 
   private boolean hasForeignRow(Merge asked) {

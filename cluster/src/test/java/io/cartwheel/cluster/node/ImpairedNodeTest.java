@@ -106,13 +106,13 @@ class ImpairedNodeTest {
   @ParameterizedTest
   @EnumSource(names = {"FULL_DISK", "STALLED_DISK"})
   void cache_keepsItsLimit(LastingFault fault) {
-    try (SimulatedCluster cluster = start(3)) {
+    try (SimulatedCluster cluster = start(4)) {
       limitCache(cluster);
       impair(cluster, fault);
 
       write(cluster, "cache:");
 
-      awaitLimit(cluster, cluster.machine(0));
+      List.of(0, 1, 3).forEach(index -> awaitLimit(cluster, cluster.machine(index)));
     }
   }
 
@@ -136,8 +136,12 @@ class ImpairedNodeTest {
         TestUpdate set = TestUpdates.setUntil(cluster.time.wallMillis() + 500, "v");
         assertNull(cluster.write(0, "key" + i, Kind.PLAIN, set, VersionVector.EMPTY).failure());
       }
-      cluster.time.advanceMillis(1_000);
+      cluster.time.advanceMillis(1_500);
+      assertEquals(KEYS, expired.size());
 
+      isFull = false;
+      cluster.machine(2).stallEngine(false);
+      cluster.time.advanceMillis(10_000);
       assertEquals(KEYS, expired.size());
     }
   }
