@@ -124,16 +124,34 @@ final class LastingPhase {
       run.advanceMillis(STEP_MILLIS);
     }
     run.await(load::isIdle, "reply to every request");
+    demand(load::overfullCache);
     letOneMissWrites();
     ProgressOracle oracle = oracle();
-    demand(oracle::undeliveredHint);
+    if (!renewsHints()) {
+      demand(oracle::undeliveredHint);
+    }
     demand(load::missingValue);
     demand(load::expiredValue);
-    demand(load::overfullCache);
     demand(oracle::difference);
-    if (fault == LastingFault.FULL_DISK || fault == LastingFault.STALLED_DISK) {
+    boolean mustSync =
+        fault == LastingFault.FULL_DISK
+            || (fault == LastingFault.STALLED_DISK && !mayHoldOnlyCopy());
+    if (mustSync && !renewsHints()) {
       demand(oracle::replicaOutOfSync);
     }
+  }
+
+  /**
+   * With W = 1, no replica can be sure of all writes without comparing its rows with the victim.
+   */
+  private boolean mayHoldOnlyCopy() {
+    return admin().keyspaces().status().keyspaces().all().stream()
+        .anyMatch(one -> one.w() == 1 && one.n() > 1);
+  }
+
+  /** After each hints.max-age a fallback offers its rows to all owners, which then sync anew. */
+  private boolean renewsHints() {
+    return run.plan().bounds().hintsMaxAgeMillis() < LIMIT_MILLIS;
   }
 
   /** Gives the healthy nodes work for each other: hints, or without them anti-entropy. */
@@ -164,6 +182,9 @@ final class LastingPhase {
       demandEndOrWarning(() -> admin().progress().left() > 0, Condition.MOVES_WAITING);
     }
     demand(oracle()::unreportedHints);
+    if (!renewsHints()) {
+      demandEndOrWarning(() -> oracle().replicaOutOfSync() != null, Condition.REPAIR_WAITING);
+    }
     if (run.plan().reaps()) {
       demandEndOrWarning(() -> load.tombstone() != null, Condition.PURGE_WAITING);
     }

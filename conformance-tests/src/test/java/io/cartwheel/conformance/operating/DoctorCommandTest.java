@@ -65,6 +65,33 @@ class DoctorCommandTest {
     }
   }
 
+  @Test
+  void changeOfMembersThatADeadNodeHoldsUp_namesIt() throws Exception {
+    try (TestCluster cluster = TestCluster.start(3)) {
+      TestNode asked = cluster.node(0);
+      String dead = "127.0.0.1:" + cluster.node(2).port();
+      cluster.node(2).kill();
+      assertEquals("+OK", asked.ask("RING", "WEIGHT", "127.0.0.1:" + asked.port(), "4"));
+      assertEquals("+OK", asked.ask("RING", "COMMIT"));
+
+      Await.until(
+          "the node warns",
+          120_000,
+          () -> asked.ask("INFO", "ring").contains("reason_moves_waiting:"));
+
+      String info = asked.ask("INFO", "ring");
+      assertTrue(info.contains("health:warning") && info.contains("state:ok"), info);
+      String transfers = asked.ask("RING", "TRANSFERS");
+      assertTrue(
+          transfers.contains("waiting-for=" + dead) && !transfers.contains("seconds-left"),
+          transfers);
+      String output = doctor(asked.port()).output;
+      assertTrue(
+          Pattern.compile("progress +WARNING .* waiting for " + dead).matcher(output).find(),
+          output);
+    }
+  }
+
   private static Ended doctor(int port) throws Exception {
     Process process =
         new ProcessBuilder("deploy/bin/cartwheel", "doctor", "--port", Integer.toString(port))

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.antientropy.PeerSync;
 import io.cartwheel.cluster.handoff.HintsView;
+import io.cartwheel.cluster.node.RingAdmin;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.ConflictPage;
 import io.cartwheel.cluster.ring.Key;
@@ -110,6 +111,20 @@ class RingCommandsTest {
     // The only node of its rack has to own a copy of everything.
     join("e", "rack0");
     assertWarned("more-than-its-share name=b");
+  }
+
+  @Test
+  void transfers_nameWhomTheyWaitFor_inPlaceOfAnEstimate() {
+    MemberState leaver = console.ring.admin.seats().get(2);
+    console.ring.admin.said.add(MemberState.of(leaver.member(), MemberState.Status.LEAVING));
+    console.ring.admin.progress = new RingAdmin.Progress(1, 2, 11_000, List.of());
+    String moving = body(console.line("RING TRANSFERS"));
+    assertTrue(moving.contains("seconds=11 seconds-left=22\n"), moving);
+
+    console.ring.admin.progress = new RingAdmin.Progress(1, 2, 11_000, List.of("b", "c"));
+
+    String waiting = body(console.line("RING TRANSFERS"));
+    assertTrue(waiting.contains("seconds=11 waiting-for=b,c\n"), waiting);
   }
 
   @Test
