@@ -195,7 +195,9 @@ final class Run implements Disks {
     String failure = null;
     try {
       run.run(changes);
-      run.runLastingPhase();
+      if (changes.contains(Change.LASTING_FAULT)) {
+        run.runLastingPhase();
+      }
     } catch (Violation violation) {
       failure = run.at() + violation.getMessage();
     } catch (RuntimeException | AssertionError | StackOverflowError broken) {

@@ -19,7 +19,7 @@ public final class Simulate {
       """
       usage: deploy/bin/simulate [--seed S | --seeds FROM..TO] [--nodes N] [--steps M] [--moves] \
       [--collections] [--transactions] [--keyspaces] [--upgrades] [--faults F,...]
-      [--caches] [--once] [--first] [--engine E] [--log]
+      [--caches] [--lasting] [--once] [--first] [--engine E] [--log]
              deploy/bin/simulate mutants [--seeds FROM..TO] [--record] [NAME...]
              deploy/bin/simulate claim""";
 
@@ -36,6 +36,7 @@ public final class Simulate {
                           that end in 3 they always work on counters
         --transactions    clients run transactions across slots in all runs, else in one of five
         --keyspaces       n, r and w change, and keyspaces come and go, besides the faults
+        --lasting         ends each run with a fault of one node that stays; the others must make progress
         --caches          further clients overfill a cache; not with --keyspaces or --upgrades
         --upgrades        nodes are upgraded and rolled back, and the upgrade is finalized, besides the faults
             --faults F,...    injects these faults, such as slow-link,kill, instead of drawing some
@@ -116,6 +117,7 @@ public final class Simulate {
         case "--collections" -> collections = true;
         case "--transactions" -> transactions = true;
         case "--keyspaces" -> changes.add(Change.KEYSPACES);
+        case "--lasting" -> changes.add(Change.LASTING_FAULT);
         case "--caches" -> changes.add(Change.CACHES);
         case "--upgrades" -> changes.add(Change.UPGRADES);
         case "--record" -> records = true;
@@ -254,6 +256,7 @@ public final class Simulate {
         + (changes.contains(Change.KEYSPACES) ? " --keyspaces" : "")
         + (changes.contains(Change.UPGRADES) ? " --upgrades" : "")
         + (changes.contains(Change.CACHES) ? " --caches" : "")
+        + (changes.contains(Change.LASTING_FAULT) ? " --lasting" : "")
         + (collections ? " --collections" : "")
         + (transactions ? " --transactions" : "")
         + (faults.isEmpty() ? "" : " --faults " + labels(faults))

@@ -57,9 +57,12 @@ class SimulationTest {
           }
           return true;
         };
-    new Seeds(Plan.Given.NOTHING, Backing.IN_MEMORY, true, Run.SILENT)
+    // The lasting fault makes a run half as long again, so few seeds of the quick tier have one.
+    Set<Change> lasting = Set.of(Change.LASTING_FAULT);
+    Set<Change> ofTheRest = Tier.isLong() ? lasting : Set.of();
+    new Seeds(Plan.Given.NOTHING, Backing.IN_MEMORY, true, Run.SILENT, lasting)
         .run(FIRST, FIRST + REPEATED_SEEDS - 1, collect);
-    new Seeds(Plan.Given.NOTHING, Backing.IN_MEMORY, false, Run.SILENT)
+    new Seeds(Plan.Given.NOTHING, Backing.IN_MEMORY, false, Run.SILENT, ofTheRest)
         .run(FIRST + REPEATED_SEEDS, FIRST + SEEDS - 1, collect);
     // A busy coordinator is not replaced, so few seeds repeat a write of elements.
     for (long seed = FIRST + SEEDS;
@@ -76,7 +79,7 @@ class SimulationTest {
         failed.isEmpty(),
         () ->
             failed.size()
-                + " failed; repeat the first by deploy/bin/simulate --seed "
+                + " failed; repeat the first by deploy/bin/simulate --lasting --seed "
                 + failed.get(0).plan().seed()
                 + "\n"
                 + failed.get(0));
