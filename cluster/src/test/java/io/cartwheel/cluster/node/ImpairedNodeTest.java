@@ -3,6 +3,7 @@ package io.cartwheel.cluster.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.codahale.metrics.Gauge;
 import io.cartwheel.cluster.environment.DiskSpace;
@@ -13,6 +14,8 @@ import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.message.ForwardMessages.Write.Kind;
 import io.cartwheel.cluster.node.SimulatedCluster.Machine;
 import io.cartwheel.cluster.request.ClusterBus;
+import io.cartwheel.cluster.request.Coordinator.ScanPage;
+import io.cartwheel.cluster.request.Coordinator.ScanRequest;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.EntryId;
@@ -25,6 +28,7 @@ import io.cartwheel.cluster.version.VersionVector;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -181,6 +185,27 @@ class ImpairedNodeTest {
                   .all()
                   .allMatch(owners -> owners.ownPlace() < 0 || owners.wanted().contains(impaired)),
           "end of the other moves");
+    }
+  }
+
+  @Test
+  void scans_stopWaitingForAStalledOwner() {
+    try (SimulatedCluster cluster = start(3)) {
+      write(cluster, "key");
+      impair(cluster, LastingFault.STALLED_DISK);
+      ScanRequest all = new ScanRequest(0, 0, 0, 1_000, Long.SIZE, true, PartitionSet.ALL);
+      Consumer<Consumer<Result<ScanPage>>> scan =
+          done -> cluster.machine(0).node.coordinator().scan(all, done);
+      // The first ones learn which other owners are in sync.
+      for (int i = 0; i < SimulatedCluster.PARTITIONS; i++) {
+        cluster.call(scan, "scan");
+      }
+      long begunMillis = cluster.time.wallMillis();
+
+      assertEquals(2 * KEYS, cluster.call(scan, "scan").value().keys().size());
+
+      long tookMillis = cluster.time.wallMillis() - begunMillis;
+      assertTrue(tookMillis < NodeSettings.Timeouts.DEFAULTS.replica(), tookMillis + " ms");
     }
   }
 

@@ -98,6 +98,10 @@ final class LastingPhase {
       struck.awaitConvergence();
     }
     for (Simulation site : first.sites) {
+      if (site.setup.hasAny(Fault.KEYSPACES)) {
+        // With N = R = 2, which the operator may have left, a scan needs every owner.
+        site.setKeyspace(SessionWorkload.SESSIONS, "N", 3, "R", 2, "W", 2);
+      }
       site.setKeyspace(
           LastingClient.CACHE,
           "CONSISTENCY",

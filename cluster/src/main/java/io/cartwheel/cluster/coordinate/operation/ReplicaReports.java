@@ -30,7 +30,8 @@ public final class ReplicaReports {
       return own.isCurrent(partition);
     }
     BitSet partitions = current.get(node);
-    return partitions != null && partitions.get(partition);
+    // A stalled node answers no scan, and so would never take back what it has said.
+    return partitions != null && partitions.get(partition) && !shard.ring().isStalled(node);
   }
 
   /** The node has said whether its replica is current. */
