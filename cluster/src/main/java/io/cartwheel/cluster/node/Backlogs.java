@@ -82,18 +82,20 @@ final class Backlogs {
   private void addMembersOfPurge(Backlog backlog) {
     List<NodeName> members = control.memberNames();
     List<NodeName> holders = members.stream().filter(this::holdsHints).toList();
+    boolean isRingChanging = membership.progress().left() > 0 || ring.keyspaceChange().isUnderWay();
     for (NodeName member : members) {
       if (faults.isFlapping(member)) {
         backlog.blockers().put(member.value(), MemberFaults.FLAPPING);
       } else if (maintenance.reapers.stream().anyMatch(shard -> shard.isUnconfirmedBy(member))) {
         backlog.partners().put(member.value(), "confirms no tombstones");
       }
-      if (!holders.isEmpty()) {
+      // A full disk confirms tombstones, but holds up the hints and changes that must end first.
+      if (!holders.isEmpty() || isRingChanging) {
         faults.require(backlog, member, Need.SPACE);
       }
     }
     // Moves and changes of keyspaces make hints all the time, and have their own warnings.
-    if (membership.progress().left() == 0 && !ring.keyspaceChange().isUnderWay()) {
+    if (!isRingChanging) {
       holders.forEach(holder -> backlog.partners().put(holder.value(), "holds undelivered hints"));
     }
   }
