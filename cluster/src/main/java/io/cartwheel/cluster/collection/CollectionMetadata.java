@@ -5,6 +5,7 @@ import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.Deadlines;
 import io.cartwheel.cluster.version.ElementContext;
 import io.cartwheel.cluster.version.Frontier;
+import io.cartwheel.cluster.version.KeyType;
 import io.cartwheel.cluster.version.MergeRule;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
@@ -33,7 +34,8 @@ public record CollectionMetadata(long bornMillis, byte[] note) {
    */
   static CollectionMetadata merged(Sibling latest, Row row, long nowMillis) {
     CollectionMetadata merged = of(latest.value());
-    if (row.count() == 1 || MergeRule.of(latest) != MergeRule.BY_ELEMENT_WITH_GREATEST_NOTE) {
+    if (row.count() == 1
+        || KeyType.mergeRuleOf(latest.type()) != MergeRule.BY_ELEMENT_WITH_GREATEST_NOTE) {
       return merged;
     }
     for (Sibling head : row.siblings()) {

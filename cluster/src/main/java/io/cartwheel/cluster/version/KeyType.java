@@ -58,6 +58,12 @@ public enum KeyType {
     return type == null ? null : type.layout;
   }
 
+  /** The rule of strings if no type has this code. */
+  public static MergeRule mergeRuleOf(byte code) {
+    KeyType type = of(code);
+    return type == null ? MergeRule.SIBLINGS : type.mergeRule;
+  }
+
   /** As {@link Sibling#type}. */
   public byte code() {
     return code;

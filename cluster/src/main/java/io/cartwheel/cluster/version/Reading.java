@@ -84,7 +84,7 @@ public record Reading(
     }
     Sibling shown = reading.live.get(0);
     return new Reading(
-        reading.context, List.of(MergeRule.of(shown).showNewest(shown, merged, nowMillis)));
+        reading.context, List.of(ValueMerges.shownAsNewest(shown, merged, nowMillis)));
   }
 
   private static Reading ofResolved(Row row, boolean newest, long nowMillis) {
@@ -122,7 +122,8 @@ public record Reading(
     for (Sibling value : values) {
       leading = outranks(value, leading) ? value : leading;
     }
-    return MergeRule.of(leading).showConcurrent(context, values, leading);
+    List<Sibling> hidden = ValueMerges.hiddenBy(leading, values);
+    return new Reading(context, hidden.isEmpty() ? values : List.of(leading), hidden);
   }
 
   private static boolean outranks(Sibling a, Sibling b) {

@@ -88,7 +88,7 @@ public final class DumpPayload {
 
   /** By what factor the string of a module's value can grow when it is decoded. */
   public static int expansionOfModule(long id) {
-    ModuleCodec codec = ModuleData.kindOf(id).moduleCodec();
+    ModuleCodec codec = ValueKind.ofModule(id).moduleCodec();
     return codec == null ? 1 : codec.expansion(ModuleData.encodingOf(id));
   }
 }

@@ -24,13 +24,6 @@ final class ModuleData {
 
   private ModuleData() {}
 
-  /** {@link ValueKind#OTHER} unless a codec reads this type in this encoding. */
-  static ValueKind kindOf(long id) {
-    ValueKind kind = ValueKind.named(nameOf(id));
-    ModuleCodec codec = kind.moduleCodec();
-    return codec != null && codec.canRead(encodingOf(id)) ? kind : ValueKind.OTHER;
-  }
-
   static int encodingOf(long id) {
     return (int) id & ((1 << ENCODING_BITS) - 1);
   }
@@ -45,19 +38,12 @@ final class ModuleData {
 
   /** Skips a module's ID and its items; returns the name of the data type in that ID. */
   static String skip(RdbInput in) throws IOException {
-    return skip(in.length(), in);
-  }
-
-  /** The same after the ID has been read. */
-  static String skip(long id, RdbInput in) throws IOException {
+    long id = in.length();
     skipItems(in);
-    String name = nameOf(id);
-    return ValueKind.named(name) == ValueKind.OTHER
-        ? name
-        : name + " in encoding " + encodingOf(id);
+    return nameOf(id);
   }
 
-  private static String nameOf(long id) {
+  static String nameOf(long id) {
     StringBuilder name = new StringBuilder();
     for (int i = 1; i <= NAME_LENGTH; i++) {
       long letter = id >>> (Long.SIZE - i * LETTER_BITS);

@@ -25,6 +25,13 @@ public enum ValueKind {
     this.moduleCodec = moduleCodec;
   }
 
+  /** {@link #OTHER} unless a codec reads the type and the encoding in this ID. */
+  static ValueKind ofModule(long id) {
+    ValueKind kind = named(ModuleData.nameOf(id));
+    ModuleCodec codec = kind.moduleCodec;
+    return codec != null && codec.canRead(ModuleData.encodingOf(id)) ? kind : OTHER;
+  }
+
   /** Null unless Redis has the type in a module. */
   @Nullable ModuleCodec moduleCodec() {
     return moduleCodec;

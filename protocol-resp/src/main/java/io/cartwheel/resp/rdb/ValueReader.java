@@ -49,7 +49,7 @@ public final class ValueReader implements Parts {
     this.in = in;
     this.moduleId = type == RdbType.MODULE ? in.length() : 0;
     this.type = type;
-    this.kind = type == RdbType.MODULE ? ModuleData.kindOf(moduleId) : type.kind();
+    this.kind = type == RdbType.MODULE ? ValueKind.ofModule(moduleId) : type.kind();
     ModuleCodec codec = kind.moduleCodec();
     this.moduleParts = codec == null ? null : codec.reader(ModuleData.encodingOf(moduleId), in);
     this.stream = kind == ValueKind.STREAM ? new StreamDecoder(in, type) : null;
@@ -128,8 +128,7 @@ public final class ValueReader implements Parts {
         in.require(node == PLAIN_NODE || node == PACKED_NODE, "an unknown kind of list node");
         unpack(node == PLAIN_NODE ? List.of(in.string()) : in.packed(Listpack::decode));
       }
-      case MODULE ->
-          ahead.add(new Part.Unsupported("the module type " + ModuleData.skip(moduleId, in)));
+      case MODULE -> skipModule();
       case ARRAY -> skipArray();
       default -> throw new AssertionError(type);
     }
@@ -184,6 +183,14 @@ public final class ValueReader implements Parts {
   private void addField(byte[] name, byte[] value, long expiryMillis) throws RdbException {
     in.require(expiryMillis >>> EXPIRY_BITS == 0, "an impossible expiry of a field");
     ahead.add(new Part.Field(name, value, expiryMillis));
+  }
+
+  private void skipModule() throws IOException {
+    ModuleData.skipItems(in);
+    String name = ModuleData.nameOf(moduleId);
+    boolean isKnown = ValueKind.named(name) != ValueKind.OTHER;
+    String encoding = isKnown ? " in encoding " + ModuleData.encodingOf(moduleId) : "";
+    ahead.add(new Part.Unsupported("the module type " + name + encoding));
   }
 
   /** A count, an optional cursor for inserts, and for each element an index, a tag and a value. */
