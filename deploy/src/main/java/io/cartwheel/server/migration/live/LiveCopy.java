@@ -14,9 +14,12 @@ import io.cartwheel.server.migration.sink.Transfer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -202,7 +205,7 @@ public final class LiveCopy {
     report.beginStage("copying", Shard.keyCount(shards));
     scannedKeys = 0;
     for (Shard shard : shards) {
-      for (int database : shard.keyCounts().keySet()) {
+      for (int database : emptyOnesFirst(shard.keyCounts())) {
         shard.scan(
             database,
             null,
@@ -217,6 +220,17 @@ public final class LiveCopy {
             });
       }
     }
+  }
+
+  /**
+   * Databases that seem empty are scanned too. If they came last, a copy would look complete for
+   * seconds in which Ctrl-C still aborts it.
+   */
+  private static List<Integer> emptyOnesFirst(SortedMap<Integer, Long> keyCounts) {
+    return keyCounts.entrySet().stream()
+        .sorted(Comparator.comparing(database -> database.getValue() > 0))
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
   private void deleteExtra(
