@@ -6,6 +6,7 @@ import io.cartwheel.cluster.antientropy.ReplicaSyncState;
 import io.cartwheel.cluster.antientropy.ShardSyncState;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.membership.Membership;
+import io.cartwheel.cluster.memory.CacheStats;
 import io.cartwheel.cluster.memory.MemoryMetrics;
 import io.cartwheel.cluster.replica.ReplicaService;
 import io.cartwheel.cluster.replica.Scrub;
@@ -75,6 +76,7 @@ final class LocalData {
     metrics.register(NodeMetrics.NOT_CURRENT, (Gauge<Integer>) freshness::notCurrent);
     membership.heartbeats().reportSync(freshness::areAllCurrent);
     this.replica = replica(disk, shards, hints);
+    reclaimer.yieldTo(this::rowReads);
     if (control.ring.table() == null && !control.store.isFilled() && control.lostRows == null) {
       replica.scan().onNewNode();
     }
@@ -87,6 +89,15 @@ final class LocalData {
             new Scrub.Storage(ports.engine(), disk, control.store),
             replica,
             metrics);
+  }
+
+  private long rowReads() {
+    long reads = 0;
+    for (int i = 0; i < shards.size(); i++) {
+      CacheStats cache = replica.rows(i).lookup().cache().records();
+      reads += cache.hits() + cache.misses();
+    }
+    return reads;
   }
 
   private boolean isStalled() {

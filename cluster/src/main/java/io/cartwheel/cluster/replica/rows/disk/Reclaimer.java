@@ -14,6 +14,7 @@ import io.cartwheel.storage.UnavailableException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -23,10 +24,11 @@ import org.slf4j.LoggerFactory;
  * Gives the disk space of deleted, expired and overwritten rows back.
  *
  * <p>A <i>check</i> flushes the engine, since deletes free nothing while they are buffered, and
- * asks what is reclaimable. It follows soon after writes stop, once a minute while they go on, and
- * ever more often as the disk fills, so that the log does not take the last room. If {@link
- * ReclaimPolicy} agrees, a compaction follows. That runs on one I/O thread, and after each step
- * pauses for as long as the step took, which leaves the disk to clients half of the time.
+ * asks what is reclaimable. It follows soon after the load stops, once a minute while writes or
+ * many reads go on, and ever more often as the disk fills, so that the log does not take the last
+ * room. If {@link ReclaimPolicy} agrees, a compaction follows. That runs on one I/O thread, and
+ * after each step pauses for as long as the step took, which leaves the disk to clients half of the
+ * time, or longer while they only read.
  *
  * <p>Its state belongs to one loop; the engine is called on I/O threads.
  */
@@ -37,6 +39,12 @@ public final class Reclaimer {
 
   /** A node without a write for this long is idle. */
   private static final long IDLE_MILLIS = 2_000;
+
+  /** Fewer reads in a second, such as those of monitoring, do not feel a compaction. */
+  private static final long BUSY_READS_PER_SECOND = 100;
+
+  /** Without writes no garbage accrues, so a compaction can leave readers most of the time. */
+  private static final int READING_PAUSE_FACTOR = 4;
 
   private static final long CHECK_PERIOD_MILLIS = 60_000;
   private static final long MIN_CHECK_PAUSE_MILLIS = 3_000;
@@ -72,6 +80,10 @@ public final class Reclaimer {
   private long seenWrittenBytes;
   private long flushedWrittenBytes;
   private long lastWriteMillis;
+  private LongSupplier reads = () -> 0;
+  private long seenReads;
+  private long seenReadsMillis;
+  private boolean isBusyReading;
   private long lastCheckMillis;
   private long checkPauseMillis;
 
@@ -92,10 +104,16 @@ public final class Reclaimer {
     this.clock = clock;
     this.lastWriteMillis = nowMillis();
     this.lastCheckMillis = lastWriteMillis;
+    this.seenReadsMillis = lastWriteMillis;
     this.compactions = metrics.counter(COMPACTIONS);
     metrics.register(RECLAIMABLE, (Gauge<Long>) () -> usage.reclaimableBytes());
     metrics.register(COMPACTING, (Gauge<Integer>) () -> isCompacting || isRequested ? 1 : 0);
     space.listen(this::onReading);
+  }
+
+  /** Sets the count of row lookups, to whose rate it yields. Before the node starts. */
+  public void yieldTo(LongSupplier rowReads) {
+    reads = rowReads;
   }
 
   /** Compacts whatever the estimate says, after any compaction under way; from any thread. */
@@ -116,9 +134,24 @@ public final class Reclaimer {
       seenWrittenBytes = space.writtenBytes();
       lastWriteMillis = now;
     }
+    sampleReads(now);
     if (!isChecking && isCheckDue(now - lastCheckMillis)) {
       check();
     }
+  }
+
+  private void sampleReads(long now) {
+    long seconds = TimeUnit.MILLISECONDS.toSeconds(now - seenReadsMillis);
+    if (seconds > 0) {
+      long count = reads.getAsLong();
+      isBusyReading = count - seenReads >= BUSY_READS_PER_SECOND * seconds;
+      seenReads = count;
+      seenReadsMillis = now;
+    }
+  }
+
+  private boolean yieldsToReads() {
+    return isBusyReading && activity() == Activity.IDLE;
   }
 
   private boolean isCheckDue(long sinceCheckMillis) {
@@ -128,7 +161,7 @@ public final class Reclaimer {
     }
     // No second compaction can begin, so the owed check waits for the end of this one.
     boolean isChanged = unflushedBytes > 0 || (isCheckOwed && !isCompacting);
-    if (isChanged && activity() != Activity.WRITING) {
+    if (isChanged && activity() != Activity.WRITING && !yieldsToReads()) {
       return sinceCheckMillis >= checkPauseMillis;
     }
     boolean hasResidue = usage.reclaimableBytes() >= activity().thresholdBytes(usage);
@@ -226,7 +259,8 @@ public final class Reclaimer {
               end(null);
             } else if (hasMore) {
               // On a low disk, what clients wait for is the space.
-              loop.schedule(space.isLow() ? 0 : nowMillis() - begun, () -> step(compaction));
+              int factor = space.isLow() ? 0 : yieldsToReads() ? READING_PAUSE_FACTOR : 1;
+              loop.schedule(factor * (nowMillis() - begun), () -> step(compaction));
             } else {
               onIo(Reclaimer.this::measure, this::end);
             }

@@ -85,6 +85,30 @@ class ReclaimerTest {
   }
 
   @Test
+  void underManyReadsTheCheckWaitsForItsMinute_andStepsPauseLonger() {
+    reclaimer.yieldTo(time::wallMillis);
+    int flushes = engine.flushes;
+    delete(200);
+
+    pass(40);
+    assertEquals(flushes, engine.flushes);
+
+    pass(30);
+    assertEquals(1, compactions());
+    assertTrue(engine.stepMillis.get(1) - engine.stepMillis.get(0) >= 5 * IO_MILLIS);
+  }
+
+  @Test
+  void aFewReads_delayNothing() {
+    reclaimer.yieldTo(() -> time.wallMillis() / 100);
+    delete(200);
+
+    pass(6);
+
+    assertEquals(1, compactions());
+  }
+
+  @Test
   void aLowDiskIsCompactedForLittleGain_alsoIfTheFlushFindsNoRoom() {
     delete(50);
     pass(120);
