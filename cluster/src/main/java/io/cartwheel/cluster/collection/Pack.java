@@ -21,6 +21,8 @@ public record Pack(StoredRow head, List<Entry> entries) {
 
   public static final Pack EMPTY = new Pack(StoredRow.ABSENT, List.of());
 
+  private static final int ENTRY_OVERHEAD_BYTES = 240;
+
   /**
    * The row of one element.
    *
@@ -88,6 +90,21 @@ public record Pack(StoredRow head, List<Entry> entries) {
         nextHead = change.getValue();
       } else {
         put(next, new Entry(name, change.getValue()));
+      }
+    }
+    return new Pack(nextHead, next);
+  }
+
+  /** With the rows of a write, and without what then lies below the floor. */
+  public Pack after(StoredRow nextHead, List<Entry> written) {
+    List<Entry> next = new ArrayList<>(entries.size() + written.size());
+    next.addAll(entries);
+    written.forEach(entry -> put(next, entry));
+    ElementContext known = nextHead.row().elements();
+    for (int i = next.size() - 1; i >= 0; i--) {
+      Entry entry = next.get(i);
+      if (!entry.isSiftedBy(known)) {
+        put(next, new Entry(entry.name, new StoredRow(entry.row.row().siftedBy(known), null)));
       }
     }
     return new Pack(nextHead, next);
@@ -161,6 +178,11 @@ public record Pack(StoredRow head, List<Entry> entries) {
       first = Math.min(first, Items.expiryMillisOf(entries.get(i).name, entries.get(i).row.row()));
     }
     return first;
+  }
+
+  /** About what its objects take on the heap. */
+  public long heapBytes() {
+    return contentBytes() + (long) ENTRY_OVERHEAD_BYTES * entries.size();
   }
 
   /** The bytes of all names and values. */

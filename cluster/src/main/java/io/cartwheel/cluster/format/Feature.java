@@ -89,7 +89,9 @@ public enum Feature {
   /** Members tell each other how fit they are to exchange rows with other sites. */
   SITE_FITNESS(4),
   /** Sites record their purges, and refuse a site on older disks. Must be active at all sites. */
-  PURGE_HORIZONS(4);
+  PURGE_HORIZONS(4),
+  /** Packs are compared by their fingerprints, and replicated as whole records. */
+  PACK_SWAP(4);
 
   private final int version;
 

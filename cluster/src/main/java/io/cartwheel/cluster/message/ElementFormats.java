@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.message;
 
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.ReadMessages.CheckElements;
 import io.cartwheel.cluster.message.ReadMessages.CompareElements;
 import io.cartwheel.cluster.message.ReadMessages.ElementsChecked;
@@ -79,7 +80,22 @@ final class ElementFormats {
                       in.readLong(),
                       in.readList(from -> new ElementPart(name(from), from.readLong())),
                       in.readBoolean(),
-                      name(in))));
+                      name(in))),
+          new Format<>(
+                  124,
+                  ReadMessages.CheckPack.class,
+                  (out, m) -> {
+                    Fields.request(out, m);
+                    Fields.entry(out, m.key()).writeLong(m.fingerprint());
+                  },
+                  in ->
+                      new ReadMessages.CheckPack(
+                          in.readLong(),
+                          Fields.partition(in),
+                          in.readVarint(),
+                          Fields.key(in),
+                          in.readLong()))
+              .since(Feature.PACK_SWAP));
 
   private ElementFormats() {}
 

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.message;
 
+import io.cartwheel.cluster.collection.PackSwap;
 import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.MergeMessages.Merge;
 import io.cartwheel.cluster.message.MergeMessages.MergedAll;
@@ -7,12 +8,17 @@ import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.MalformedException;
 import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The binary forms of a turn's writes and of their acknowledgement. */
 final class MergeFormats {
   private static final int PASSES_OVER = 1;
   private static final int TO_DISK = 2;
+
+  /** A swap stands in place of the rows. */
+  private static final int SWAP = 4;
 
   private static final List<Class<?>> REPLIES =
       List.of(
@@ -28,12 +34,15 @@ final class MergeFormats {
 
   static final List<Format<?>> ALL =
       List.of(
+          mergeAll(41, false).since(Feature.MERGE_ALL),
+          mergeAll(125, true).since(Feature.PACK_SWAP),
           new Format<>(
-                  41,
-                  MergeAll.class,
-                  (out, m) -> out.writeLong(m.id()).writeList(m.parts(), MergeFormats::writePart),
-                  MergeFormats::readMergeAll)
-              .since(Feature.MERGE_ALL),
+                  126,
+                  Merge.class,
+                  (out, m) ->
+                      writeBody(out.writeVarint(flagsOf(m, true)).writeLong(m.id()), m, true),
+                  in -> readBody(in, readFlags(in, true), in.readLong()))
+              .since(Feature.PACK_SWAP),
           new Format<>(
                   42,
                   MergedAll.class,
@@ -52,35 +61,66 @@ final class MergeFormats {
 
   private MergeFormats() {}
 
-  private static void writePart(ByteWriter out, Merge part) {
-    out.writeVarint((part.passesOver() ? PASSES_OVER : 0) | (part.toDisk() ? TO_DISK : 0));
-    out.writeVarint(part.id()).writeVarint(part.partition()).writeVarint(part.epoch());
-    Fields.rows(out, part.rows());
+  private static Format<MergeAll> mergeAll(int tag, boolean hasSwaps) {
+    BiConsumer<ByteWriter, Merge> writePart =
+        (out, part) ->
+            writeBody(
+                out.writeVarint(flagsOf(part, hasSwaps)).writeVarint(part.id()), part, hasSwaps);
+    Function<ByteReader, Merge> readPart =
+        in -> readBody(in, readFlags(in, hasSwaps), in.readVarint(MergeAll.MAX_PARTS - 1));
+    return new Format<>(
+        tag,
+        MergeAll.class,
+        (out, m) -> out.writeLong(m.id()).writeList(m.parts(), writePart),
+        in -> readMergeAll(in, readPart));
+  }
+
+  private static int flagsOf(Merge part, boolean hasSwaps) {
+    return (part.passesOver() ? PASSES_OVER : 0)
+        | (part.toDisk() ? TO_DISK : 0)
+        | (hasSwaps && part.swap() != null ? SWAP : 0);
+  }
+
+  private static int readFlags(ByteReader in, boolean hasSwaps) {
+    return in.readVarint(PASSES_OVER | TO_DISK | (hasSwaps ? SWAP : 0));
+  }
+
+  private static void writeBody(ByteWriter out, Merge part, boolean hasSwaps) {
+    out.writeVarint(part.partition()).writeVarint(part.epoch());
+    PackSwap swap = part.swap();
+    if (hasSwaps && swap != null) {
+      swap.write(Fields.entry(out, swap.key()));
+    } else {
+      Fields.rows(out, part.rows());
+    }
     out.writeLong(part.readTime());
     Fields.nullableName(out, part.hintFor());
     out.writeList(part.replies(), RowFormats::forwarded);
   }
 
-  private static MergeAll readMergeAll(ByteReader in) {
-    MergeAll read = new MergeAll(in.readLong(), in.readList(MergeFormats::readPart));
+  private static MergeAll readMergeAll(ByteReader in, Function<ByteReader, Merge> readPart) {
+    MergeAll read = new MergeAll(in.readLong(), in.readList(readPart));
     if (read.parts().isEmpty() || read.parts().size() > MergeAll.MAX_PARTS) {
       throw new MalformedException("a merge of " + read.parts().size() + " parts");
     }
     return read;
   }
 
-  private static Merge readPart(ByteReader in) {
-    int flags = in.readVarint(PASSES_OVER | TO_DISK);
+  private static Merge readBody(ByteReader in, int flags, long id) {
+    int partition = Fields.partition(in);
+    long epoch = in.readVarint();
+    PackSwap swap = (flags & SWAP) != 0 ? PackSwap.read(Fields.key(in), in) : null;
     return new Merge(
-        in.readVarint(MergeAll.MAX_PARTS - 1),
-        Fields.partition(in),
-        in.readVarint(),
-        Fields.rows(in),
+        id,
+        partition,
+        epoch,
+        swap != null ? KeyedRow.of(swap) : Fields.rows(in),
         in.readLong(),
         (flags & PASSES_OVER) != 0,
         Fields.nullableName(in),
         (flags & TO_DISK) != 0,
-        in.readList(RowFormats::readForwarded));
+        in.readList(RowFormats::readForwarded),
+        swap);
   }
 
   private static void writeOther(ByteWriter out, Message.Reply reply) {

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.message;
 
+import io.cartwheel.cluster.collection.PackSwap;
 import io.cartwheel.cluster.message.ForwardMessages.Forwarded;
 import io.cartwheel.cluster.message.Message.Reply;
 import io.cartwheel.cluster.message.Message.Request;
@@ -27,6 +28,7 @@ public final class MergeMessages {
    *     for a single row
    * @param replies to writes that the receiver has forwarded, and of which these are the rows. They
    *     hold once the receiver has stored the rows
+   * @param swap the same rows as a whole record, if they are a write of one pack; else null
    */
   public record Merge(
       long id,
@@ -37,8 +39,23 @@ public final class MergeMessages {
       boolean passesOver,
       @Nullable NodeName hintFor,
       boolean toDisk,
-      List<Forwarded> replies)
+      List<Forwarded> replies,
+      @Nullable PackSwap swap)
       implements Request {
+    /** Without a swap. */
+    public Merge(
+        long id,
+        int partition,
+        long epoch,
+        List<KeyedRow> rows,
+        long readTime,
+        boolean passesOver,
+        @Nullable NodeName hintFor,
+        boolean toDisk,
+        List<Forwarded> replies) {
+      this(id, partition, epoch, rows, readTime, passesOver, hintFor, toDisk, replies, null);
+    }
+
     /** Of a single row, without replies. */
     public Merge(
         long id,
@@ -65,7 +82,7 @@ public final class MergeMessages {
     /** The same under another id. */
     public Merge as(long otherId) {
       return new Merge(
-          otherId, partition, epoch, rows, readTime, passesOver, hintFor, toDisk, replies);
+          otherId, partition, epoch, rows, readTime, passesOver, hintFor, toDisk, replies, swap);
     }
 
     /** Of the first row. */
@@ -80,15 +97,17 @@ public final class MergeMessages {
 
     @Override
     public long batchedBytes() {
-      return batchedBytes(rows, replies);
+      return batchedBytes(rows, replies, swap);
     }
 
     /** The same for a message that is yet to be made. */
-    public static long batchedBytes(List<KeyedRow> rows, List<Forwarded> replies) {
-      long bytes = HEADER_BYTES;
+    public static long batchedBytes(
+        List<KeyedRow> rows, List<Forwarded> replies, @Nullable PackSwap swap) {
+      long rowBytes = 0;
       for (int i = 0; i < rows.size(); i++) {
-        bytes += rows.get(i).sizeBytes();
+        rowBytes += rows.get(i).sizeBytes();
       }
+      long bytes = HEADER_BYTES + Math.max(rowBytes, swap == null ? 0 : swap.sizeBytes());
       for (int i = 0; i < replies.size(); i++) {
         bytes += replies.get(i).batchedBytes();
       }

@@ -62,6 +62,7 @@ public sealed interface Message
           ReadMessages.ReadRow,
           ReadMessages.CheckRow,
           ReadMessages.CheckElements,
+          ReadMessages.CheckPack,
           ReadMessages.CompareElements,
           MergeMessages.Merge,
           MergeMessages.Sync,

@@ -80,6 +80,18 @@ public final class ReadMessages {
     }
   }
 
+  /**
+   * Asks whether the receiver's record of a key has this fingerprint. The reply is a {@link
+   * RowChecked} if it has, and else an {@link ElementsChecked}.
+   */
+  public record CheckPack(long id, int partition, long epoch, Key key, long fingerprint)
+      implements Request {
+    @Override
+    public long batchedBytes() {
+      return HEADER_BYTES + (long) key.bytes().length;
+    }
+  }
+
   /** The versions of the key's own row, and what stands for its elements. */
   public record ElementsChecked(long id, boolean current, Row head, ElementState state)
       implements Reply {

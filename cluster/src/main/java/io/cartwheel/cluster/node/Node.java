@@ -9,6 +9,7 @@ import io.cartwheel.cluster.inspect.Inspector;
 import io.cartwheel.cluster.membership.MembershipListener;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.replica.hashtree.HashRoots;
+import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.request.ClusterBus;
 import io.cartwheel.cluster.request.Coordinator;
@@ -205,6 +206,11 @@ public final class Node {
   /** The roots of all hash trees; for tests that replicas are equal. */
   HashRoots roots() {
     return data.replica.roots();
+  }
+
+  /** For tests, on the shard's loop. */
+  RowStore rows(int shard) {
+    return data.replica.rows(shard);
   }
 
   /** Which of its replicas are current; for tests, on the loop of the partition's shard. */

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.replica;
 
+import io.cartwheel.cluster.collection.PackSwap;
 import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.message.MergeMessages.Merge;
 import io.cartwheel.cluster.message.MergeMessages.Merged;
@@ -30,6 +31,7 @@ final class PeerMerges {
   private final Ring ring;
   private final Disk disk;
   private final PeerUpdates updates;
+  private final ContextRepair contexts;
   private final Hints hints;
   private final InSyncState inSync;
   private final long oldestMergeMillis;
@@ -48,6 +50,7 @@ final class PeerMerges {
     this.ring = shard.ring();
     this.disk = disk;
     this.updates = new PeerUpdates(rows);
+    this.contexts = new ContextRepair(shard, rows, updates);
     this.hints = hints;
     this.inSync = inSync;
     this.oldestMergeMillis = oldestMergeMillis;
@@ -102,6 +105,7 @@ final class PeerMerges {
     private final Consumer<Message.Reply> reply;
     private boolean lacksSpace;
     private boolean heldMore;
+    private boolean isSwapped;
     private Row held = Row.EMPTY;
 
     Merging(NodeName from, Merge asked, Consumer<Message.Reply> reply) {
@@ -112,6 +116,16 @@ final class PeerMerges {
 
     /** Returns false if too many merges are waiting already. */
     boolean begin() {
+      PackSwap swap = asked.swap();
+      isSwapped =
+          swap != null
+              && asked.hintFor() == null
+              && !asked.toDisk()
+              && !ring.isDiskLow(ring.self())
+              && updates.trySwap(swap, this);
+      if (isSwapped) {
+        return true;
+      }
       return asked.rows().size() == 1
           ? updates.tryUpdate(
               asked.entry(), asked.rows().get(0).sizeBytes(), this, asked.toDisk(), this)
@@ -177,6 +191,10 @@ final class PeerMerges {
         hints.whenTaken(asked.rows().stream().map(KeyedRow::entry).toList(), this::acknowledge);
       } else {
         acknowledge();
+        PackSwap swap = asked.swap();
+        if (swap != null && !isSwapped && !ring.isForeign(swap.key())) {
+          contexts.afterMerge(from, asked, swap);
+        }
       }
     }
 

@@ -7,6 +7,7 @@ import io.cartwheel.cluster.message.MergeMessages.Merge;
 import io.cartwheel.cluster.message.MergeMessages.PassedOver;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.Message.Overloaded;
+import io.cartwheel.cluster.message.ReadMessages;
 import io.cartwheel.cluster.message.ReadMessages.CheckRow;
 import io.cartwheel.cluster.message.ReadMessages.ReadRow;
 import io.cartwheel.cluster.message.ReadMessages.RowChecked;
@@ -180,10 +181,12 @@ public final class ReplicaShard implements ShardService, LocalRows {
   private void prefetch(List<? extends Message> batch) {
     List<EntryId> ids = new ArrayList<>(batch.size());
     for (Message message : batch) {
-      if (message instanceof Merge merge && merge.rows().size() == 1) {
+      if (message instanceof Merge merge && (merge.rows().size() == 1 || merge.swap() != null)) {
         ids.add(merge.entry());
       } else if (message instanceof CheckRow check) {
         ids.add(check.entry());
+      } else if (message instanceof ReadMessages.CheckPack check) {
+        ids.add(check.key());
       }
     }
     if (!ids.isEmpty()) {

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.shard;
 
 import io.cartwheel.cluster.collection.Draft;
+import io.cartwheel.cluster.collection.PackSwap;
 import io.cartwheel.cluster.collection.StoredKey;
 import io.cartwheel.cluster.message.ReadMessages;
 import io.cartwheel.cluster.ring.EntryId;
@@ -11,6 +12,7 @@ import io.cartwheel.storage.Durability;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The collections of this shard on this node, as its coordinator uses them. On the shard's loop
@@ -26,6 +28,49 @@ public interface LocalElements {
    */
   OptionalLong digestIfResident(Key key);
 
+  /**
+   * The {@linkplain PackRecord fingerprint} of all rows of a key as they are now. It never takes
+   * the disk.
+   */
+  long fingerprint(Key key);
+
+  /** A copy of the key's record; null if the key has no known fingerprint, or has to be held. */
+  @Nullable Copy copy(Key key, boolean isForWrites);
+
+  /** What the drafts of a request read. */
+  interface Source extends StoredKey {
+    /** As {@code stored} in {@link LocalRows#update}, for what has been staged of these entries. */
+    void whenStored(List<EntryId> ids, Durability durability, Runnable stored);
+
+    /** The head and the elements may be at odds, or some have expired: somebody is to look soon. */
+    void onUnsettled();
+  }
+
+  /**
+   * All rows of a small key at one moment. It holds nothing back, and follows only its own writes.
+   * A {@link CacheMiss} means that the request needs the key held.
+   */
+  interface Copy extends Source {
+    long fingerprint();
+
+    boolean isLoaded();
+
+    /** Gets the rows, and tells whether they still were those of the fingerprint; often at once. */
+    void load(Consumer<Boolean> done);
+
+    /** Whether the key has not changed since. */
+    boolean isCurrent();
+
+    /** Whether a peer with another fingerprint, or none, shows the same elements. */
+    boolean knows(ReadMessages.ElementsChecked answer);
+
+    /** As {@link Held#stage}, for a current copy; false if the key has to be held for that. */
+    boolean tryStage(List<Draft.Made> rows);
+
+    /** All that it has staged, for the other replicas; null if that is no pack. */
+    @Nullable PackSwap swap();
+  }
+
   /** Notes what peers merge into a key, until it is closed. */
   interface ArrivalWatch {
     /** The hybrid time of the oldest value since the last call; {@link Long#MAX_VALUE} if none. */
@@ -35,7 +80,7 @@ public interface LocalElements {
   }
 
   /** A key that is held. */
-  interface Held extends StoredKey {
+  interface Held extends Source {
     /** Once for each time that it was held. */
     void release();
 
@@ -50,9 +95,6 @@ public interface LocalElements {
 
     /** Stages what a draft has made in this very step. */
     void stage(List<Draft.Made> rows);
-
-    /** As {@code stored} in {@link LocalRows#update}, for what has been staged of these entries. */
-    void whenStored(List<EntryId> ids, Durability durability, Runnable stored);
 
     /** Counts the changes of elements that this node has not stamped itself. */
     long arrivals();
@@ -96,8 +138,5 @@ public interface LocalElements {
 
     /** There may be writes under this node's actor that it does not have. */
     void disown();
-
-    /** The head and the elements may be at odds, or some have expired: somebody is to look soon. */
-    void onUnsettled();
   }
 }

@@ -2,6 +2,7 @@ package io.cartwheel.cluster.version;
 
 import io.cartwheel.cluster.format.DataFormat;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The binary form of rows, the same on disk and between nodes. What it reads is either malformed or
@@ -81,12 +82,31 @@ public final class RowCodec {
 
   /** The same for a row whose values may have been left out, not for the disk. */
   public static void writeVersions(ByteWriter out, StoredRow stored) {
-    out.writeByte(STORED_FORMAT).writeByte(stored.mint() == null ? 0 : LOCAL_MINT);
-    if (stored.mint() != null) {
-      StoredRow.Mint mint = stored.mint();
+    writeMint(out, stored.mint());
+    write(out, stored.row());
+  }
+
+  private static void writeMint(ByteWriter out, StoredRow.@Nullable Mint mint) {
+    out.writeByte(STORED_FORMAT).writeByte(mint == null ? 0 : LOCAL_MINT);
+    if (mint != null) {
       out.writeLong(mint.actor()).writeVarint(mint.counter()).writeLong(mint.process());
     }
-    write(out, stored.row());
+  }
+
+  /** Copies the record of a packed collection with other local fields, without decoding it. */
+  public static byte[] packWithMint(byte[] pack, StoredRow.@Nullable Mint mint) {
+    ByteReader head = headOf(pack, 0, pack.length);
+    readMint(head);
+    ByteWriter local = new ByteWriter(LOCAL_BYTES);
+    writeMint(local, mint);
+    int headBytes = local.size() + head.remaining();
+    int sharedBytes = pack.length - head.position();
+    return new ByteWriter(1 + ByteWriter.sizeOfBytes(headBytes) + sharedBytes - head.remaining())
+        .writeByte(PACKED_FORMAT)
+        .writeVarint(headBytes)
+        .writeRaw(local.buffer(), 0, local.size())
+        .writeRaw(pack, head.position(), sharedBytes)
+        .finish();
   }
 
   /**
@@ -113,10 +133,21 @@ public final class RowCodec {
   }
 
   private static StoredRow decode(byte[] bytes, int from, int length, boolean withValues) {
+    ByteReader in = headOf(bytes, from, length);
+    StoredRow.Mint mint = readMint(in);
+    Row row = read(in, withValues);
+    in.expectEnd();
+    return new StoredRow(row, mint);
+  }
+
+  /** A reader of the stored row in a record; of a packed collection, of its head. */
+  public static ByteReader headOf(byte[] bytes, int from, int length) {
     ByteReader in = new ByteReader(bytes, from, length);
-    if (in.skipIf(PACKED_FORMAT)) {
-      in = in.part(in.readCount(1));
-    }
+    return in.skipIf(PACKED_FORMAT) ? in.part(in.readCount(1)) : in;
+  }
+
+  /** Reads the local fields of a stored row; the row itself follows. */
+  public static StoredRow.@Nullable Mint readMint(ByteReader in) {
     int format = in.readByte();
     if (format != STORED_FORMAT) {
       throw new MalformedException("a stored row of format " + format);
@@ -125,13 +156,14 @@ public final class RowCodec {
     if ((flags & ~LOCAL_FLAGS) != 0) {
       throw new MalformedException("local flags " + flags);
     }
-    StoredRow.Mint mint = null;
-    if ((flags & LOCAL_MINT) != 0) {
-      mint = new StoredRow.Mint(in.readLong(), counter(in), in.readLong());
-    }
-    Row row = read(in, withValues);
-    in.expectEnd();
-    return new StoredRow(row, mint);
+    return (flags & LOCAL_MINT) == 0
+        ? null
+        : new StoredRow.Mint(in.readLong(), counter(in), in.readLong());
+  }
+
+  /** Reads just enough of a row to tell whether it has an element context. */
+  public static boolean hasElementContext(ByteReader in) {
+    return in.skipIf(0) && in.skipIf(1);
   }
 
   public static void write(ByteWriter out, Row row) {

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.kit;
 
 import com.codahale.metrics.MetricRegistry;
+import io.cartwheel.cluster.collection.PackRecord;
 import io.cartwheel.cluster.coordinate.CoordinatorShard;
 import io.cartwheel.cluster.coordinate.ShardedCoordinator;
 import io.cartwheel.cluster.coordinate.operation.CoordinatorPorts;
@@ -213,6 +214,16 @@ public final class CoordinatorNode extends FakeRing {
   }
 
   private static final class NoElements implements LocalElements {
+    @Override
+    public long fingerprint(Key key) {
+      return PackRecord.UNKNOWN;
+    }
+
+    @Override
+    public Copy copy(Key key, boolean isForWrites) {
+      return null;
+    }
+
     @Override
     public Held hold(Key key) {
       throw new AssertionError("there are only strings here");

@@ -1,5 +1,8 @@
 package io.cartwheel.cluster.message;
 
+import io.cartwheel.cluster.collection.Pack;
+import io.cartwheel.cluster.collection.PackRecord;
+import io.cartwheel.cluster.collection.PackSwap;
 import io.cartwheel.cluster.format.StoredVersion;
 import io.cartwheel.cluster.message.ForwardMessages.Forwarded.Outcome;
 import io.cartwheel.cluster.ring.Database;
@@ -21,6 +24,7 @@ import io.cartwheel.cluster.version.NamedValue;
 import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
+import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.cluster.version.VersionVector;
 import java.lang.reflect.Array;
 import java.lang.reflect.InvocationTargetException;
@@ -38,6 +42,7 @@ import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Messages of every type there is, made from the components of their records. */
 final class RandomMessages {
@@ -109,6 +114,9 @@ final class RandomMessages {
     }
     if (type == MergeMessages.Merged.class && values[4].equals(false)) {
       values[5] = Row.EMPTY;
+    }
+    if (type == MergeMessages.Merge.class && values[9] instanceof PackSwap swap) {
+      values[3] = KeyedRow.of(swap);
     }
     try {
       return type.getDeclaredConstructor(types).newInstance(values);
@@ -209,6 +217,8 @@ final class RandomMessages {
       return row.isEmpty() || random.nextBoolean()
           ? row
           : row.knowing(new ElementContext(written, written.shortened(1, 9)));
+    } else if (type == PackSwap.class) {
+      return random.nextBoolean() ? null : PackSwap.between(key(), pack(), pack());
     } else if (type == Frontier.class) {
       return Frontier.of(random.nextLong(), random.nextInt(9));
     } else if (type == Dot.class) {
@@ -255,6 +265,25 @@ final class RandomMessages {
       return record(known);
     }
     throw new AssertionError("teach this test to make a " + type);
+  }
+
+  private PackRecord pack() {
+    List<Pack.Entry> entries = new ArrayList<>();
+    for (byte name = 0; name < 4; name++) {
+      if (random.nextBoolean()) {
+        entries.add(new Pack.Entry(new byte[] {name}, new StoredRow(wholeRow(), null)));
+      }
+    }
+    Row head =
+        wholeRow().knowing(new ElementContext(Frontier.of(random.nextLong(), 1), Frontier.EMPTY));
+    return PackRecord.of(new Pack(new StoredRow(head, null), entries));
+  }
+
+  private Row wholeRow() {
+    return Stream.generate(this::row)
+        .filter(row -> row.isWhole() && !row.isEmpty())
+        .findFirst()
+        .orElseThrow();
   }
 
   private Key key() {

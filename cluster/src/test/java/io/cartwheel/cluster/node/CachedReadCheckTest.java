@@ -27,17 +27,17 @@ class CachedReadCheckTest extends OneCollection {
     cluster.startAll();
     cluster.time.advanceMillis(2_000);
     nodes = cluster.preferenceList(KEY);
-    assertSecondPassReadsNothing(TestUpdates.of("INCR"), ReadMessages.RowChecked.class);
+    assertSecondPassReadsNothing(TestUpdates.of("INCR"));
   }
 
   @Test
   void smallHashes_areCheckedAndChangedWithoutTheEngines() {
     start(3);
     TestUpdate put = update(key -> fields(key).put(new Element(name(0), new byte[100])) ? 1 : 0);
-    assertSecondPassReadsNothing(put, ReadMessages.ElementsChecked.class);
+    assertSecondPassReadsNothing(put);
   }
 
-  private void assertSecondPassReadsNothing(TestUpdate update, Class<? extends Message> answer) {
+  private void assertSecondPassReadsNothing(TestUpdate update) {
     writeAll(update);
     List<Integer> before = engineReads();
     List<Message> sent = new ArrayList<>();
@@ -46,7 +46,10 @@ class CachedReadCheckTest extends OneCollection {
     writeAll(update);
 
     assertEquals(before, engineReads());
-    long answers = sent.stream().filter(one -> answer.isInstance(one) || hasDigest(one)).count();
+    long answers =
+        sent.stream()
+            .filter(one -> one instanceof ReadMessages.RowChecked || hasDigest(one))
+            .count();
     assertTrue(answers >= KEYS, "each was checked");
   }
 

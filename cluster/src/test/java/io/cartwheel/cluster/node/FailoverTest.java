@@ -79,7 +79,7 @@ class FailoverTest extends OneCollection {
     cluster.network.setWeather(
         (from, to, message, fairNanos) ->
             new VirtualNetwork.Passage(
-                isLost[0] && message instanceof ReadMessages.CheckElements
+                isLost[0] && message instanceof ReadMessages.CheckPack
                     ? List.of()
                     : List.of(fairNanos),
                 false));

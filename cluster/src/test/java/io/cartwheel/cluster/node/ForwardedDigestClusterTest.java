@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.cluster.message.ForwardMessages.Forward;
 import io.cartwheel.cluster.message.MergeMessages.Merge;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.ReadMessages;
 import io.cartwheel.cluster.message.ReadMessages.CheckElements;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.TransactionRun;
@@ -30,7 +31,7 @@ class ForwardedDigestClusterTest extends TransactionCluster {
     startWith(length);
     pushAt(1, "a");
     pushAt(2, "b");
-    assertEquals(0, count(CheckElements.class));
+    assertEquals(0, checks());
     assertTrue(list(0, LIST).endsWith("a b"));
   }
 
@@ -47,7 +48,7 @@ class ForwardedDigestClusterTest extends TransactionCluster {
     pushAt(2, "a");
 
     assertNotEquals(Forward.NO_DIGEST, firstDigest());
-    assertTrue(count(CheckElements.class) > 0);
+    assertTrue(checks() > 0);
   }
 
   @Test
@@ -63,7 +64,7 @@ class ForwardedDigestClusterTest extends TransactionCluster {
     pushBehindTransaction(2, 5);
     assertNotEquals(Forward.NO_DIGEST, firstDigest());
     assertEquals(1, count(Forward.class));
-    assertTrue(count(CheckElements.class) > 0);
+    assertTrue(checks() > 0);
   }
 
   @Test
@@ -100,7 +101,7 @@ class ForwardedDigestClusterTest extends TransactionCluster {
 
     assertNotEquals(Forward.NO_DIGEST, firstDigest());
     assertEquals(1, count(Forward.class));
-    assertEquals(2, count(CheckElements.class));
+    assertEquals(2, checks());
   }
 
   @Test
@@ -110,7 +111,7 @@ class ForwardedDigestClusterTest extends TransactionCluster {
     cluster.onMessage = sent::add;
     pushAt(2, "a");
     assertEquals(Forward.NO_DIGEST, firstDigest());
-    assertTrue(count(CheckElements.class) > 0);
+    assertTrue(checks() > 0);
   }
 
   private void startWith(int length) {
@@ -125,6 +126,10 @@ class ForwardedDigestClusterTest extends TransactionCluster {
   private void pushAt(int place, String... values) {
     valueOf(beginWrite(owner(LIST, place).index, push(LIST, values)));
     cluster.time.advanceMillis(5);
+  }
+
+  private long checks() {
+    return count(CheckElements.class) + count(ReadMessages.CheckPack.class);
   }
 
   private long firstDigest() {

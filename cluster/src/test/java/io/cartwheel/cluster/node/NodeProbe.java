@@ -1,5 +1,9 @@
 package io.cartwheel.cluster.node;
 
+import io.cartwheel.cluster.collection.ElementKind;
+import io.cartwheel.cluster.replica.rows.RowStore;
+import io.cartwheel.cluster.replica.rows.cache.RowCache;
+import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.KeyspaceChange;
 import io.cartwheel.cluster.ring.NodeName;
@@ -24,6 +28,22 @@ public final class NodeProbe {
   public static Owners ownersOf(Node node, Key key) {
     Ownership ownership = node.ring().ownership();
     return ownership.of(ownership.partitionOf(key));
+  }
+
+  public static RowStore rows(Node node, int shard) {
+    return node.rows(shard);
+  }
+
+  /** Floods a shard's row cache of at most so many bytes with items of a list that nobody reads. */
+  public static void evictRecords(Node node, int shard, long cacheBytes) {
+    byte[] filler = new byte[1_500];
+    RowCache cache = node.rows(shard).lookup().cache();
+    ElementId id = new ElementId(new byte[0], ElementKind.ITEM.stored(new byte[1]));
+    for (int i = 0; i < 2 * cacheBytes / filler.length; i++) {
+
+      cache.put(id, 0, filler, 0, filler.length);
+      cache.forget(id);
+    }
   }
 
   /** Hybrid time at the node, in milliseconds. */

@@ -150,7 +150,7 @@ final class SimulatedCluster implements AutoCloseable {
     final int index;
     private final List<String> seeds;
     StallingEngine disk = newDisk();
-    private List<FakeEventLoop> loops;
+    List<FakeEventLoop> loops;
     private FakeEventLoop control;
     MetricRegistry metrics = new MetricRegistry();
     Node node;

@@ -99,6 +99,8 @@ enum Fault {
   REPACKED,
   /** A packed collection gets a record for each row. */
   UNPACKED,
+  /** A node replaces the record of a pack. */
+  SWAPPED,
   /** A value that has expired loses its bytes. */
   STRIPPED,
   /** A dead row that hides nothing goes. */

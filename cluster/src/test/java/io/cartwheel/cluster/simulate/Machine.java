@@ -303,6 +303,9 @@ final class Machine {
             metrics,
             cause -> around.onDiskFailed.run());
     node = started;
+    for (int shard = 0; shard < loops.size(); shard++) {
+      new SwapOracle(this, shard, loops.get(shard), around).start();
+    }
     started.start();
     if (process > 1) {
       started.ring().scrub();

@@ -45,13 +45,13 @@ final class PackedChanges {
   }
 
   /**
-   * The limits of one process. A quarter of the seeds has the defaults, and an eighth packs
-   * nothing. In the others each process draws tiny limits of its own, so that collections change
-   * their form all the time, and replicas differ in it.
+   * The limits of one process. Three seeds of eight have the defaults, and an eighth packs nothing.
+   * In the others each process draws tiny limits of its own, so that collections change their form
+   * all the time, and replicas differ in it.
    */
   static Pack.Limits limits(long seed, int node, int start) {
     int mode = new SplittableRandom(~seed).nextInt(8);
-    if (mode < 3) {
+    if (mode < (SwapOracle.cachesPacks(seed) ? 5 : 3)) {
       return mode == 0 ? Pack.Limits.NONE : Pack.Limits.DEFAULTS;
     }
     SplittableRandom own = new SplittableRandom(~seed * 31 + 1_000L * node + start);

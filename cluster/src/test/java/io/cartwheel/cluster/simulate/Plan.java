@@ -299,6 +299,9 @@ record Plan(
     }
     int siblings = random.nextInt(4) == 0 ? 6 : 100;
     long cacheBytes = random.nextBoolean() ? 0 : random.nextLong(20_000);
+    if (collections && SwapOracle.cachesPacks(seed)) {
+      cacheBytes = SwapOracle.CACHE_BYTES;
+    }
     NodeSettings.Limits limits =
         new NodeSettings.Limits(
             1 << 20,

@@ -165,7 +165,7 @@ class InstantTest {
       ask("HSETEX " + key + " PX 30 FIELDS 1 first v");
       simulation.time.advanceMillis(5);
       delaysAllNodes = true;
-      Call query = beginUntilSent(call("HKEYS " + key), "CheckElements");
+      Call query = beginUntilSent(call("HKEYS " + key), "CheckPack|CheckElements");
       delayed = "";
       simulation.time.advanceMillis(30);
       ask("HSET " + key + " second v");
@@ -182,7 +182,8 @@ class InstantTest {
     ask(write);
     simulation.time.advanceMillis(10);
     Call call =
-        beginUntilSent(call(read), missesWrites ? "ReadRow" : "CheckRow|CheckElements|ReadRow");
+        beginUntilSent(
+            call(read), missesWrites ? "ReadRow" : "CheckRow|CheckPack|CheckElements|ReadRow");
     Runnable resume = slow.pause();
     delayed = "";
     simulation.time.advanceMillis(DELAY_MILLIS + 10);

@@ -11,7 +11,9 @@ import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.coordinate.operation.PendingRequest;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.message.ForwardMessages.Forwarded.Outcome;
+import io.cartwheel.cluster.request.Trait;
 import io.cartwheel.cluster.request.WorkingSet;
+import io.cartwheel.cluster.ring.Quorum;
 import io.cartwheel.cluster.shard.LocalElements;
 import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.cluster.version.StoredRow;
@@ -31,6 +33,9 @@ import org.slf4j.LoggerFactory;
  * @param <T> a request
  */
 public abstract class CollectionOperation<T extends PendingRequest> extends Operation {
+  /** Each write of a copy encodes the whole record, so a larger group is cheaper on an open key. */
+  public static final int MAX_WRITES_ON_COPY = 4;
+
   /** After so many elements, or bytes of new rows, the loop's other work has its turn. */
   private static final int STEP_ELEMENTS = 16_384;
 
@@ -41,7 +46,7 @@ public abstract class CollectionOperation<T extends PendingRequest> extends Oper
 
   private static final Logger log = LoggerFactory.getLogger(CollectionOperation.class);
 
-  protected final PinnedKeys keys;
+  protected final OperationKeys keys;
   private final boolean isAlone;
   private final ExecutionContext.Coordinator coordinator;
 
@@ -51,7 +56,7 @@ public abstract class CollectionOperation<T extends PendingRequest> extends Oper
   private @Nullable ReadCheck readCheck;
   private long patienceNanos;
 
-  /** When the read-check of queries began. */
+  /** When the read-check of queries began; 0 for writes, and without a read-check. */
   private long askedMillis;
 
   /** The instant of the latest step; 0 before the first. */
@@ -61,7 +66,7 @@ public abstract class CollectionOperation<T extends PendingRequest> extends Oper
 
   protected CollectionOperation(RequestShard shard, List<KeyReplicas> replicas, List<T> requests) {
     super(shard);
-    this.keys = new PinnedKeys(shard.elements(), replicas);
+    this.keys = new OperationKeys(shard.elements(), replicas);
     this.left = requests;
     this.isAlone = requests.size() == 1;
     this.patienceNanos = shard.settings().requestTimeoutNanos();
@@ -93,16 +98,72 @@ public abstract class CollectionOperation<T extends PendingRequest> extends Oper
       // The first owner may have in memory what this node's disk is slow to deliver.
       patienceNanos = shard.settings().replicaTimeoutNanos();
     }
+    KeyReplicas key = keys.replicas().get(0);
+    boolean mayUseCopy =
+        keys.replicas().size() == 1
+            && purpose != ReadCheck.Purpose.EXACT_READ
+            && purpose != ReadCheck.Purpose.READ_ALL_OWNERS
+            && (isReadOnly() || left.size() <= MAX_WRITES_ON_COPY);
+    LocalElements.Copy copy = mayUseCopy ? PackCheck.copyOf(shard, key, !isReadOnly()) : null;
+    if (copy == null) {
+      checkOpenKeys(purpose);
+      return;
+    }
+    askedMillis = isReadOnly() ? shard.hybrid().expiry().nowMillis() : 0;
+    Quorum quorum =
+        purpose == ReadCheck.Purpose.CONFIRMED_READ
+            ? null
+            : ReadCheck.quorumOf(shard, key, purpose);
+    if (!copy.isLoaded()) {
+      setTimer(patienceNanos);
+    }
+    new PackCheck(key, copy, verdict -> onCopyChecked(copy, purpose, verdict)).start(shard, quorum);
+  }
+
+  private void onCopyChecked(
+      LocalElements.Copy copy, ReadCheck.Purpose purpose, PackCheck.Verdict verdict) {
+    if (isEnded()) {
+      return;
+    }
+    KeyReplicas key = keys.replicas().get(0);
+    if (verdict == PackCheck.Verdict.DIFFERENT && purpose == ReadCheck.Purpose.LOCAL_READ) {
+      finish(AttemptResult.of(Outcome.UNREAD, 0, key.policy().read().size()));
+      return;
+    }
+    if (verdict == PackCheck.Verdict.CONFIRMED
+        && (!needsLatestRows() || copy.isCurrent())
+        && refusal(left, key.owners().copies() == 1) == null) {
+      keys.use(copy);
+      step();
+    }
+    if (left.isEmpty()) {
+      finish(AttemptResult.BUSY);
+    } else {
+      checkOpenKeys(purpose == ReadCheck.Purpose.CONFIRMED_READ ? ReadCheck.Purpose.READ : purpose);
+    }
+  }
+
+  /** A query may answer as of its start, but a probe that did would park a client after a push. */
+  private boolean needsLatestRows() {
+    boolean needs = !isReadOnly();
+    for (int i = 0; i < left.size() && !needs; i++) {
+      needs = left.get(i).requester().update().traits().has(Trait.PROBE);
+    }
+    return needs;
+  }
+
+  private void checkOpenKeys(ReadCheck.Purpose purpose) {
     readCheck =
         purpose == ReadCheck.Purpose.EXACT_READ
-            ? new ExactReadCheck(shard, keys, this::onChecked)
+            ? new ExactReadCheck(shard, keys.pin(), this::onChecked)
             : new CollectionReadCheck(
                 shard,
-                keys,
+                keys.pin(),
                 purpose,
                 PendingRequest.lastDeadlineNanos(left),
                 null,
                 this::onChecked);
+    nowMillis = 0;
     askedMillis = isReadOnly() ? shard.hybrid().expiry().nowMillis() : 0;
     readCheck.start();
   }
@@ -151,13 +212,14 @@ public abstract class CollectionOperation<T extends PendingRequest> extends Oper
       return;
     }
     step();
-    if (left.isEmpty() || keys.any(LocalElements.Held::isCrowded)) {
-      boolean neverFits = isAlone && !left.isEmpty() && keys.any(LocalElements.Held::isTooLarge);
+    if (left.isEmpty() || keys.pin().any(LocalElements.Held::isCrowded)) {
+      boolean neverFits =
+          isAlone && !left.isEmpty() && keys.pin().any(LocalElements.Held::isTooLarge);
       finish(neverFits ? AttemptResult.TOO_LARGE : AttemptResult.BUSY);
       return;
     }
     setTimer(patienceNanos);
-    keys.whenFetched(this::onFetched);
+    keys.pin().whenFetched(this::onFetched);
   }
 
   /** Elements may have arrived from peers meanwhile, so the read-check has its say again. */
@@ -174,7 +236,7 @@ public abstract class CollectionOperation<T extends PendingRequest> extends Oper
       return exact.instantMillis();
     }
     long clockMillis = shard.hybrid().expiry().nowMillis();
-    if (readCheck == null || !isReadOnly()) {
+    if (askedMillis == 0) {
       // A run after a cache miss must look for the same elements.
       return nowMillis == 0 ? clockMillis : nowMillis;
     }

@@ -29,10 +29,19 @@ final class DigestRead extends Operation implements Calls.TimedAnswer {
     void onAnswered(boolean confirmed);
   }
 
-  private final EntryId entry;
+  /** What the owners are asked. */
+  interface Question {
+    Message withId(long id);
+
+    /** Whether an answer that lists what an owner holds may count like an equal digest. */
+    default boolean accepts(ReadMessages.ElementsChecked answer) {
+      return false;
+    }
+  }
+
+  private final Question question;
   private final Owners owners;
-  private final long actor;
-  private final long counter;
+
   private final Done done;
   private final long begunNanos;
   private final Quorum quorum;
@@ -48,12 +57,11 @@ final class DigestRead extends Operation implements Calls.TimedAnswer {
 
   private boolean isHedged;
 
-  private DigestRead(RequestShard shard, KeyReplicas key, Row own, Quorum quorum, Done done) {
+  private DigestRead(
+      RequestShard shard, KeyReplicas key, Question question, Quorum quorum, Done done) {
     super(shard);
-    this.entry = key.entry();
+    this.question = question;
     this.owners = key.owners();
-    this.actor = own.count() == 0 ? 0 : own.sibling(0).actor();
-    this.counter = own.count() == 0 ? 0 : own.sibling(0).counter();
     this.quorum = quorum;
     this.confirmed = 1L << owners.ownPlace();
     this.asked = confirmed;
@@ -71,16 +79,30 @@ final class DigestRead extends Operation implements Calls.TimedAnswer {
    */
   static boolean begin(RequestShard shard, KeyReplicas key, Row own, Quorum quorum, Done done) {
     Owners owners = key.owners();
+    EntryId entry = key.entry();
+    long actor = own.count() == 0 ? 0 : own.sibling(0).actor();
+    long counter = own.count() == 0 ? 0 : own.sibling(0).counter();
+    Question question =
+        id ->
+            new ReadMessages.CheckRow(
+                id, owners.partition(), owners.epoch(), entry, actor, counter);
+    return own.count() <= 1
+        && !ErasedValues.areIn(own, shard.hybrid().expiry())
+        && own.sizeBytes() <= ByteBudget.SMALL_BYTES
+        && begin(shard, key, question, quorum, done);
+  }
+
+  /** The same for any digest. */
+  static boolean begin(
+      RequestShard shard, KeyReplicas key, Question question, Quorum quorum, Done done) {
+    Owners owners = key.owners();
     List<NodeName> all = owners.committed();
-    if (own.count() > 1
-        || ErasedValues.areIn(own, shard.hybrid().expiry())
-        || own.sizeBytes() > ByteBudget.SMALL_BYTES
-        || all.size() > Long.SIZE
+    if (all.size() > Long.SIZE
         || !quorum.isMetBy(
             all, i -> i == owners.ownPlace() || isCurrent(shard, owners, all.get(i)))) {
       return false;
     }
-    DigestRead begun = new DigestRead(shard, key, own, quorum, done);
+    DigestRead begun = new DigestRead(shard, key, question, quorum, done);
     while (!begun.isQuorum(begun.asked)) {
       if (!begun.askNext()) {
         begun.end();
@@ -106,7 +128,7 @@ final class DigestRead extends Operation implements Calls.TimedAnswer {
     List<NodeName> all = owners.committed();
     while (next < all.size()) {
       NodeName node = all.get(next++);
-      if (isCurrent(shard, owners, node) && call(node, this, this::question) != 0) {
+      if (isCurrent(shard, owners, node) && call(node, this, question::withId) != 0) {
         asked |= 1L << (next - 1);
         return true;
       }
@@ -114,28 +136,31 @@ final class DigestRead extends Operation implements Calls.TimedAnswer {
     return false;
   }
 
-  private Message question(long id) {
-    return new ReadMessages.CheckRow(id, owners.partition(), owners.epoch(), entry, actor, counter);
-  }
-
   /** One more is asked well before anybody is taken for silent: there may be nothing else to do. */
   private void awaitMore() {
     long patienceNanos = shard.settings().replicaTimeoutNanos();
     long hedgeNanos = Math.min(shard.hedgeDelay().nanos(), patienceNanos / 2);
-    setTimer(begunNanos, isHedged ? patienceNanos : hedgeNanos);
+    // On a steady network most answers take exactly the percentile, and those are not late.
+    setTimer(begunNanos, isHedged ? patienceNanos : hedgeNanos + 1);
   }
 
   @Override
   public void onReply(NodeName from, Message.Reply reply) {
-    if (!(reply instanceof ReadMessages.RowChecked checked)) {
+    if (reply instanceof ReadMessages.RowChecked checked) {
+      onChecked(from, checked.same(), checked.current());
+    } else if (reply instanceof ReadMessages.ElementsChecked listed) {
+      onChecked(from, question.accepts(listed), listed.current());
+    } else {
       finish(false);
-      return;
     }
-    shard.reports().onTold(owners.partition(), from, checked.current());
+  }
+
+  private void onChecked(NodeName from, boolean isSame, boolean isCurrent) {
+    shard.reports().onTold(owners.partition(), from, isCurrent);
     if (!isHedged) {
       shard.hedgeDelay().onAnswered(shard.time().nanos() - begunNanos);
     }
-    if (!checked.same() || !checked.current()) {
+    if (!isSame || !isCurrent) {
       finish(false);
       return;
     }

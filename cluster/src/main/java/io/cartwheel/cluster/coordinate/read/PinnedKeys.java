@@ -1,13 +1,8 @@
 package io.cartwheel.cluster.coordinate.read;
 
-import io.cartwheel.cluster.collection.Draft;
-import io.cartwheel.cluster.collection.ExecutionContext;
-import io.cartwheel.cluster.collection.tree.CacheMiss;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
-import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.shard.LocalElements;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
@@ -31,41 +26,8 @@ public final class PinnedKeys {
     return replicas;
   }
 
-  /**
-   * @param guess where it is unless the requests of the operation have different keys
-   */
-  public int indexOf(EntryId key, int guess) {
-    int k = guess;
-    for (int tried = 1; tried < keys.length && !replicas.get(k).entry().equals(key); tried++) {
-      k = (k + 1) % keys.length;
-    }
-    return k;
-  }
-
   public LocalElements.Held get(int key) {
     return keys[key];
-  }
-
-  /**
-   * New drafts of a request's keys.
-   *
-   * @throws CacheMiss only after all have been tried, so that what they miss is fetched together
-   */
-  List<Draft> drafts(List<? extends EntryId> of, ExecutionContext context) {
-    List<Draft> drafts = new ArrayList<>(of.size());
-    CacheMiss miss = null;
-    for (int i = 0; i < of.size(); i++) {
-      int k = indexOf(of.get(i), i);
-      try {
-        drafts.add(new Draft(keys[k], replicas.get(k).keyspace(), context));
-      } catch (CacheMiss one) {
-        miss = one;
-      }
-    }
-    if (miss != null) {
-      throw miss;
-    }
-    return drafts;
   }
 
   /** Runs a task, later, when the disk has delivered all that the keys have missed. */

@@ -3,6 +3,7 @@ package io.cartwheel.cluster.coordinate.write;
 import static io.cartwheel.cluster.message.ForwardMessages.Forward.NO_DIGEST;
 
 import io.cartwheel.cluster.collection.KeyDigest;
+import io.cartwheel.cluster.collection.PackRecord;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.PeerRequester;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
@@ -92,6 +93,13 @@ public final class ForwardedDigest {
         || shard.locks().get(key) != null
         || !shard.rows().isCommitted(key)) {
       return NO_DIGEST;
+    }
+    long fingerprint =
+        shard.ring().isActive(Feature.PACK_SWAP)
+            ? shard.elements().fingerprint(key)
+            : PackRecord.UNKNOWN;
+    if (PackRecord.isOfPack(fingerprint) || (withElements && fingerprint != PackRecord.UNKNOWN)) {
+      return fingerprint;
     }
     if (withElements) {
       return shard.elements().digestIfResident(key).orElse(NO_DIGEST);

@@ -25,6 +25,7 @@ public final class PendingWrite extends PendingRequest {
 
   private long forwardedDigest = Forward.NO_DIGEST;
   private boolean removesElements;
+  private boolean isOnPack;
   private boolean isExecuted;
   private boolean hasRows;
   private @Nullable Runnable publishEvents;
@@ -87,7 +88,12 @@ public final class PendingWrite extends PendingRequest {
   }
 
   public boolean usesElements() {
-    return removesElements || requester().update().traits().has(Trait.USES_ELEMENTS);
+    return removesElements || isOnPack || requester().update().traits().has(Trait.USES_ELEMENTS);
+  }
+
+  /** Its key is packed. It runs on drafts, so that replicas swap the record without reading it. */
+  public void onPack() {
+    isOnPack = true;
   }
 
   /** It overwrites a collection that may have arrived in part, and must start again on drafts. */

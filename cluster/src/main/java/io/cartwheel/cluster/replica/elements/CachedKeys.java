@@ -1,6 +1,5 @@
 package io.cartwheel.cluster.replica.elements;
 
-import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.KeyDigest;
 import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.ring.Key;
@@ -15,20 +14,11 @@ record CachedKeys(ElementPorts ports, KeyStates states, ResidentKeys keys)
   @Override
   public @Nullable Pack peek(Key key) {
     Pack pack = ports.rows().lookup().tryLocalReadWhole(key);
-    if (pack == null || !pack.isSifted() || needsHigherFloor(pack)) {
+    if (pack == null || !pack.isSifted() || PeerDigests.needsHigherFloor(pack)) {
       return null;
     }
     StoredRow head = withUsableMint(key, pack.head());
     return head == pack.head() ? pack : new Pack(head, pack.entries());
-  }
-
-  /** Only an open key finds out how far its floor may rise. */
-  private static boolean needsHigherFloor(Pack pack) {
-    int dead = 0;
-    for (Pack.Entry entry : pack.entries()) {
-      dead += Element.isIn(entry.row().row()) ? 0 : 1;
-    }
-    return dead >= PeerDigests.LEAST_SPENT;
   }
 
   private StoredRow withUsableMint(Key key, StoredRow head) {

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.replica.elements;
 
 import io.cartwheel.cluster.collection.Element;
+import io.cartwheel.cluster.collection.PackRecord;
 import io.cartwheel.cluster.collection.tree.CountedTree;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.message.ElementPart;
@@ -36,28 +37,34 @@ final class ElementAnswers implements ShardService {
   private final InSyncState inSync;
   private final Function<Key, PinnedKey> keys;
   private final KeyStates states;
+  private final WholePacks packs;
   private int waiting;
 
   /**
    * @param keys opens a key
    */
   ElementAnswers(
-      ElementPorts ports, InSyncState inSync, Function<Key, PinnedKey> keys, KeyStates states) {
+      ElementPorts ports,
+      InSyncState inSync,
+      Function<Key, PinnedKey> keys,
+      KeyStates states,
+      WholePacks packs) {
     this.ports = ports;
     this.inSync = inSync;
     this.keys = keys;
     this.states = states;
+    this.packs = packs;
   }
 
   @Override
   public boolean onMessage(NodeName from, Message message) {
-    if (message instanceof CheckElements asked) {
+    if (message instanceof ReadMessages.CheckPack asked) {
       if (admits(from, asked, asked.key())) {
-        // After the merges that came before it: the asker has these.
-        Runnable check = () -> check(from, asked);
-        if (!ports.rows().putOff(check)) {
-          ports.loop().atTurnEnd(EventLoop.Phase.STAMP, check);
-        }
+        checkPack(from, asked);
+      }
+    } else if (message instanceof CheckElements asked) {
+      if (admits(from, asked, asked.key())) {
+        checkAfterMerges(from, asked);
       }
     } else if (message instanceof CompareElements asked) {
       if (admits(from, asked, asked.key())) {
@@ -82,6 +89,27 @@ final class ElementAnswers implements ShardService {
       ports.shard().send(from, refusal);
     }
     return refusal == null;
+  }
+
+  private void checkPack(NodeName from, ReadMessages.CheckPack asked) {
+    long own = packs.fingerprint(asked.key());
+    if (own != PackRecord.UNKNOWN && own == asked.fingerprint()) {
+      answer(
+          from,
+          asked.key(),
+          new ReadMessages.RowChecked(asked.id(), inSync.isCurrent(asked.partition()), true));
+    } else {
+      checkAfterMerges(
+          from, new CheckElements(asked.id(), asked.partition(), asked.epoch(), asked.key()));
+    }
+  }
+
+  /** The asker has the rows of the merges that came before its question. */
+  private void checkAfterMerges(NodeName from, CheckElements asked) {
+    Runnable check = () -> check(from, asked);
+    if (!ports.rows().putOff(check)) {
+      ports.loop().atTurnEnd(EventLoop.Phase.STAMP, check);
+    }
   }
 
   private void check(NodeName from, CheckElements asked) {

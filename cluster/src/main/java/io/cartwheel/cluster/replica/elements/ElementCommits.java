@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.replica.elements;
 
 import io.cartwheel.cluster.collection.ElementIndex;
+import io.cartwheel.cluster.collection.PackSwap;
 import io.cartwheel.cluster.replica.rows.ElementIndexes;
 import io.cartwheel.cluster.replica.rows.commit.SecondaryIndex;
 import io.cartwheel.cluster.ring.ElementId;
@@ -21,11 +22,13 @@ final class ElementCommits implements ElementIndexes, SecondaryIndex {
   private final ResidentKeys keys;
   private final ClosedKeys closed;
   private final ElementUpkeep upkeep;
+  private final WholePacks packs;
 
-  ElementCommits(ResidentKeys keys, ElementUpkeep upkeep) {
+  ElementCommits(ResidentKeys keys, ElementUpkeep upkeep, WholePacks packs) {
     this.keys = keys;
     this.closed = keys.closed;
     this.upkeep = upkeep;
+    this.packs = packs;
   }
 
   @Override
@@ -33,10 +36,8 @@ final class ElementCommits implements ElementIndexes, SecondaryIndex {
     boolean isString =
         id instanceof Key && before.row().elements().isEmpty() && after.row().elements().isEmpty();
     Key key = Key.of(id);
-    if (!isString
-        && id instanceof Key
-        && (after.row().count() > 1 || after.row().hasSparedElements())) {
-      upkeep.onUnsettled(key);
+    if (!isString && id instanceof Key) {
+      upkeep.onHeadStaged(key, after.row());
     }
 
     ClosedKey packed = isString ? closed.findChanged(key) : keys.closedOrOpen(key);
@@ -81,6 +82,11 @@ final class ElementCommits implements ElementIndexes, SecondaryIndex {
   }
 
   @Override
+  public boolean tryTake(PackSwap swap) {
+    return packs.tryTake(swap);
+  }
+
+  @Override
   public boolean isReadingRecord(Key key) {
     PinnedKey held = keys.ifOpen(key);
     return held != null && held.open.layout.isFetching();
@@ -88,8 +94,7 @@ final class ElementCommits implements ElementIndexes, SecondaryIndex {
 
   @Override
   public boolean isUnpacked(ElementId id) {
-    PinnedKey held = keys.ifOpen(Key.of(id));
-    return held != null && held.open.layout.isUnpacked();
+    return keys.isUnpacked(Key.of(id));
   }
 
   @Override

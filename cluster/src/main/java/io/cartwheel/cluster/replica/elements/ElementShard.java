@@ -12,6 +12,7 @@ import io.cartwheel.cluster.shard.ShardService;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /** The collections of one shard, as its other services use them. On the shard's loop only. */
 public final class ElementShard implements LocalElements {
@@ -19,6 +20,7 @@ public final class ElementShard implements LocalElements {
   private final ElementUpkeep upkeep;
   private final ResidentKeys keys;
   private final KeyStates states;
+  private final WholePacks packs;
 
   /**
    * @param cacheBytes the approximate heap for indexes that are not in use
@@ -28,11 +30,12 @@ public final class ElementShard implements LocalElements {
     this.upkeep = new ElementUpkeep(ports, this::open);
     this.keys = new ResidentKeys(ports, partitions, cacheBytes, caches, upkeep::onUnsettled);
     this.states = new KeyStates(ports, keys);
+    this.packs = new WholePacks(ports, keys, upkeep);
   }
 
   /** Makes the indexes and packs follow the row store's changes. Call once. */
   public void attach() {
-    ElementCommits commits = new ElementCommits(keys, upkeep);
+    ElementCommits commits = new ElementCommits(keys, upkeep, packs);
     ports.rows().maintain(commits);
     ports.rows().consult(commits);
   }
@@ -43,7 +46,7 @@ public final class ElementShard implements LocalElements {
 
   /** The part that answers peers. */
   public ShardService answers(InSyncState inSync) {
-    return new ElementAnswers(ports, inSync, this::open, states);
+    return new ElementAnswers(ports, inSync, this::open, states, packs);
   }
 
   /** The part that serves optimistic transactions. */
@@ -68,6 +71,16 @@ public final class ElementShard implements LocalElements {
   @Override
   public OptionalLong digestIfResident(Key key) {
     return states.digestIfResident(key);
+  }
+
+  @Override
+  public long fingerprint(Key key) {
+    return packs.fingerprint(key);
+  }
+
+  @Override
+  public @Nullable Copy copy(Key key, boolean isForWrites) {
+    return PackCopy.of(packs, key, isForWrites);
   }
 
   boolean isOpen(Key key) {

@@ -2,6 +2,7 @@ package io.cartwheel.cluster.replica.elements;
 
 import io.cartwheel.cluster.collection.CollectionMetadata;
 import io.cartwheel.cluster.collection.ElementIndex;
+import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.version.Frontier;
@@ -136,6 +137,18 @@ public final class ElementUpkeep {
 
   void onPackStored(KeyLayout layout) {
     onNextExpiry(layout.key(), layout.committed().nextExpiryMillis());
+  }
+
+  void onSwapped(Key key, Pack pack) {
+    onHeadStaged(key, pack.head().row());
+    onNextExpiry(key, pack.nextExpiryMillis());
+  }
+
+  /** The head of a key that is, or has been, a collection. */
+  void onHeadStaged(Key key, Row head) {
+    if (head.count() > 1 || head.hasSparedElements()) {
+      onUnsettled(key);
+    }
   }
 
   private void onNextExpiry(Key key, long millis) {

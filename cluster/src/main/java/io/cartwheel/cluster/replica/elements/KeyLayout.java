@@ -35,9 +35,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeyLayout {
 
-  /** About what the objects of a packed element take on the heap. */
-  private static final int ELEMENT_OVERHEAD_BYTES = 240;
-
   private enum State {
     /** Nothing has been read. */
     UNKNOWN,
@@ -379,6 +376,6 @@ final class KeyLayout {
   private void hold(Pack committed) {
     pack = committed;
     current = null;
-    packBytes = pack.contentBytes() + (long) ELEMENT_OVERHEAD_BYTES * pack.entries().size();
+    packBytes = pack.heapBytes();
   }
 }

@@ -2,6 +2,7 @@ package io.cartwheel.cluster.replica.elements;
 
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementIndex;
+import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.message.ElementState;
 import io.cartwheel.cluster.message.ReadMessages;
 import io.cartwheel.cluster.ring.NodeName;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PeerDigests {
   /** Fewer dead rows are not worth a question to all owners. */
-  static final int LEAST_SPENT = 8;
+  private static final int LEAST_SPENT = 8;
 
   /** They are asked no more often, and awaited no longer. */
   private static final int SPENT_MILLIS = 500;
@@ -156,6 +157,19 @@ final class PeerDigests {
   long pullingNanos(NodeName name) {
     Peer peer = peerOf(name);
     return peer.isPulled ? shard.nanos() - peer.sinceNanos : 0;
+  }
+
+  /** Whether a pack should be opened for its writes, so that {@link #lookForSpent} sees it. */
+  static boolean needsHigherFloor(Pack pack) {
+    int dead = 0;
+    for (Pack.Entry entry : pack.entries()) {
+      dead += Element.isIn(entry.row().row()) ? 0 : 1;
+    }
+    return dead >= LEAST_SPENT;
+  }
+
+  boolean asksForSpent() {
+    return asksForSpent;
   }
 
   /** As {@link StoredKey#spent}. */

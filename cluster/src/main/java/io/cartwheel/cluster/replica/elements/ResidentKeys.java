@@ -27,6 +27,7 @@ final class ResidentKeys implements PinnedKey.Common {
   private static final int BUSY_USES = 16;
 
   final ClosedKeys closed;
+  final DecodedPacks decoded;
   final IndexCacheSize size;
 
   private final ElementPorts ports;
@@ -62,6 +63,7 @@ final class ResidentKeys implements PinnedKey.Common {
     this.size = new IndexCacheSize(cacheBytes, roots, caches);
     this.journals = new PageJournal.Budget(cacheBytes / 2);
     this.closed = new ClosedKeys(ports, cacheBytes / 8, size::add);
+    this.decoded = new DecodedPacks(cacheBytes / 8, size::add);
     this.departureTimes = new long[partitions];
     this.lastName = ports.shard().incarnation() >>> 1;
   }
@@ -91,6 +93,7 @@ final class ResidentKeys implements PinnedKey.Common {
   private PinnedKey openFrom(ClosedKey key) {
     PinnedKey held = new PinnedKey(ports, key, roots, journals, this);
     held.open.start();
+    decoded.remove(held.key());
     young.add(held);
     openedSinceTrim++;
     open.put(held.key(), held);
@@ -126,6 +129,38 @@ final class ResidentKeys implements PinnedKey.Common {
 
   @Nullable PinnedKey ifOpen(Key key) {
     return open.isEmpty() ? null : open.get(key);
+  }
+
+  /** Whether the key is open and known to be unpacked. */
+  boolean isUnpacked(Key key) {
+    PinnedKey held = ifOpen(key);
+    return held != null && held.open.layout.isUnpacked();
+  }
+
+  /** Whether the next commit takes rows of the key from here. */
+  boolean isChanged(Key key) {
+    PinnedKey held = changed.isEmpty() ? null : open.get(key);
+    return (held != null && held.open.isChanged()) || closed.findChanged(key) != null;
+  }
+
+  /** Whether nobody needs the key to stay open. */
+  boolean mayClose(Key key) {
+    PinnedKey held = ifOpen(key);
+    return held == null
+        || (held.open.mayClose() && held.snapshots.isEmpty() && !held.peers.asksForSpent());
+  }
+
+  /** Forgets an unchanged key whose record is about to be replaced; false if it is in use. */
+  boolean tryClose(Key key) {
+    if (!mayClose(key)) {
+      return false;
+    }
+    PinnedKey held = open.remove(key);
+    if (held != null) {
+      size.add(-held.countedBytes);
+    }
+    closed.remove(key);
+    return true;
   }
 
   /** The open keys with uncommitted changes. */

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.replica.rows;
 
+import io.cartwheel.cluster.collection.PackSwap;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
@@ -21,6 +22,9 @@ public interface ElementIndexes {
    * yet.
    */
   @Nullable StoredRow findPacked(EntryId id);
+
+  /** Stages a peer's swap; returns false if its rows have to be merged instead. */
+  boolean tryTake(PackSwap swap);
 
   /** Whether the key's record is being read to find out whether it is packed. */
   boolean isReadingRecord(Key key);

@@ -2,9 +2,13 @@ package io.cartwheel.cluster.replica.rows;
 
 import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.collection.PackCodec;
+import io.cartwheel.cluster.collection.PackRecord;
+import io.cartwheel.cluster.collection.PackSwap;
+import io.cartwheel.cluster.replica.rows.cache.RecordCache;
 import io.cartwheel.cluster.replica.rows.commit.RowTable;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.version.RowCodec;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PackedRecords {
 
+  private static final byte[] VACANT = RowCodec.encode(StoredRow.ABSENT);
+
   private final RowTable table;
 
   private final Predicate<EntryId> isAbsent;
@@ -27,9 +33,38 @@ public final class PackedRecords {
     this.isAbsent = isAbsent;
   }
 
-  /** The key's committed rows if they are packed and cached, else null. */
+  /** The key's rows as last committed or swapped, if they are packed and in memory; else null. */
   public @Nullable Pack findCached(Key key) {
-    return table.committed().record(key, PackedRecords::decodeIfPack);
+    PackSwap swap = findSwap(key);
+    return swap != null
+        ? swap.next().pack()
+        : table.committed().record(key, PackedRecords::decodeIfPack);
+  }
+
+  /** As {@link RowTable#findSwap}. */
+  public @Nullable PackSwap findSwap(Key key) {
+    return table.findSwap(key);
+  }
+
+  /** Whether the key's head has been staged in this turn, other than by a swap. */
+  public boolean isStagedAsRow(Key key) {
+    return table.findStaged(key) != null && findSwap(key) == null;
+  }
+
+  /** Reads the key's record as last committed or swapped; null if it is not in memory. */
+  public <T> @Nullable T read(Key key, RecordCache.Reader<T> reader) {
+    PackSwap swap = findSwap(key);
+    if (swap != null) {
+      return reader.read(swap.next().bytes(), 0, swap.next().bytes().length);
+    }
+    T cached = table.committed().record(key, reader);
+    return cached == null && isAbsent.test(key) ? reader.read(VACANT, 0, VACANT.length) : cached;
+  }
+
+  /** The fingerprint of that record, also if it has been evicted; or {@link PackRecord#UNKNOWN}. */
+  public long fingerprint(Key key) {
+    Long resident = read(key, PackRecord::fingerprintOf);
+    return resident != null ? resident : table.committed().droppedFingerprint(key);
   }
 
   private static @Nullable Pack decodeIfPack(byte[] bytes, int from, int length) {

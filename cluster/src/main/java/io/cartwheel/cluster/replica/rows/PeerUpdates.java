@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.replica.rows;
 
+import io.cartwheel.cluster.collection.PackSwap;
 import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.replica.rows.commit.GroupCommit;
@@ -111,6 +112,20 @@ public final class PeerUpdates {
     return true;
   }
 
+  /** Stages a peer's swap; returns false if its rows have to be merged, or refused, instead. */
+  public boolean trySwap(PackSwap swap, Runnable stored) {
+    long bytes = swap.sizeBytes();
+    if (rows.indexes == null
+        || isFull()
+        || !budget.take(bytes)
+        || !keepsReservation(bytes, rows.indexes.tryTake(swap))) {
+      return false;
+    }
+    commit.then(durabilityOf(swap.key()), stored);
+    commit.holdBudget(bytes);
+    return true;
+  }
+
   /** Null if one of ours has to be waited for. */
   private @Nullable List<StoredRow> enoughFor(List<KeyedRow> theirs, List<EntryId> ids) {
     List<StoredRow> ours = new ArrayList<>(ids.size());
@@ -135,9 +150,12 @@ public final class PeerUpdates {
     return isSynced ? Durability.SYNCED : Durability.BUFFERED;
   }
 
+  private boolean isFull() {
+    return rows.isStalled() || rows.stagedBytes() >= budget.maxBytes();
+  }
+
   private boolean reserve(long bytes) {
-    boolean isFull = rows.isStalled() || rows.stagedBytes() >= budget.maxBytes();
-    if (isFull || !budget.take(bytes)) {
+    if (isFull() || !budget.take(bytes)) {
       rows.metrics.overloads.inc();
       return false;
     }

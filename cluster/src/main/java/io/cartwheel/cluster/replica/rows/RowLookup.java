@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.replica.rows;
 
 import io.cartwheel.cluster.collection.Pack;
+import io.cartwheel.cluster.collection.PackRecord;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.replica.rows.cache.RowCache;
 import io.cartwheel.cluster.replica.rows.commit.GroupCommit;
@@ -164,12 +165,49 @@ public final class RowLookup {
     }
     // A head or a tombstone has no value that could be missing.
     StoredRow versions = table.findDropped(id);
-    StoredRow read =
-        versions != null && versions.row().isWhole() ? versions : loader.loadIfWarm(id);
-    if (read != null) {
-      table.keep(id, read);
+    RowLoader.Found read =
+        versions != null && versions.row().isWhole()
+            ? new RowLoader.Found(versions, null)
+            : loader.loadIfWarm(id);
+    if (read == null) {
+      return null;
     }
-    return read;
+    keep(id, read);
+    return read.row();
+  }
+
+  /**
+   * Reads a pack of which only the fingerprint is in memory back into the cache. No operation may
+   * be queued for its head.
+   *
+   * @param onRead run later, unless the engine has the pack in memory
+   * @return whether it had
+   */
+  public boolean reloadPack(Key key, Runnable onRead) {
+    RowLoader.Found warm = loader.loadIfWarm(key);
+    if (warm != null) {
+      keep(key, warm);
+    } else {
+      cold.submit(key, null, head -> onRead.run(), false);
+    }
+    return warm != null;
+  }
+
+  /** Caches what was read. A head alone does not displace its pack, or the pack's fingerprint. */
+  private void keep(EntryId id, RowLoader.Found read) {
+    if (!(id instanceof Key key) || read.row().row().elements().isEmpty()) {
+      table.keep(id, read.row());
+      return;
+    }
+    long known = records.fingerprint(key);
+    byte[] pack = read.pack();
+    if (!PackRecord.isOfPack(known)) {
+      table.keep(id, read.row());
+    } else if (pack != null && PackRecord.fingerprintOf(pack, 0, pack.length) == known) {
+      // Only the head waits for a read. The fingerprint shows that no element has changed
+      // meanwhile.
+      table.keep(id, pack);
+    }
   }
 
   private @Nullable StoredRow findPacked(EntryId id) {
@@ -200,8 +238,8 @@ public final class RowLookup {
         });
   }
 
-  private void onLoaded(EntryId id, StoredRow row) {
-    table.keep(id, row);
-    cold.onLoaded(id, row);
+  private void onLoaded(EntryId id, RowLoader.Found read) {
+    keep(id, read);
+    cold.onLoaded(id, read.row());
   }
 }

@@ -1,5 +1,7 @@
 package io.cartwheel.cluster.replica.rows;
 
+import io.cartwheel.cluster.collection.Draft;
+import io.cartwheel.cluster.collection.PackSwap;
 import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.replica.rows.commit.GroupCommit;
@@ -61,12 +63,12 @@ public final class RowStore {
   final GroupCommit commit;
   final ByteBudget merges;
   final StorageMetrics metrics;
+  @Nullable ElementIndexes indexes;
 
   private final BiFunction<Keyspace, Row, Row> vectorLimit;
   private final RowTable table;
   private final RowLookup lookup;
   private final List<Listener> listeners = new ArrayList<>();
-  private @Nullable ElementIndexes indexes;
 
   /**
    * @param vectorLimit cuts a context that has grown too long; applied to every row that is stored
@@ -319,6 +321,32 @@ public final class RowStore {
     for (int i = 0; i < listeners.size(); i++) {
       listeners.get(i).onStaged(id, earlier, limited);
     }
+  }
+
+  /**
+   * Like {@link #stage}, for all rows of a pack at once. The caller has checked that the key's
+   * record is the swap's base, and that the collections hold nothing of the key.
+   *
+   * @return false if the rows must be staged one by one; nothing has changed then
+   */
+  // Identity is meant: the limit returns the row itself if it cuts nothing.
+  @SuppressWarnings("ReferenceEquality")
+  public boolean trySwap(PackSwap swap) {
+    Keyspace keyspace = keyspaces.of(swap.key());
+    for (Draft.Made change : swap.changes()) {
+      Row row = change.after().row();
+      if (cold.isAwaited(change.id()) || vectorLimit.apply(keyspace, row) != row) {
+        return false;
+      }
+    }
+    table.stage(swap);
+    for (Draft.Made change : swap.changes()) {
+      commit.onStaged(change.id(), keyspace.fsync() != Keyspace.Fsync.NO);
+      for (int i = 0; i < listeners.size(); i++) {
+        listeners.get(i).onStaged(change.id(), change.before(), change.after());
+      }
+    }
+    return true;
   }
 
   /** Other keyspaces are in effect, perhaps with other fsync modes. */

@@ -59,6 +59,8 @@ public final class ReadGate implements ShardService {
       return read.entry();
     } else if (message instanceof ReadMessages.CheckElements check && !check.ignoresLocks()) {
       return check.key();
+    } else if (message instanceof ReadMessages.CheckPack check) {
+      return check.key();
     }
     return null;
   }

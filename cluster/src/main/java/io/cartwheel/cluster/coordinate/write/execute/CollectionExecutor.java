@@ -2,6 +2,7 @@ package io.cartwheel.cluster.coordinate.write.execute;
 
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.ExecutionContext;
+import io.cartwheel.cluster.collection.PackSwap;
 import io.cartwheel.cluster.coordinate.operation.AttemptResult;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
@@ -155,7 +156,7 @@ final class CollectionExecutor extends CollectionOperation<PendingWrite> {
     boolean any = false;
     for (int i = 0; i < made.size(); i++) {
       int k = keys.indexOf(write.entries().get(i), i);
-      keys.get(k).stage(made.get(i));
+      keys.stage(k, made.get(i));
       for (Draft.Made one : made.get(i)) {
         any = true;
         changed.merge(
@@ -177,8 +178,13 @@ final class CollectionExecutor extends CollectionOperation<PendingWrite> {
   @Override
   protected void onStep(List<PendingWrite> executed) {
     Mutation mutation = new Mutation(shard.ring(), readTime);
-    changed.forEach(
-        (id, row) -> mutation.add(operation.keys().get(row.key), id, row.before, row.after));
+    PackSwap swap = keys.swap();
+    if (swap != null) {
+      mutation.add(operation.keys().get(0), swap);
+    } else {
+      changed.forEach(
+          (id, row) -> mutation.add(operation.keys().get(row.key), id, row.before, row.after));
+    }
     List<EntryId> ids =
         changed.isEmpty() ? List.of(keys.get(0).key()) : List.copyOf(changed.keySet());
     changed.clear();

@@ -1,16 +1,20 @@
 package io.cartwheel.cluster.coordinate.write.execute;
 
 import io.cartwheel.cluster.collection.BlockingQueues;
+import io.cartwheel.cluster.collection.PackRecord;
 import io.cartwheel.cluster.coordinate.operation.AttemptResult;
 import io.cartwheel.cluster.coordinate.operation.KeyQueues;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.operation.Requester;
+import io.cartwheel.cluster.coordinate.read.CollectionOperation;
 import io.cartwheel.cluster.coordinate.write.PendingWrite;
 import io.cartwheel.cluster.coordinate.write.RemoteRows;
 import io.cartwheel.cluster.environment.EventLoop.Phase;
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.ForwardMessages.Forward;
 import io.cartwheel.cluster.message.ForwardMessages.Write;
 import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.version.RequestId;
@@ -164,12 +168,32 @@ public final class WritePipeline {
       operation.refuseAll(refusal);
     } else if (group.requests().get(0).requester().update() instanceof RemoteRows remote) {
       new MergeExecutor(shard, operation, remote).start();
+    } else if (changesHeadOfPack(group)) {
+      group.requests().forEach(PendingWrite::onPack);
+      new CollectionExecutor(shard, operation, this::submitOwn).start(operation.firstPurpose());
     } else if (group.requests().get(0).usesElements()
         || (group.keys().size() > 1 && group.requests().size() > 1)) {
       new CollectionExecutor(shard, operation, this::submitOwn).start(operation.firstPurpose());
     } else {
       new RowExecutor(shard, operation).start(operation.firstPurpose());
     }
+  }
+
+  /** Whether these are writes that use no elements, such as EXPIRE, and could be one swap. */
+  private boolean changesHeadOfPack(KeyQueues.Group<PendingWrite> group) {
+    List<PendingWrite> writes = group.requests();
+    if (group.keys().size() > 1 || writes.size() > CollectionOperation.MAX_WRITES_ON_COPY) {
+      return false;
+    }
+    for (int i = 0; i < writes.size(); i++) {
+      PendingWrite write = writes.get(i);
+      if (!write.mayRunOnDrafts() || write.usesElements() || write.write().retry()) {
+        return false;
+      }
+    }
+    return shard.ring().isActive(Feature.PACK_SWAP)
+        && group.keys().get(0) instanceof Key key
+        && PackRecord.isOfPack(shard.elements().fingerprint(key));
   }
 
   /** Keys with writes under way. */

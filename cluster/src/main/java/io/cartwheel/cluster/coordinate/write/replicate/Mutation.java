@@ -1,5 +1,7 @@
 package io.cartwheel.cluster.coordinate.write.replicate;
 
+import io.cartwheel.cluster.collection.Draft;
+import io.cartwheel.cluster.collection.PackSwap;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.message.KeyedRow;
@@ -35,6 +37,9 @@ public final class Mutation {
     final Owners owners;
 
     List<KeyedRow> rows = new ArrayList<>(1);
+
+    /** The same rows as a whole record; or null. */
+    @Nullable PackSwap swap;
 
     /** The strictest of their keyspaces'. */
     QuorumPolicy policy;
@@ -72,6 +77,17 @@ public final class Mutation {
     ReplicaSet set = setOf(key);
     set.policy = set.policy.and(key.policy());
     set.rows.add(new KeyedRow(entry, after));
+  }
+
+  /** Adds the write of a pack, which must be all that the step has changed. */
+  public void add(KeyReplicas key, PackSwap swap) {
+    for (Draft.Made change : swap.changes()) {
+      hasNewValue |= change.after().row().hasValueBeside(change.before().row());
+    }
+    ReplicaSet set = setOf(key);
+    set.rows = KeyedRow.of(swap);
+    set.swap = swap;
+    sizeBytes = Merge.batchedBytes(set.rows, List.of(), swap);
   }
 
   private ReplicaSet setOf(KeyReplicas key) {

@@ -165,6 +165,7 @@ final class Replication extends QuorumWrite implements MergeOutbox.Part {
     }
     // The turn's other writes may keep this object alive, and no budget covers the rows any more.
     set.rows = List.of();
+    set.swap = null;
   }
 
   @Override
@@ -197,7 +198,7 @@ final class Replication extends QuorumWrite implements MergeOutbox.Part {
     List<KeyedRow> rows = mutation.rowsFor(set, to, hintFor);
     boolean passesOver = owners.ownPlace() != 0;
     MergeOutbox.Envelope envelope =
-        writes.envelopeFor(to, MergeMessages.Merge.batchedBytes(rows, replies));
+        writes.envelopeFor(to, MergeMessages.Merge.batchedBytes(rows, replies, set.swap));
     envelope.add(
         new MergeMessages.Merge(
             envelope.nextId(),
@@ -208,7 +209,8 @@ final class Replication extends QuorumWrite implements MergeOutbox.Part {
             passesOver,
             hintFor,
             false,
-            replies),
+            replies,
+            set.swap),
         this);
   }
 

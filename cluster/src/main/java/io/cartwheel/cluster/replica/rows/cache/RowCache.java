@@ -86,6 +86,11 @@ public final class RowCache {
     return versions.get(RecordCache.mix(id.hash()), id);
   }
 
+  /** Like {@link #dropped}, for the fingerprint of a pack; else {@link PackRecord#UNKNOWN}. */
+  public long droppedFingerprint(Key key) {
+    return versions.fingerprint(RecordCache.mix(key.hash()), key);
+  }
+
   /** As {@link RecordCache#tryLocalRead}; from any thread. */
   public @Nullable StoredRow tryLocalRead(EntryId id, long shown) {
     byte[] row = records.tryLocalRead(id, shown);

@@ -4,9 +4,13 @@ import com.dynatrace.hash4j.hashing.Hasher64;
 import com.dynatrace.hash4j.hashing.Hashing;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
+import io.cartwheel.cluster.collection.PackCodec;
+import io.cartwheel.cluster.collection.PackRecord;
 import io.cartwheel.cluster.memory.CacheStats;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.RowCodec;
 import io.cartwheel.cluster.version.StoredRow;
@@ -25,6 +29,10 @@ import org.jspecify.annotations.Nullable;
  * Allocations", 1994). From a full bucket the first rows go. A search reads the directory, which
  * usually is one line of the processor's cache, and then one record.
  *
+ * <p>Of a pack it keeps the {@linkplain PackRecord fingerprint}, with which a replica answers
+ * checks and takes swaps. The pack's head is several times as large, and stays only while its
+ * bucket has room.
+ *
  * <p>An id is known by a hash of its own, beside the one that finds its buckets: together about 80
  * bits, so that even of a billion rows no two are mistaken for each other. For one thread.
  *
@@ -32,7 +40,8 @@ import org.jspecify.annotations.Nullable;
  * bucket     number of records (1 byte), their bytes (2), directory, free bytes,
  *            records from the end backwards
  * directory  for each record: highest byte of the hash, length of the versions (1)
- * record     the other bytes of the hash (7), versions as in {@link VersionFormat}
+ * record     the other bytes of the hash (7), versions as in {@link VersionFormat},
+ *            or for a pack: PACK (1), fingerprint (8), [versions]
  * </pre>
  */
 final class VersionTable implements CacheStats {
@@ -43,6 +52,14 @@ final class VersionTable implements CacheStats {
   private static final int HASH_BYTES = 7;
   private static final int HASH_BITS = HASH_BYTES * Byte.SIZE;
   private static final int MAX_VERSION_BYTES = 255;
+
+  /** No row begins with this byte in {@link VersionFormat}. */
+  private static final byte PACK = 0x40;
+
+  private static final int FINGERPRINT_BYTES = 1 + Long.BYTES;
+
+  /** No head of a pack is shorter. */
+  private static final int MIN_HEAD_BYTES = 64;
 
   /** They are allocated one by one, when they are first needed. */
   private static final int PART_BUCKETS = 2_048;
@@ -91,6 +108,26 @@ final class VersionTable implements CacheStats {
       hits++;
     }
     return row;
+  }
+
+  /** The same for the fingerprint of a pack; else {@link PackRecord#UNKNOWN}. */
+  long fingerprint(long idHash, Key key) {
+    if (sizeBytes == 0) {
+      return PackRecord.UNKNOWN;
+    }
+    long hash = hashOf(idHash, key);
+    long found = fingerprintIn(indexOf(idHash), hash);
+    found =
+        found != PackRecord.UNKNOWN ? found : fingerprintIn(indexOf(idHash >>> Integer.SIZE), hash);
+    // A miss is counted by the lookup of the versions that follows it.
+    hits += found == PackRecord.UNKNOWN ? 0 : 1;
+    return found;
+  }
+
+  private long fingerprintIn(int bucket, long hash) {
+    return parts[bucket / PART_BUCKETS] == null
+        ? PackRecord.UNKNOWN
+        : bucketAt(bucket).fingerprint(hash);
   }
 
   @Override
@@ -178,10 +215,24 @@ final class VersionTable implements CacheStats {
       return;
     }
     writer.clear();
+    if (PackCodec.isPack(bytes, rowAt, length)) {
+      // Heads give way, so the number of records tells better than free bytes how full a bucket is.
+      addPack(other.count() < one.count() ? other : one, hash, bytes, rowAt, length);
+      return;
+    }
     format.write(writer, RowCodec.decodeVersions(bytes, rowAt, length));
     if (writer.size() <= MAX_VERSION_BYTES) {
       (other.freeBytes() > one.freeBytes() ? other : one).add(hash, writer.buffer(), writer.size());
     }
+  }
+
+  private void addPack(Bucket bucket, long hash, byte[] bytes, int at, int length) {
+    writer.writeByte(PACK).writeLong(PackRecord.fingerprintOf(bytes, at, length));
+    int room = Math.min(MAX_VERSION_BYTES, bucket.freeBytes() - ENTRY_BYTES - HASH_BYTES);
+    if (room >= FINGERPRINT_BYTES + MIN_HEAD_BYTES) {
+      format.write(writer, RowCodec.decodeVersions(bytes, at, length));
+    }
+    bucket.add(hash, writer.buffer(), writer.size() <= room ? writer.size() : FINGERPRINT_BYTES);
   }
 
   /** The bucket that the lower half of these bits stands for. */
@@ -214,13 +265,44 @@ final class VersionTable implements CacheStats {
 
     @Nullable StoredRow get(long hash) {
       int index = find(hash);
-      return index < 0 ? null : format.read(part, foundAt + HASH_BYTES, versionBytes(index));
+      if (index < 0) {
+        return null;
+      }
+      int skipped = part[foundAt + HASH_BYTES] == PACK ? FINGERPRINT_BYTES : 0;
+      int length = versionBytes(index) - skipped;
+      return length == 0 ? null : format.read(part, foundAt + HASH_BYTES + skipped, length);
+    }
+
+    long fingerprint(long hash) {
+      return find(hash) >= 0 && part[foundAt + HASH_BYTES] == PACK
+          ? new ByteReader(part, foundAt + HASH_BYTES + 1, Long.BYTES).readLong()
+          : PackRecord.UNKNOWN;
+    }
+
+    /** Cuts the first pack that has a head down to its fingerprint; false if none has. */
+    private boolean dropHead() {
+      int at = end();
+      for (int i = 0; i < count(); i++) {
+        at -= HASH_BYTES + versionBytes(i);
+        int headBytes = versionBytes(i) - FINGERPRINT_BYTES;
+        if (headBytes > 0 && part[at + HASH_BYTES] == PACK) {
+          int lowest = end() - usedBytes();
+          System.arraycopy(
+              part, lowest, part, lowest + headBytes, at + HASH_BYTES + FINGERPRINT_BYTES - lowest);
+          part[entryAt(i) + 1] = FINGERPRINT_BYTES;
+          resize(0, -headBytes);
+          return true;
+        }
+      }
+      return false;
     }
 
     /** Adds a record whose hash is not here, and removes as many of the first as it takes. */
     void add(long hash, byte[] versions, int length) {
       while (freeBytes() < ENTRY_BYTES + HASH_BYTES + length) {
-        remove(0, end() - HASH_BYTES - versionBytes(0));
+        if (!dropHead()) {
+          remove(0, end() - HASH_BYTES - versionBytes(0));
+        }
       }
       int entry = entryAt(count());
       part[entry] = (byte) (hash >>> HASH_BITS);

@@ -1,7 +1,9 @@
 package io.cartwheel.cluster.replica.rows.commit;
 
+import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.collection.PackCodec;
+import io.cartwheel.cluster.collection.PackSwap;
 import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.replica.rows.cache.RowCache;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
@@ -62,6 +64,9 @@ public final class RowTable {
     /** Whether somebody else adds it to the batch, with {@link RowTable#write}. */
     private boolean isDelegated;
 
+    /** The swap that has made this head, and whose record stands in its place; or null. */
+    private @Nullable PackSwap swap;
+
     private Staged(EntryId id, StoredRow row) {
       this.id = id;
       this.row = row;
@@ -77,7 +82,9 @@ public final class RowTable {
     }
 
     private long sizeBytes() {
-      return ENTRY_BYTES + KeyedRow.sizeOf(id, row.row());
+      return ENTRY_BYTES
+          + KeyedRow.sizeOf(id, row.row())
+          + (swap == null ? 0 : swap.next().bytes().length);
     }
   }
 
@@ -143,6 +150,12 @@ public final class RowTable {
     return committed.dropped(id);
   }
 
+  /** The key's last swap of this turn, unless its head has changed since. */
+  public @Nullable PackSwap findSwap(Key key) {
+    Staged changed = stagedOf(key);
+    return changed == null ? null : changed.swap;
+  }
+
   /** The row if this turn has changed it, else null. */
   public @Nullable StoredRow findStaged(EntryId id) {
     Staged changed = stagedOf(id);
@@ -192,6 +205,19 @@ public final class RowTable {
    * @param isDelegated whether the caller will {@link #write} it; once so, always in this turn
    */
   public void stage(EntryId id, StoredRow row, boolean isDelegated) {
+    stage(id, row, isDelegated, null);
+  }
+
+  /** Stages the rows that a swap changes; its record holds them all. */
+  public void stage(PackSwap swap) {
+    List<Draft.Made> changes = swap.changes();
+    stage(swap.key(), changes.get(0).after(), false, swap);
+    for (int i = 1; i < changes.size(); i++) {
+      stage(changes.get(i).id(), changes.get(i).after(), true, null);
+    }
+  }
+
+  private void stage(EntryId id, StoredRow row, boolean isDelegated, @Nullable PackSwap swap) {
     Staged changed = stagedOf(id);
     if (changed == null) {
       changed = new Staged(id, row);
@@ -202,6 +228,7 @@ public final class RowTable {
       stagedBytes -= changed.sizeBytes();
       changed.row = row;
     }
+    changed.swap = swap;
     long bytes = changed.sizeBytes();
     stagedBytes += bytes;
     changed.isDelegated = isDelegated;
@@ -238,7 +265,11 @@ public final class RowTable {
     }
     writer.clear();
     writer.writeRaw(place);
-    RowCodec.write(writer, changed.row);
+    if (changed.swap != null) {
+      writer.writeRaw(changed.swap.next().bytes());
+    } else {
+      RowCodec.write(writer, changed.row);
+    }
     int length = writer.size() - place.length;
     if (changed.at < 0) {
       changed.at = batch.put(NodeStore.ROWS, writer.buffer(), place.length, length);

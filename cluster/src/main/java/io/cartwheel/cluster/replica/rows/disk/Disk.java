@@ -117,11 +117,11 @@ public final class Disk {
     return clock.monotonicNanos();
   }
 
-  /** As {@link #get}; null if only the disk knows it or the disk is broken. */
-  public @Nullable StoredRow getIfWarm(EntryId id) {
+  /** Decodes a {@link #record} at once; null if only the disk knows it or the disk is broken. */
+  public <T> @Nullable T getIfWarm(EntryId id, Function<byte @Nullable [], T> decoder) {
     try {
       byte[] stored = recordIfWarm(id);
-      return stored == StorageEngine.COLD ? null : decode(stored);
+      return stored == StorageEngine.COLD ? null : decoder.apply(stored);
     } catch (StorageException failure) {
       fail(failure);
       return null;

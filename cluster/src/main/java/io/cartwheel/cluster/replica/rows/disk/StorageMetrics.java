@@ -78,6 +78,15 @@ public final class StorageMetrics {
                   + " them for this one"),
           counter("storage.merges.old", "peers' rows refused because they came too late"),
           counter(
+              "storage.packs.swapped",
+              "peers' writes of small collections that were stored as whole records"),
+          counter(
+              "storage.packs.differing",
+              "such writes that were merged row by row, because this replica's record differed"),
+          counter(
+              "storage.packs.unchecked",
+              "such writes that were merged row by row, because the record was busy or only on disk"),
+          counter(
               "storage.context.cut",
               "entries cut from the contexts of rows to keep to version.vector-limit"),
           counter(
@@ -104,6 +113,9 @@ public final class StorageMetrics {
   public final Counter overloads;
   public final Counter noSpace;
   public final Counter oldMerges;
+  public final Counter swappedPacks;
+  public final Counter differingPacks;
+  public final Counter uncheckedPacks;
   public final Counter cutEntries;
   public final Counter cutYoungEntries;
 
@@ -127,6 +139,9 @@ public final class StorageMetrics {
     overloads = registry.counter("storage.overloads");
     noSpace = registry.counter("storage.disk.refused");
     oldMerges = registry.counter("storage.merges.old");
+    swappedPacks = registry.counter("storage.packs.swapped");
+    differingPacks = registry.counter("storage.packs.differing");
+    uncheckedPacks = registry.counter("storage.packs.unchecked");
     cutEntries = registry.counter("storage.context.cut");
     cutYoungEntries = registry.counter("storage.context.cut.young");
   }

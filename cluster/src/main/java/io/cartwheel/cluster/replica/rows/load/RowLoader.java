@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.replica.rows.load;
 
+import io.cartwheel.cluster.collection.PackCodec;
 import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.environment.EventLoop.Phase;
@@ -37,13 +38,25 @@ public final class RowLoader {
 
   private static final int MAX_IN_RUN = 256;
 
+  /**
+   * A row that was read.
+   *
+   * @param pack the whole record, if the row is the head of a pack
+   */
+  public record Found(StoredRow row, byte @Nullable [] pack) {
+    private static Found in(byte @Nullable [] record) {
+      boolean isPack = record != null && PackCodec.isPack(record, 0, record.length);
+      return new Found(Disk.decode(record), isPack ? record : null);
+    }
+  }
+
   /** A row that was read, and the room taken for it; no row if there was no room. */
-  private record Loaded(EntryId id, @Nullable StoredRow row, long bytes) {}
+  private record Loaded(EntryId id, @Nullable Found row, long bytes) {}
 
   private final EventLoop loop;
   private final Disk disk;
   private final ByteBudget budget;
-  private final BiConsumer<EntryId, StoredRow> taken;
+  private final BiConsumer<EntryId, Found> taken;
   private final CacheHitEstimator odds = new CacheHitEstimator();
   private int readsUntilSample = StorageMetrics.READS_PER_SAMPLE;
   private Predicate<EntryId> isShort = id -> false;
@@ -53,8 +66,7 @@ public final class RowLoader {
    * @param budget for rows that wait for their loops
    * @param taken called on the loop
    */
-  public RowLoader(
-      EventLoop loop, Disk disk, ByteBudget budget, BiConsumer<EntryId, StoredRow> taken) {
+  public RowLoader(EventLoop loop, Disk disk, ByteBudget budget, BiConsumer<EntryId, Found> taken) {
     this.loop = loop;
     this.disk = disk;
     this.budget = budget;
@@ -69,23 +81,23 @@ public final class RowLoader {
   }
 
   /** The row if the engine has it in memory, and that is likely enough to look; else null. */
-  public @Nullable StoredRow loadIfWarm(EntryId id) {
+  public @Nullable Found loadIfWarm(EntryId id) {
     if (!odds.isWorthALook()) {
       return null;
     }
-    StoredRow row = readIfWarm(id);
+    Found row = readIfWarm(id);
     odds.onLooked(row != null);
     return row;
   }
 
-  private @Nullable StoredRow readIfWarm(EntryId id) {
+  private @Nullable Found readIfWarm(EntryId id) {
     readsUntilSample--;
     if (readsUntilSample > 0) {
-      return disk.getIfWarm(id);
+      return disk.getIfWarm(id, Found::in);
     }
     readsUntilSample = StorageMetrics.READS_PER_SAMPLE;
     long begun = disk.nanos();
-    StoredRow row = disk.getIfWarm(id);
+    Found row = disk.getIfWarm(id, Found::in);
     disk.metrics().readMicros.update(disk.microsSince(begun));
     return row;
   }
@@ -113,11 +125,11 @@ public final class RowLoader {
       }
     }
     wanted = new ArrayList<>();
-    spread(others, AT_ONCE, ids -> disk.onIo(() -> read(ids, disk::get), loop, then));
+    spread(others, AT_ONCE, ids -> disk.onIo(() -> read(ids, this::readOne), loop, then));
     spread(
         shortOnes,
         disk.readThreads(),
-        ids -> disk.onReader(() -> read(ids, disk::get), loop, then));
+        ids -> disk.onReader(() -> read(ids, this::readOne), loop, then));
   }
 
   /** Begins one portion for each thread, or more if they would be too large. */
@@ -138,20 +150,24 @@ public final class RowLoader {
     return to;
   }
 
+  private Found readOne(EntryId id) {
+    return Found.in(disk.record(id));
+  }
+
   private List<Loaded> readRun(List<EntryId> ids) {
     try (ElementRun run = new ElementRun(disk, ids)) {
-      return read(ids, run::get);
+      return read(ids, id -> new Found(run.get(id), null));
     }
   }
 
   /** On an I/O thread. */
-  private List<Loaded> read(List<EntryId> ids, Function<EntryId, StoredRow> source) {
+  private List<Loaded> read(List<EntryId> ids, Function<EntryId, Found> source) {
     List<Loaded> read = new ArrayList<>(ids.size());
     boolean isWhole = false;
     try {
       for (EntryId id : ids) {
-        StoredRow row = source.apply(id);
-        long bytes = KeyedRow.sizeOf(id, row.row());
+        Found row = source.apply(id);
+        long bytes = KeyedRow.sizeOf(id, row.row.row()) + (row.pack == null ? 0 : row.pack.length);
         boolean hasCapacity = budget.take(bytes);
         read.add(new Loaded(id, hasCapacity ? row : null, hasCapacity ? bytes : 0));
       }

@@ -6,16 +6,24 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.collection.ElementKind;
+import io.cartwheel.cluster.collection.Pack;
+import io.cartwheel.cluster.collection.PackRecord;
 import io.cartwheel.cluster.kit.OneShard;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.ByteWriter;
+import io.cartwheel.cluster.version.ElementContext;
+import io.cartwheel.cluster.version.Frontier;
+import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.RowCodec;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class VersionTableTest {
@@ -79,6 +87,28 @@ class VersionTableTest {
     }
     put(table, id, row);
     assertNull(table.get(RecordCache.mix(id.hash()), id));
+  }
+
+  @Test
+  void packs_keepTheirHeadsWhileThereIsRoom_andThenTakeAbout20Bytes() {
+    Row head = shard.foreign("v").knowing(new ElementContext(Frontier.of(1, 1), Frontier.EMPTY));
+    PackRecord pack = PackRecord.of(new Pack(new StoredRow(head, null), List.of()));
+    List<Key> keys = IntStream.range(0, 100_000 / 20).mapToObj(i -> OneShard.key("k" + i)).toList();
+    Key first = keys.get(0);
+    Consumer<Key> put =
+        key -> table.put(RecordCache.mix(key.hash()), key, pack.bytes(), 0, pack.bytes().length);
+
+    put.accept(first);
+    assertEquals(versions(pack.pack().head()), table.get(RecordCache.mix(first.hash()), first));
+
+    keys.forEach(put);
+    assertNull(table.get(RecordCache.mix(first.hash()), first));
+    for (Key key : keys) {
+      assertEquals(pack.fingerprint(), table.fingerprint(RecordCache.mix(key.hash()), key));
+    }
+
+    put(table, first, StoredRow.ABSENT);
+    assertEquals(PackRecord.UNKNOWN, table.fingerprint(RecordCache.mix(first.hash()), first));
   }
 
   @Test

@@ -1,0 +1,214 @@
+package io.cartwheel.cluster.replica.elements;
+
+import io.cartwheel.cluster.collection.Draft;
+import io.cartwheel.cluster.collection.ElementIndex;
+import io.cartwheel.cluster.collection.Pack;
+import io.cartwheel.cluster.collection.PackRecord;
+import io.cartwheel.cluster.collection.PackSwap;
+import io.cartwheel.cluster.collection.StoredKey;
+import io.cartwheel.cluster.collection.tree.CacheMiss;
+import io.cartwheel.cluster.collection.tree.Page;
+import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.message.ReadMessages;
+import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.shard.LocalElements;
+import io.cartwheel.cluster.version.StoredRow;
+import io.cartwheel.storage.Durability;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** A key's record as the drafts of one operation read and replace it. On the shard's loop only. */
+final class PackCopy implements LocalElements.Copy {
+  private final WholePacks packs;
+  private final Key key;
+  private final long fingerprint;
+
+  /** The record with that fingerprint; null until it is loaded. */
+  private @Nullable PackRecord base;
+
+  /** The last write, if it has left a pack. */
+  private @Nullable PackSwap lastSwap;
+
+  /** The last write, if the key has never had elements. */
+  private @Nullable StoredRow lastPlainRow;
+
+  private PackCopy(WholePacks packs, Key key, long fingerprint, @Nullable PackRecord base) {
+    this.packs = packs;
+    this.key = key;
+    this.fingerprint = fingerprint;
+    this.base = base;
+  }
+
+  /** As {@link LocalElements#copy}. */
+  static @Nullable PackCopy of(WholePacks packs, Key key, boolean isForWrites) {
+    if (isForWrites && !packs.keys.mayClose(key)) {
+      return null;
+    }
+    PackRecord record = packs.find(key);
+    if (record != null) {
+      return isForWrites && PeerDigests.needsHigherFloor(record.pack())
+          ? null
+          : new PackCopy(packs, key, record.fingerprint(), record);
+    }
+    long fingerprint = packs.fingerprint(key);
+    boolean canReload =
+        fingerprint != PackRecord.UNKNOWN
+            && packs.lookup.cache().takes(packs.ports.packing().bytes());
+    return canReload ? new PackCopy(packs, key, fingerprint, null) : null;
+  }
+
+  private PackRecord record() {
+    return lastSwap != null ? lastSwap.next() : Objects.requireNonNull(base);
+  }
+
+  @Override
+  public Key key() {
+    return key;
+  }
+
+  @Override
+  public long fingerprint() {
+    return fingerprint;
+  }
+
+  @Override
+  public boolean isLoaded() {
+    return base != null;
+  }
+
+  @Override
+  public void load(Consumer<Boolean> done) {
+    if (base != null) {
+      done.accept(true);
+      return;
+    }
+    Runnable onCached =
+        () -> {
+          base = packs.find(key);
+          done.accept(base != null && base.fingerprint() == fingerprint);
+        };
+    // The head counts as awaited until the read's callback has returned.
+    if (packs.lookup.reloadPack(
+        key, () -> packs.ports.loop().atTurnEnd(EventLoop.Phase.STAMP, onCached))) {
+      onCached.run();
+    }
+  }
+
+  @Override
+  public boolean isCurrent() {
+    return packs.isCurrent(key, record());
+  }
+
+  @Override
+  public boolean knows(ReadMessages.ElementsChecked answer) {
+    Pack pack = record().pack();
+    long nowMillis = packs.ports.shard().hybrid().expiry().nowMillis();
+    return pack.head().row().includes(answer.head(), nowMillis)
+        && pack.digest() == answer.state().digest();
+  }
+
+  @Override
+  public StoredRow find(EntryId id, Use use) {
+    if (id instanceof Key) {
+      return lastPlainRow != null ? lastPlainRow : record().pack().head();
+    }
+    if (packs.lookup.isAwaited(id)) {
+      throw new CacheMiss();
+    }
+    return record().pack().find(id.element());
+  }
+
+  @Override
+  public @Nullable Page page(long number) {
+    return null;
+  }
+
+  @Override
+  public boolean missesPages() {
+    return false;
+  }
+
+  @Override
+  public ElementIndex index() {
+    if (!record().index().isSwept()) {
+      throw new CacheMiss();
+    }
+    return record().index();
+  }
+
+  @Override
+  public boolean hasKeptSince(long time) {
+    return time > packs.keys.departureTime(key);
+  }
+
+  @Override
+  public long snapshot(StoredRow head) {
+    throw new CacheMiss();
+  }
+
+  @Override
+  public StoredKey snapshot(long name) {
+    throw new CacheMiss();
+  }
+
+  @Override
+  public void dropSnapshot(long name) {
+    throw new CacheMiss();
+  }
+
+  @Override
+  public boolean tryStage(List<Draft.Made> rows) {
+    if (rows.isEmpty()) {
+      return true;
+    }
+    Draft.Made head = rows.get(0);
+    if (head.after().row().elements().isEmpty()) {
+      packs.ports.rows().stage(key, head.before(), head.after());
+      lastPlainRow = head.after();
+      return true;
+    }
+    Pack.Limits limits = packs.ports.packing();
+    if (lastPlainRow != null || rows.size() > 1 + limits.elements()) {
+      return false;
+    }
+    List<Pack.Entry> written = new ArrayList<>(rows.size() - 1);
+    for (int i = 1; i < rows.size(); i++) {
+      written.add(new Pack.Entry(rows.get(i).id().element(), rows.get(i).after()));
+    }
+    Pack next = record().pack().after(head.after(), written);
+    PackSwap swap =
+        limits.admit(next) ? PackSwap.between(key, record(), PackRecord.of(next)) : null;
+    if (swap == null || !packs.trySwap(swap)) {
+      return false;
+    }
+    packs.keys.decoded.put(key, swap.next());
+    lastSwap = swap;
+    return true;
+  }
+
+  @Override
+  public @Nullable PackSwap swap() {
+    if (lastSwap == null) {
+      return null;
+    }
+    PackSwap all =
+        lastSwap.base() == fingerprint
+            ? lastSwap
+            : PackSwap.between(key, Objects.requireNonNull(base), lastSwap.next());
+    return all.withMint(null);
+  }
+
+  @Override
+  public void whenStored(List<EntryId> ids, Durability durability, Runnable stored) {
+    packs.ports.rows().then(durability, () -> packs.ports.whenTaken().accept(ids, stored));
+  }
+
+  @Override
+  public void onUnsettled() {
+    packs.keys.onUnsettled(key);
+  }
+}
