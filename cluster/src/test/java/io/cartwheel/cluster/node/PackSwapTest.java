@@ -70,10 +70,10 @@ class PackSwapTest extends OneCollection {
   @Test
   void evictedPack_isKnownByItsLatestFingerprint() {
     startFilled(3);
-    NodeProbe.evictRecords(nodes.get(1).node, 0, CACHE_BYTES);
+    evictEverywhere();
     assertSwapped(() -> fill(3, 4));
 
-    NodeProbe.evictRecords(nodes.get(1).node, 0, CACHE_BYTES);
+    evictEverywhere();
 
     assertSwapped(() -> fill(4, 5));
   }
@@ -123,7 +123,7 @@ class PackSwapTest extends OneCollection {
             () -> assertEquals(3, size(0)),
             () -> assertSwapped(() -> fill(1, 2)),
             () -> assertSwapped(() -> write(2, key -> put(key, 1))))) {
-      nodes.forEach(node -> NodeProbe.evictRecords(node.node, 0, CACHE_BYTES));
+      evictEverywhere();
       nodes.forEach(node -> node.disk.coldGets.set(0));
 
       command.run();
@@ -207,6 +207,10 @@ class PackSwapTest extends OneCollection {
 
     assertTrue(total(DIFFERING) > 0);
     assertMatchAgain();
+  }
+
+  private void evictEverywhere() {
+    nodes.forEach(node -> NodeProbe.evictRecords(node.node, 0, CACHE_BYTES));
   }
 
   private void purge(int node, int field) {

@@ -88,9 +88,12 @@ final class SwapOracle implements RowStore.Listener {
             machine + " swaps " + change + ", but holds " + merged.get(change.id()));
       }
     }
-    KeyedRow.of(swap).forEach(row -> merged.merge(row.entry(), row.row(), Row::merge));
-    ElementContext known = merged.get(key).elements();
-    merged.replaceAll((id, row) -> id instanceof Key ? row : row.siftedBy(known));
+    // The head comes first, so a delete takes effect before a later write of the same swap.
+    for (KeyedRow theirs : KeyedRow.of(swap)) {
+      merged.merge(theirs.entry(), theirs.row(), Row::merge);
+      ElementContext known = merged.get(key).elements();
+      merged.replaceAll((id, row) -> id instanceof Key ? row : row.siftedBy(known));
+    }
     merged.values().removeIf(Row::isEmpty);
     Map<EntryId, Row> swapped = rowsIn(Map.of(RowProbe.rowKey(key), swap.next().bytes()));
     if (!swapped.equals(merged)) {
