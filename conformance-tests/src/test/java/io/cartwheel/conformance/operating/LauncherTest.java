@@ -189,6 +189,23 @@ class LauncherTest {
     }
   }
 
+  @Test
+  @Tag("long")
+  @Tag("packaging")
+  void local_stopsAPausedNodeCleanly() throws Exception {
+    int port = TestCluster.freePorts(1).get(0);
+    List<String> options =
+        List.of("--nodes", "1", "--port", Integer.toString(port), "--dir", directory.toString());
+    try (LocalCluster local = new LocalCluster(options).awaitReady()) {
+      for (ProcessHandle node : local.process().descendants().toList()) {
+        new ProcessBuilder("/bin/sh", "-c", "kill -STOP " + node.pid()).start().waitFor();
+      }
+    }
+
+    String log = Files.readString(directory.resolve("node-1/node.log"));
+    assertTrue(log.contains("stopped"), log);
+  }
+
   /** The optimizing one would take the processor from the first requests. */
   private static void awaitLowPriorityOfTheCompiler(long pid) {
     Path threads = Path.of("/proc", Long.toString(pid), "task");

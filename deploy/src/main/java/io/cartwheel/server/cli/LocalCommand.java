@@ -98,7 +98,10 @@ final class LocalCommand implements Callable<Integer> {
   private int sites = 1;
 
   private final Class<?> main;
+
+  /** Changed under this object's monitor, and not once it is stopping. */
   private final List<LocalNode> started = new ArrayList<>();
+
   private volatile boolean stopping;
 
   static final class SiteCount extends WholeNumber {
@@ -158,8 +161,9 @@ final class LocalCommand implements Callable<Integer> {
               first.at(first.host(), port + i),
               directory.resolve("node-" + (i + 1)),
               overrides(i));
-      node.start(seeds(i - i % LocalSites.STRIDE), main);
-      started.add(node);
+      if (!tryStart(node, seeds(i - i % LocalSites.STRIDE))) {
+        return 0;
+      }
     }
     for (LocalNode node : started) {
       node.awaitServing(level());
@@ -381,9 +385,18 @@ final class LocalCommand implements Callable<Integer> {
     }
   }
 
-  private void stop() {
+  /** Refuses after Ctrl-C, because nothing would stop that node. */
+  private synchronized boolean tryStart(LocalNode node, List<String> seeds) {
+    if (!stopping) {
+      node.start(seeds, main);
+      started.add(node);
+    }
+    return !stopping;
+  }
+
+  private synchronized void stop() {
     stopping = true;
-    started.forEach(node -> node.process().destroy());
+    started.forEach(LocalNode::beginStop);
     started.forEach(LocalNode::awaitEnd);
   }
 

@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 /** One process of a local cluster. */
 final class LocalNode {
   private static final int START_MILLIS = 60_000;
-  private static final int STOP_MILLIS = 15_000;
+  private static final int SLOW_STOP_MILLIS = 10_000;
 
   /** Several nodes share this machine. */
   private static final String HEAP = "-Xmx512m";
@@ -137,14 +137,27 @@ final class LocalNode {
     }
   }
 
-  /** Waits for the process to end after SIGTERM, and kills it if that takes too long. */
+  /** Sends SIGTERM, and then SIGCONT, because a node that the user has paused would never end. */
+  void beginStop() {
+    process.destroy();
+    try {
+      if (process.isAlive()) {
+        new ProcessBuilder("/bin/sh", "-c", "kill -CONT " + process.pid()).start().onExit().join();
+      }
+    } catch (IOException e) {
+      System.out.println("cannot send SIGCONT to node " + number + ": " + e.getMessage());
+    }
+  }
+
+  /** Has no time limit, because the node itself gives up a stop that makes no progress. */
   void awaitEnd() {
     try {
-      if (!process.waitFor(STOP_MILLIS, TimeUnit.MILLISECONDS)) {
-        process.destroyForcibly();
+      if (!process.waitFor(SLOW_STOP_MILLIS, TimeUnit.MILLISECONDS)) {
+        System.out.println(
+            "node " + number + " is still stopping; kill -9 " + process.pid() + " ends it at once");
+        process.waitFor();
       }
     } catch (InterruptedException e) {
-      process.destroyForcibly();
       Thread.currentThread().interrupt();
     }
   }
