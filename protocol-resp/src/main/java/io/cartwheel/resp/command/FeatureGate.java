@@ -32,7 +32,7 @@ public final class FeatureGate {
   }
 
   /** Why this node does not have its cluster's version yet, or null. */
-  private static @Nullable String startingReason(RingView ring) {
+  public static @Nullable String startingReason(RingView ring) {
     String noRing = ring.state().reason(Condition.NO_RING);
     return noRing != null ? noRing : ring.state().reason(Condition.FOUNDING);
   }

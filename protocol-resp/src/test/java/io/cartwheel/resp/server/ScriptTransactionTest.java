@@ -49,6 +49,24 @@ class ScriptTransactionTest {
     assertEquals(before + 1, server.faults.transactions.get());
   }
 
+  /** The fake coordinator serves, as a real one does if the ring arrives just after the parsing. */
+  @Test
+  void scriptBeforeTheClusterVersion_isRolledBack() throws IOException {
+    server.coordinator.clusterVersion = 1;
+    server.ring.notReady("waiting for the seeds");
+    String script = "redis.call('incr', '{a}n') return redis.pcall('json.set', '{a}j', '$', 1)";
+    List<String> replies = new ArrayList<>();
+
+    replies.add(eval(script));
+    replies.add(client.ask("EVAL", script, "2", "{a}n", "{a}j"));
+    client.ask("MULTI");
+    eval(script);
+    replies.add(client.ask("EXEC"));
+
+    replies.forEach(reply -> assertTrue(reply.startsWith("-CLUSTERDOWN "), replies::toString));
+    assertEquals(":0", client.ask("EXISTS", "{a}n"));
+  }
+
   @Test
   void shortScriptOnDeclaredKeysOfOneSlot_needsNoTransaction() throws IOException {
     String script = "redis.call('hset', KEYS[1], 'f', 1) return redis.call('incr', KEYS[2])";

@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command.script;
 
+import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.TransactionRun;
@@ -8,6 +9,7 @@ import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
+import io.cartwheel.resp.command.FeatureGate;
 import io.cartwheel.resp.command.plan.AtomicStep;
 import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.plan.Plan;
@@ -88,8 +90,17 @@ final class TransactionKeys implements ScriptKeys {
     return call.keyspaceOf(key);
   }
 
+  /**
+   * @throws Halt if the node has yet to learn it; an ordinary error would commit the earlier writes
+   */
   @Override
   public int clusterVersion() {
+    if (call.clusterVersion() <= DataFormat.SUPPORTED.oldest()) {
+      String starting = FeatureGate.startingReason(call.services().ring());
+      if (starting != null) {
+        throw new Halt(Failures.notReady(starting).text());
+      }
+    }
     return call.clusterVersion();
   }
 

@@ -4,7 +4,6 @@ import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.state.Condition;
 import io.cartwheel.cluster.state.NodeState;
 import io.cartwheel.resp.command.CommandSpec.Order;
-import io.cartwheel.resp.command.plan.Failures;
 
 /**
  * Keeps scripts and transactions from running before their node knows the cluster version. A new
@@ -15,8 +14,8 @@ final class VersionGate {
 
   /**
    * Whether the command must wait because the node is activating the version. A node without a ring
-   * may have none for hours, so a script on keys gets its error here, even if the ring arrives
-   * before it begins.
+   * may have none for hours, so nothing waits there. If the ring arrives just then, a script that
+   * needs the version is rolled back.
    */
   static boolean holds(PendingCall call) {
     boolean isScript = call.spec().order() == Order.SCRIPT;
@@ -26,10 +25,6 @@ final class VersionGate {
       return false;
     }
     NodeState state = call.services().ring().state();
-    String noRing = state.reason(Condition.NO_RING);
-    if (noRing != null && isScript && !call.keys().isEmpty()) {
-      call.solo = SoloRun.refusal(Failures.notReady(noRing));
-    }
-    return noRing == null && state.has(Condition.FOUNDING);
+    return !state.has(Condition.NO_RING) && state.has(Condition.FOUNDING);
   }
 }
