@@ -38,7 +38,10 @@ public sealed interface Failure {
   record Filling() implements Failure {}
 
   /** This node is not serving yet; nothing was executed. */
-  record NotReady(String reason) implements Failure {}
+  record NotReady(String reason) implements Failure {
+    /** A count has waited one request timeout for owners that scan their rows after a start. */
+    public static final NotReady COUNTING = new NotReady("the keys are still being counted");
+  }
 
   /** The key has as many live siblings as the limit allows; nothing was executed. */
   record TooManySiblings(int count) implements Failure {}

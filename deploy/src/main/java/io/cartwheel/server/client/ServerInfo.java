@@ -121,9 +121,16 @@ public final class ServerInfo {
     SortedMap<Integer, Long> counts = new TreeMap<>();
     if (isCartwheel()) {
       // Its INFO counts one node's keys, and its DBSIZE can miss some during a failure.
+      boolean hasFailed = false;
       for (int database = 0, count = databaseCount(); database < count; database++) {
         connection.select(database);
-        counts.put(database, connection.ask("DBSIZE") instanceof Reply.Int n ? n.value() : 0L);
+        if (!hasFailed && connection.ask("DBSIZE") instanceof Reply.Int keys) {
+          counts.put(database, keys.value());
+        } else {
+          // Each further DBSIZE would wait seconds for the same error.
+          hasFailed = true;
+          counts.put(database, 0L);
+        }
       }
     } else {
       Matcher line = KEYSPACE.matcher(Replies.text(connection.call("INFO", "keyspace")));

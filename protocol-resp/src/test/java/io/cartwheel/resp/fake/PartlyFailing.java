@@ -41,6 +41,9 @@ public final class PartlyFailing implements Coordinator {
   /** Pages of a scan end after this many keys, as if they had met many tombstones. */
   public volatile int maxPageKeys = Integer.MAX_VALUE;
 
+  /** So many of the next counts find the owners still scanning. */
+  public final AtomicInteger unfinishedCounts = new AtomicInteger();
+
   public final AtomicInteger transactions = new AtomicInteger();
 
   public PartlyFailing(Coordinator healthy) {
@@ -120,7 +123,11 @@ public final class PartlyFailing implements Coordinator {
 
   @Override
   public void countKeys(PartitionSet partitions, Consumer<Result<List<KeyCount>>> done) {
-    healthy.countKeys(partitions, done);
+    if (unfinishedCounts.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
+      done.accept(new Result<>(null, Failure.NotReady.COUNTING));
+    } else {
+      healthy.countKeys(partitions, done);
+    }
   }
 
   @Override

@@ -158,13 +158,13 @@ public final class CountOperation extends Operation implements Calls.TimedAnswer
 
   @Override
   protected void onTimer() {
+    // No extension for a scan, which may take minutes: INFO and SCAN can do without the count.
     if (stillCounting ? deadline.leftNanos() <= 0 : deadline.hasPassed()) {
-
       finish(
           new Result<>(
               null,
               stillCounting
-                  ? new Failure.NotReady("the keys are still being counted")
+                  ? Failure.NotReady.COUNTING
                   : new Failure.NoQuorum(0, 1, deadline.waitedMillis(), false)));
       return;
     }

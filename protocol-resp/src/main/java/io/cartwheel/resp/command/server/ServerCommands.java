@@ -4,6 +4,7 @@ import static io.cartwheel.resp.command.CommandSpec.command;
 import static io.cartwheel.resp.command.Handler.local;
 
 import io.cartwheel.cluster.request.Coordinator;
+import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.cluster.site.ReadOnlyKeys;
@@ -21,9 +22,13 @@ import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** All commands on the server as a whole; here DBSIZE, FLUSHALL, FLUSHDB, MONITOR, DEBUG. */
 public final class ServerCommands {
+  /** DBSIZE waits this many request timeouts for a start's scan, as any request does under load. */
+  private static final int COUNT_ATTEMPTS = 8;
+
   private static final Reply NO_DEBUG =
       Reply.err(
           "DEBUG command not allowed. If the enable-debug-command option is set to \"local\", you can"
@@ -96,12 +101,25 @@ public final class ServerCommands {
   private static Plan dbsize(Call call) {
     Coordinator coordinator = call.services().coordinator();
     PartitionSet scope = call.services().scope();
-    return new Plan.Task(
-        done ->
-            coordinator.count(
-                call.database(),
-                scope,
-                count -> done.accept(Failures.orReply(count, Reply::integer))));
+    return new Plan.Task(done -> count(coordinator, call.database(), scope, COUNT_ATTEMPTS, done));
+  }
+
+  private static void count(
+      Coordinator coordinator,
+      int database,
+      PartitionSet scope,
+      int attempts,
+      Consumer<Reply> done) {
+    coordinator.count(
+        database,
+        scope,
+        count -> {
+          if (attempts > 1 && Failure.NotReady.COUNTING.equals(count.failure())) {
+            count(coordinator, database, scope, attempts - 1, done);
+          } else {
+            done.accept(Failures.orReply(count, Reply::integer));
+          }
+        });
   }
 
   private static Plan flush(Call call, int database) throws ReplyException {

@@ -102,6 +102,19 @@ class KeyspaceStatisticsTest {
   }
 
   @Test
+  void dbsize_waitsForAShortScan_butInfoDoesNot() {
+    console.line("SET k v");
+    console.faults.unfinishedCounts.set(5);
+
+    console.line("INFO keyspace");
+    assertEquals(4, console.faults.unfinishedCounts.get());
+    assertEquals(":1", console.line("DBSIZE").strip());
+
+    console.faults.unfinishedCounts.set(100);
+    assertTrue(console.line("DBSIZE").matches("(?s)-CLUSTERDOWN .*still being counted.*"));
+  }
+
+  @Test
   void commandList_hasSubcommands() {
     String list = console.line("COMMAND LIST");
     assertTrue(list.contains("\r\nclient|list\r\n") && list.contains("\r\nclient\r\n"), list);
