@@ -78,6 +78,11 @@ final class SalvageCommand implements Callable<Integer> {
               ? "The node has salvaged itself; --keep-older would recover rows from " + path + "."
               : "The old files stay in " + path + " until deleted.");
     }
+    if (result.hasAcceptedEarlierLoss() && !keepsOlder && !result.oldFiles().isEmpty()) {
+      System.out.println(
+          "They may have older versions of those rows. To recover them, rename that directory"
+              + " back to damaged, and run this with --keep-older.");
+    }
     return isDamaged && isDryRun ? UserError.OTHER : 0;
   }
 
