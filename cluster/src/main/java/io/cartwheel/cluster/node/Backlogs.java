@@ -228,6 +228,12 @@ final class Backlogs {
     }
     long left = status.links().stream().mapToLong(link -> link.toSend() + link.toReceive()).sum();
     Backlog backlog = new Backlog(Objects.hash(left, fetchedBytes()));
+    if (control.siteView.isWaitingToJoin()) {
+      // Only the first partition's coordinator may fetch the directory.
+      NodeName fetcher = ring.owners(0).head(ring::isReachable, ring::isDrained);
+      backlog.blockers().put(fetcher.value(), "has reached no site that has added this cluster");
+      faults.require(backlog, fetcher, Need.ANSWERS);
+    }
     for (SiteAdmin.Link link : status.links()) {
       if (isChanging(status.state())
           || isChanging(link.site().state())

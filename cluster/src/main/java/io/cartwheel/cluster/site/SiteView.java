@@ -193,6 +193,11 @@ public final class SiteView implements LinkedSites {
     return peers;
   }
 
+  /** Whether this cluster was given JOIN, and has yet to receive the directory. */
+  public boolean isWaitingToJoin() {
+    return directory().isWaitingToJoin();
+  }
+
   boolean hasPurgeHorizons() {
     return isLinked() && Feature.PURGE_HORIZONS.isActiveAt(directory().versions().shared());
   }

@@ -17,6 +17,8 @@ import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.SiteMessages;
 import io.cartwheel.cluster.node.SimulatedCluster.Machine;
 import io.cartwheel.cluster.ring.Keyspace;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.site.Site;
 import io.cartwheel.cluster.site.SiteAdmin;
 import io.cartwheel.cluster.state.Condition;
 import io.cartwheel.cluster.state.NodeState;
@@ -93,6 +95,25 @@ class SiteLeadersTest extends TwoSites {
         },
         "return of the lead");
     assertFalse(state.has(Condition.SITE_UNREACHABLE));
+  }
+
+  @Test
+  void join_namesTheNodeWithoutARoute_andEndsOnceThatIsDrained() {
+    east = sites.add(1, 1);
+    west = sites.start(3, 1);
+    NodeName first = west.machine(0).node.ring().ownership().of(0).first();
+    Machine victim =
+        machines(west).filter(one -> one.node.ring().self().equals(first)).findAny().orElseThrow();
+    sites.impair(west, victim, LastingFault.NO_ROUTE_TO_SITE, new SplittableRandom(1));
+    assertNull(sites.invite(west));
+    assertNull(sites.join(west));
+
+    NodeState state = west.machine(1).node.ring().state();
+    west.awaitLasting(() -> state.has(Condition.SITES_WAITING), "warning");
+    assertTrue(state.reason(Condition.SITES_WAITING).contains("waiting for " + first.value()));
+
+    victim.node.ring().admin().drain().drain(() -> {});
+    SimulatedSites.awaitState(west, Site.State.ACTIVE);
   }
 
   @Test
