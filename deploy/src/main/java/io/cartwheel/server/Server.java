@@ -113,7 +113,7 @@ final class Server implements AutoCloseable {
     Settings settings = StoredNames.withDirectory(given);
     long heapBytes = Runtime.getRuntime().maxMemory();
     settings.checkFits(heapBytes);
-    long startMillis = System.currentTimeMillis();
+    long startNanos = System.nanoTime();
     Path data = Path.of(settings.text("node.data-dir")).toAbsolutePath().normalize();
     ClusterVersionFile.check(data);
     FileBudget files = FileBudget.of(settings, FileBudget.processLimit());
@@ -178,7 +178,7 @@ final class Server implements AutoCloseable {
           new ServerFacts(
               Version.current(),
               Version.commit(),
-              startMillis,
+              startNanos,
               settings.mainPort(),
               runId(),
               data.toString(),
@@ -196,7 +196,7 @@ final class Server implements AutoCloseable {
       ServerProcess process =
           new ServerProcess(
               data,
-              startMillis,
+              node.clusterClock()::wallMillis,
               node::checkpoint,
               node.checkpoints(),
               migrations,

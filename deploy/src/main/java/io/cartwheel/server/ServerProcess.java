@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,6 +32,7 @@ final class ServerProcess implements NodeProcess, Checkpoints.Maker {
 
   private final Path data;
   private final Path directory;
+  private final LongSupplier clusterMillis;
   private final Consumer<Path> copy;
   private final Checkpoints others;
   private final Migrations migrations;
@@ -60,13 +62,14 @@ final class ServerProcess implements NodeProcess, Checkpoints.Maker {
 
   /**
    * @param data the node's directory
+   * @param clusterMillis dates the checkpoints, whose age decides whether they may rejoin
    * @param copy makes a new directory with all that is stored, or throws a {@link StorageException}
    * @param others make theirs, and ask for this node's once {@link Checkpoints#serve} was called
    * @param exit ends the process cleanly; may take long
    */
   ServerProcess(
       Path data,
-      long startMillis,
+      LongSupplier clusterMillis,
       Consumer<Path> copy,
       Checkpoints others,
       Migrations migrations,
@@ -74,12 +77,13 @@ final class ServerProcess implements NodeProcess, Checkpoints.Maker {
       Runnable exit) {
     this.data = data;
     this.directory = data.resolve(DIRECTORY);
+    this.clusterMillis = clusterMillis;
     this.copy = copy;
     this.others = others;
     this.migrations = migrations;
     this.secretProbe = secretProbe;
     this.exit = exit;
-    this.createdMillis = Math.min(startMillis, createdMillis(data));
+    this.createdMillis = Math.min(clusterMillis.getAsLong(), createdMillis(data));
     long latestMillis = latestMillis();
     this.hasCopy = latestMillis != Checkpoints.NONE;
     this.saves = new Saves(-1, hasCopy ? latestMillis : createdMillis, -1, false, 0);
@@ -142,7 +146,7 @@ final class ServerProcess implements NodeProcess, Checkpoints.Maker {
 
   @Override
   public synchronized boolean save(Consumer<@Nullable String> done) {
-    return save(System.currentTimeMillis(), done);
+    return save(clusterMillis.getAsLong(), done);
   }
 
   private boolean save(long askedMillis, Consumer<@Nullable String> done) {
@@ -161,7 +165,7 @@ final class ServerProcess implements NodeProcess, Checkpoints.Maker {
 
   @Override
   public synchronized boolean saveEverywhere() {
-    long roundMillis = System.currentTimeMillis();
+    long roundMillis = clusterMillis.getAsLong();
     if (!save(roundMillis, failure -> {})) {
       return false;
     }
@@ -205,7 +209,7 @@ final class ServerProcess implements NodeProcess, Checkpoints.Maker {
 
   /** Returns null, or why it has failed. */
   private @Nullable String copy(long askedMillis) {
-    long begunMillis = System.currentTimeMillis();
+    long begunMillis = clusterMillis.getAsLong();
     Path target = directory.resolve(Long.toString(askedMillis));
     String failure = null;
     try {

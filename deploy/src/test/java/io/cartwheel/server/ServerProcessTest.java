@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -23,6 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ServerProcessTest {
   private static final long START_MILLIS = 1_700_000_000_000L;
+
+  private final AtomicLong clusterMillis = new AtomicLong(START_MILLIS);
 
   @TempDir private Path data;
 
@@ -37,7 +40,7 @@ class ServerProcessTest {
 
   /** One that has no others. */
   private ServerProcess process(Consumer<Path> copy) {
-    return new ServerProcess(data, START_MILLIS, copy, null, null, null, () -> {});
+    return new ServerProcess(data, clusterMillis::get, copy, null, null, null, () -> {});
   }
 
   private static String save(ServerProcess process) throws Exception {
@@ -58,9 +61,7 @@ class ServerProcessTest {
     assertEquals(new Saves(-1, START_MILLIS, -1, false, 0), process.saves());
     assertEquals(null, save(process));
     Path first = copies().get(0);
-    while (System.currentTimeMillis() <= Long.parseLong(first.getFileName().toString())) {
-      Thread.onSpinWait();
-    }
+    clusterMillis.addAndGet(1_000);
     assertEquals(null, save(process));
     assertEquals(1, copies().size());
     assertFalse(Files.exists(first));
@@ -68,7 +69,8 @@ class ServerProcessTest {
     long begun = Long.parseLong(copies().get(0).getFileName().toString());
     assertTrue(process.saves().lastMillis() >= begun);
     long marked = CheckpointMark.find(copies().get(0)).orElseThrow();
-    assertTrue(begun <= marked && marked <= System.currentTimeMillis());
+    assertEquals(clusterMillis.get(), begun);
+    assertEquals(begun, marked);
     ServerProcess next = process(ServerProcessTest::copy);
     assertEquals(begun, next.saves().lastMillis());
   }
@@ -116,7 +118,7 @@ class ServerProcessTest {
     CompletableFuture<Thread> exited = new CompletableFuture<>();
     new ServerProcess(
             data,
-            START_MILLIS,
+            clusterMillis::get,
             ServerProcessTest::copy,
             null,
             null,

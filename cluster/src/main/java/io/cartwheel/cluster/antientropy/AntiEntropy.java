@@ -49,7 +49,7 @@ public final class AntiEntropy implements RepairView {
 
   @Override
   public long nowMillis() {
-    return node.clock().wallMillis();
+    return node.hybrid().expiry().nowMillis();
   }
 
   @Override

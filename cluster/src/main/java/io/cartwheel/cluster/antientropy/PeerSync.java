@@ -6,7 +6,7 @@ package io.cartwheel.cluster.antientropy;
  * @param due whether an exchange of all shared partitions is to begin, or to go on, as soon as
  *     possible
  * @param running whether an exchange is under way
- * @param completedMillis wall-clock time at which the last exchange of all shared partitions was
+ * @param completedMillis cluster time at which the last exchange of all shared partitions was
  *     completed; 0 for never
  * @param failed exchanges that ended early since the start
  * @param rowsTaken rows that exchanges have brought here

@@ -214,7 +214,7 @@ public final class RepairShard implements ShardService {
 
   private void endRound(Peer peer) {
     peer.isInRound = false;
-    peer.sync = peer.sync.withCompleted(ports.clock().wallMillis());
+    peer.sync = peer.sync.withCompleted(ports.hybrid().expiry().nowMillis());
   }
 
   /**

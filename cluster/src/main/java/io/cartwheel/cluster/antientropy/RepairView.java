@@ -18,7 +18,7 @@ public interface RepairView {
   /** The other members, in order of their names; none before there is a ring. */
   List<OfPeer> peers();
 
-  /** The current time, by the same wall clock as {@link PeerSync#completedMillis}. */
+  /** The current time, by the same clock as {@link PeerSync#completedMillis}. */
   long nowMillis();
 
   /** How many own replicas may have missed a write, as far as this node knows. */

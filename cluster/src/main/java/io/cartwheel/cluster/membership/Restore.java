@@ -1,8 +1,8 @@
 package io.cartwheel.cluster.membership;
 
-import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.environment.Memory;
 import io.cartwheel.cluster.version.ByteWriter;
+import io.cartwheel.cluster.version.ExpiryClock;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.OptionalLong;
@@ -35,7 +35,7 @@ public final class Restore {
   private final Settings settings;
   private final long graceMillis;
   private final Memory memory;
-  private final Clock clock;
+  private final ExpiryClock clock;
   private @Nullable Lineage lineage;
   private boolean isUndecided;
 
@@ -45,7 +45,7 @@ public final class Restore {
   /**
    * @param graceMillis how long the original cluster keeps a tombstone at least
    */
-  public Restore(Settings settings, long graceMillis, Memory memory, Clock clock) {
+  public Restore(Settings settings, long graceMillis, Memory memory, ExpiryClock clock) {
     this.settings = settings;
     this.graceMillis = graceMillis;
     this.memory = memory;
@@ -87,7 +87,8 @@ public final class Restore {
         new DirectoryOwner(rejoins() ? lineage.clusterName() : owner.clusterName(), stored.name()));
     String tooOld = rejoinRefusal();
     if (tooOld != null) {
-      throw new StartRefusedException(tooOld);
+      throw new StartRefusedException(
+          tooOld + ". But first check that this machine's clock is right");
     }
     // In this order: only the lineage keeps the original's name.
     lineage.write(memory);
@@ -99,7 +100,7 @@ public final class Restore {
         "the data directory is {} of cluster '{}', {} s old: {}",
         isDetected ? "an old copy" : "a checkpoint",
         lineage.clusterName(),
-        (clock.wallMillis() - lineage.checkpointMillis()) / 1000,
+        (clock.nowMillis() - lineage.checkpointMillis()) / 1000,
         rejoins() ? "rejoining that cluster" : "forming a new cluster");
     if (ring.members().size() == 1) {
       // There is no other member to wait for.
@@ -151,12 +152,13 @@ public final class Restore {
 
   /**
    * Why this node may not rejoin now, in one line, or null. The cluster goes on dropping tombstones
-   * for as long as the original node runs, so the age counts at the first connection, too.
+   * for as long as the original node runs, so the age counts at the first connection, too. By then
+   * the peer's handshake has told the time, so a wall clock that is behind hides no age.
    */
   @Nullable String rejoinRefusal() {
     if (lineage == null
         || !isRejoining()
-        || clock.wallMillis() - lineage.checkpointMillis() <= graceMillis) {
+        || clock.nowMillis() - lineage.checkpointMillis() <= graceMillis) {
       return null;
     }
     if (isDetected) {

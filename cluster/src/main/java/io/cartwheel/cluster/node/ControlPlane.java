@@ -73,7 +73,7 @@ final class ControlPlane {
     VersionStore versions = new VersionStore(store, ports.build());
     this.restore =
         new Restore(
-            settings.restore(), settings.limits().tombstoneGraceMillis(), store, ports.clock());
+            settings.restore(), settings.limits().tombstoneGraceMillis(), store, clock.expiry());
     this.self = self(store, restore);
     this.membership = membership(versions, onBroken);
     store.raiseFormat();

@@ -156,6 +156,8 @@ final class VirtualLinks implements Network.Links {
       gate.onRefusedBy(target.gate.identity(), refusal);
     }
     String reason = refusal != null ? refusal : gate.refuse(target.self, target.gate.identity());
+    // As on sockets, the acceptor judges once more when it knows the dialer's time.
+    reason = reason != null ? reason : target.gate.refuse(self, gate.identity());
     reason =
         reason != null
             ? reason

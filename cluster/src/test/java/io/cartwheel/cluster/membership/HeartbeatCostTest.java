@@ -68,7 +68,11 @@ class HeartbeatCostTest {
     Member self = members.get(0);
     Memory memory = new SimulatedMember.MapMemory(self.dataId());
     Restore restore =
-        new Restore(Restore.Settings.NONE, SimulatedMember.GRACE_MILLIS, memory, time);
+        new Restore(
+            Restore.Settings.NONE,
+            SimulatedMember.GRACE_MILLIS,
+            memory,
+            new HybridClock(time).expiry());
     restore.claim(new DirectoryOwner("test", self.name()), () -> 1);
     List<MemberState> seats =
         members.stream().map(member -> MemberState.of(member, MemberState.Status.MEMBER)).toList();

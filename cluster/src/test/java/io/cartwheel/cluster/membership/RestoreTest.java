@@ -241,6 +241,19 @@ class RestoreTest {
   }
 
   @Test
+  void copyOlderThanTheGrace_mayNotRejoin_thoughItsClockIsBehind() {
+    time.advanceMillis(2 * SimulatedMember.GRACE_MILLIS);
+    SimulatedMember c = original.get(2);
+    c.memory = checkpoints.get(2);
+    c.rejoin = true;
+    c.clock.jumpTo(-2 * SimulatedMember.GRACE_MILLIS);
+
+    restart(c);
+
+    assertRefused(c, "older than tombstone.grace");
+  }
+
+  @Test
   void emptyNodeBetweenTwoClusters_staysWithOne() {
     List<SimulatedMember> other = machines(1);
     start(other);

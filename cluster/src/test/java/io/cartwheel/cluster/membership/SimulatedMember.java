@@ -2,6 +2,7 @@ package io.cartwheel.cluster.membership;
 
 import io.cartwheel.cluster.environment.Memory;
 import io.cartwheel.cluster.kit.FakeEventLoop;
+import io.cartwheel.cluster.kit.MachineClock;
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.message.Control;
@@ -62,6 +63,7 @@ final class SimulatedMember {
 
   private final SimulatedTime time;
   private final VirtualNetwork network;
+  final MachineClock clock;
   final String name;
   String address;
   List<String> seeds;
@@ -76,6 +78,7 @@ final class SimulatedMember {
   SimulatedMember(
       SimulatedTime time, VirtualNetwork network, String name, String address, List<String> seeds) {
     this.time = time;
+    this.clock = new MachineClock(time);
     this.network = network;
     this.name = name;
     this.address = address;
@@ -87,9 +90,13 @@ final class SimulatedMember {
     loop = time.newLoop();
     NodeName nodeName = new NodeName(name);
     VersionStore versions = new VersionStore(memory, Build.UNMARKED);
+    HybridClock hybrid = HybridClock.unset(clock);
     Restore restore =
         new Restore(
-            new Restore.Settings(memory.checkpointMillis, rejoin), GRACE_MILLIS, memory, time);
+            new Restore.Settings(memory.checkpointMillis, rejoin),
+            GRACE_MILLIS,
+            memory,
+            hybrid.expiry());
     restore.claim(new DirectoryOwner(clusterName, nodeName), () -> time.newRandom().nextLong());
     versions.claim();
     memory.checkpointMillis = OptionalLong.empty();
@@ -112,8 +119,8 @@ final class SimulatedMember {
             restore,
             loop,
             new Membership.Machine(
-                time,
-                new HybridClock(time),
+                clock,
+                hybrid,
                 () -> false,
                 Runnable::run,
                 versions,
@@ -122,9 +129,7 @@ final class SimulatedMember {
                 }));
     membership = started;
     Network.Links links =
-        network
-            .forProcess(loop, List.of(loop))
-            .open(self, new HybridClock(time), wiring(started), started.gate());
+        network.forProcess(loop, List.of(loop)).open(self, hybrid, wiring(started), started.gate());
     loop.execute(() -> started.start(links, listener(), NOTHING_HELD));
   }
 

@@ -81,7 +81,7 @@ final class ClusterStatus {
   private Cluster collect() {
     node.coordinator().countKeys(PartitionSet.ALL, this::onKeysCounted);
     // Nodes answer at once, even if the wait for a silent one takes longer.
-    long nowMillis = System.currentTimeMillis();
+    long nowMillis = node.coordinator().nowMillis();
     Map<String, StatusReport> all = reports.statuses();
     Map<String, Traffic> traffic = new HashMap<>();
     all.forEach((name, report) -> traffic.put(name, report.traffic()));

@@ -99,7 +99,7 @@ public final class NodeReporter implements Inspector.Reporter {
     File data = new File(node.facts().dataDirectory());
     return new NodeStatus(
         node.facts().cartwheelVersion(),
-        (System.currentTimeMillis() - node.facts().startMillis()) / 1000,
+        node.facts().uptimeSeconds(),
         state.unreadyReason(),
         node.clients().count(),
         data.getUsableSpace(),

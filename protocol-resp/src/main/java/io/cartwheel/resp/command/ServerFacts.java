@@ -1,13 +1,14 @@
 package io.cartwheel.resp.command;
 
 import io.cartwheel.cluster.ring.Member;
+import java.util.concurrent.TimeUnit;
 
 /**
  * What INFO says of the process.
  *
  * @param cartwheelVersion of this build
  * @param cartwheelCommit from which it was built
- * @param startMillis when it started, ms since 1970
+ * @param startNanos when it started, by {@link System#nanoTime}
  * @param respPort where clients connect
  * @param runId 40 hex digits drawn at the start
  * @param dataDirectory where the rows are
@@ -23,7 +24,7 @@ import io.cartwheel.cluster.ring.Member;
 public record ServerFacts(
     String cartwheelVersion,
     String cartwheelCommit,
-    long startMillis,
+    long startNanos,
     int respPort,
     String runId,
     String dataDirectory,
@@ -41,7 +42,7 @@ public record ServerFacts(
   public ServerFacts(
       String cartwheelVersion,
       String cartwheelCommit,
-      long startMillis,
+      long startNanos,
       int respPort,
       String runId,
       String dataDirectory,
@@ -54,7 +55,7 @@ public record ServerFacts(
     this(
         cartwheelVersion,
         cartwheelCommit,
-        startMillis,
+        startNanos,
         respPort,
         runId,
         dataDirectory,
@@ -67,6 +68,10 @@ public record ServerFacts(
         false);
   }
 
+  public long uptimeSeconds() {
+    return TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos);
+  }
+
   /** A member with the addresses that clients of this port can use. */
   public Member told(Member member) {
     return usesTls ? member.overTls() : member;
@@ -77,7 +82,7 @@ public record ServerFacts(
     return new ServerFacts(
         cartwheelVersion,
         cartwheelCommit,
-        startMillis,
+        startNanos,
         port,
         runId,
         dataDirectory,

@@ -22,7 +22,7 @@ import io.cartwheel.resp.command.ServerFacts;
  * @param facts what INFO says of the process
  * @param process around the node
  * @param metrics where the server counts
- * @param clock of the machine
+ * @param clock the monotonic clock and cluster time
  * @param memory the total in which the clients' memory counts
  */
 public record Backend(

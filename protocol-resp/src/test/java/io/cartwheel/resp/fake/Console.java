@@ -437,7 +437,7 @@ public final class Console implements Services {
     return new ServerFacts(
         "0.1.0",
         "0123abcd",
-        START_MILLIS,
+        System.nanoTime(),
         7000,
         "0".repeat(40),
         "/data",

@@ -90,8 +90,8 @@ final class InfoSections {
 
   private Map<String, Object> server() {
     ServerFacts facts = services.facts();
-    long nowMillis = System.currentTimeMillis();
-    long upSeconds = (nowMillis - facts.startMillis()) / 1000;
+    long nowMillis = services.coordinator().nowMillis();
+    long upSeconds = facts.uptimeSeconds();
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("redis_version", ServerFacts.REDIS_VERSION);
     fields.put("cartwheel_version", facts.cartwheelVersion());
