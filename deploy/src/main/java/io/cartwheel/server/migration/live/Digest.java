@@ -35,8 +35,11 @@ record Digest(
   private static final String UNREADABLE = "unreadable";
   static final Digest ABSENT = new Digest(NONE, "", 0, 0, 0, Part.NO_EXPIRY);
 
-  static Digest of(RdbRecord.Key key) throws IOException {
-    Sums sums = new Sums(key.kind());
+  /**
+   * @param nowMillis a server's time, by which fields have expired
+   */
+  static Digest of(RdbRecord.Key key, long nowMillis) throws IOException {
+    Sums sums = new Sums(key.kind(), nowMillis);
     try {
       for (Part part = key.value().next(); part != null; part = key.value().next()) {
         Retries.checkCancelled();
@@ -89,7 +92,7 @@ record Digest(
     /** Null for a type that Cartwheel lacks. */
     private final @Nullable DataType type;
 
-    private final long nowMillis = System.currentTimeMillis();
+    private final long nowMillis;
     private final HashStream64 hash = Hashing.xxh3_64().hashStream();
     private long count;
     private long bytes = -1;
@@ -98,7 +101,8 @@ record Digest(
     private long fieldExpiries;
     private long groups;
 
-    Sums(ValueKind kind) {
+    Sums(ValueKind kind, long nowMillis) {
+      this.nowMillis = nowMillis;
       this.type = DataTypes.of(kind);
     }
 

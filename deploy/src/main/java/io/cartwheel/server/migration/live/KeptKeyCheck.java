@@ -3,6 +3,7 @@ package io.cartwheel.server.migration.live;
 import io.cartwheel.resp.rdb.Part;
 import io.cartwheel.resp.rdb.RdbRecord;
 import io.cartwheel.server.client.RedisConnection;
+import io.cartwheel.server.client.ServerClock;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.migration.report.Problem;
 import io.cartwheel.server.migration.report.Report;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** Reports each kept key that differs from the source's as a problem. For one thread. */
 public final class KeptKeyCheck implements KeptKeys {
@@ -30,6 +32,7 @@ public final class KeptKeyCheck implements KeptKeys {
   /** The source's digests of the keys that wait to be compared, all of one database. */
   private final Map<byte[], Digest> expected = new TreeMap<>(Arrays::compare);
 
+  private @Nullable ServerClock clock;
   private int database;
   private long bytes;
 
@@ -44,7 +47,7 @@ public final class KeptKeyCheck implements KeptKeys {
       flush();
     }
     database = key.database();
-    expected.put(key.name(), Digest.of(key));
+    expected.put(key.name(), Digest.of(key, targetMillis()));
     bytes += key.name().length + KEY_OVERHEAD_BYTES;
   }
 
@@ -75,16 +78,25 @@ public final class KeptKeyCheck implements KeptKeys {
     }
   }
 
+  private long targetMillis() throws IOException {
+    if (clock == null) {
+      try (Shard shard = Shard.open(target, READING)) {
+        clock = shard.clock();
+      }
+    }
+    return clock.nowMillis();
+  }
+
   private void compare(RdbRecord.Key kept, boolean mayHaveDefaultTtl) throws IOException {
     Digest source = Objects.requireNonNull(expected.get(kept.name()));
     boolean isPersistent = source.expiryMillis() == Part.NO_EXPIRY;
     String difference =
         source.differenceTo(
-            Digest.of(kept),
+            Digest.of(kept, targetMillis()),
             isPersistent && mayHaveDefaultTtl
                 ? Long.MAX_VALUE
                 : Verification.INEXACT_EXPIRY_MILLIS);
-    boolean hasExpired = !isPersistent && source.expiryMillis() <= System.currentTimeMillis();
+    boolean hasExpired = !isPersistent && source.expiryMillis() <= targetMillis();
     if (difference != null && !(hasExpired && difference.equals("missing"))) {
       report.add(
           new Problem(

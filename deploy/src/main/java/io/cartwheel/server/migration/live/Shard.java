@@ -7,6 +7,7 @@ import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.Replies;
 import io.cartwheel.server.client.Retries;
+import io.cartwheel.server.client.ServerClock;
 import io.cartwheel.server.client.ServerInfo;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.migration.report.Report;
@@ -47,6 +48,7 @@ public final class Shard implements Closeable {
   private final KeyReader reader;
   private final Selection selection;
   private final Throttle throttle;
+  private @Nullable ServerClock clock;
 
   private Shard(RedisConnection connection, Options options) throws IOException {
     this.connection = connection;
@@ -73,6 +75,14 @@ public final class Shard implements Closeable {
 
   public ServerInfo info() {
     return info;
+  }
+
+  /** The first call asks the server, so it must not come from a visitor. */
+  ServerClock clock() throws IOException {
+    if (clock == null) {
+      clock = ServerClock.of(connection);
+    }
+    return clock;
   }
 
   ServerTraits traits() {

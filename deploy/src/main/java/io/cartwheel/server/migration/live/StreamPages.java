@@ -6,6 +6,7 @@ import io.cartwheel.resp.rdb.Part;
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.Replies;
 import io.cartwheel.server.client.Retries;
+import io.cartwheel.server.client.ServerClock;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -27,6 +28,7 @@ final class StreamPages {
   private final Pager pager;
   private final byte[] key;
   private final Queue<Part.Group> groups = new ArrayDeque<>();
+  private @Nullable ServerClock clock;
   private boolean hasReadEntries;
   private EntryId newestId = EntryId.ZERO;
   private EntryId maxDeletedId = EntryId.ZERO;
@@ -154,9 +156,12 @@ final class StreamPages {
   }
 
   /** An entry that XNACK has released is idle for -1, and was delivered at 0. */
-  private static long timeBefore(Reply idleMillis) throws IOException {
+  private long timeBefore(Reply idleMillis) throws IOException {
     long millis = Replies.number(idleMillis);
-    return millis < 0 ? 0 : Math.max(0, System.currentTimeMillis() - millis);
+    if (clock == null) {
+      clock = ServerClock.of(connection);
+    }
+    return millis < 0 ? 0 : Math.max(0, clock.nowMillis() - millis);
   }
 
   private Reply call(Object... words) throws IOException {

@@ -2,6 +2,7 @@ package io.cartwheel.server.migration.live;
 
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.Retries;
+import io.cartwheel.server.client.ServerClock;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.migration.report.JsonLine;
 import io.cartwheel.server.migration.report.Report;
@@ -184,13 +185,15 @@ public final class Verification {
       throws IOException {
     Map<ByteBuffer, Digest> digests = new HashMap<>();
     if (shard.hasDatabase(database)) {
+      ServerClock clock = shard.clock();
       shard.read(
           database,
           names,
           key ->
               digests.put(
                   ByteBuffer.wrap(key.name()),
-                  Digest.of(key.withValue(new CountedParts(key.value(), report)))));
+                  Digest.of(
+                      key.withValue(new CountedParts(key.value(), report)), clock.nowMillis())));
     }
     return digests;
   }
