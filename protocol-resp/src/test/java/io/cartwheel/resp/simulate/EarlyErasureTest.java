@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -36,6 +37,17 @@ class EarlyErasureTest {
   @EnumSource
   void commandsAtThatReplica_findTheValues(Consistency level) {
     start(level);
+    assertCommandsFindTheValues();
+  }
+
+  @Test
+  void commandsThatReadOneReplica_findThemToo() {
+    start(Consistency.EVENTUAL);
+    simulation.setKeyspace("", "R", 1);
+    assertCommandsFindTheValues();
+  }
+
+  private void assertCommandsFindTheValues() {
     restartWithEmptyCaches();
 
     RowProbe.stripAll(damaged.disk());
@@ -68,6 +80,17 @@ class EarlyErasureTest {
   @EnumSource
   void valueThatAllOwnersHaveErased_staysExpired(Consistency level) {
     start(level);
+    assertExpiredOnceErasedEverywhere();
+  }
+
+  @Test
+  void valueThatAllOwnersHaveErased_staysExpiredForReadsOfOneReplica() {
+    start(Consistency.EVENTUAL);
+    simulation.setKeyspace("", "R", 1);
+    assertExpiredOnceErasedEverywhere();
+  }
+
+  private void assertExpiredOnceErasedEverywhere() {
     simulation.nodes.forEach(SimulatedNode::kill);
     simulation.nodes.forEach(node -> RowProbe.stripAll(node.disk()));
     simulation.nodes.forEach(SimulatedNode::start);

@@ -16,6 +16,7 @@ import io.cartwheel.cluster.message.ForwardMessages.Forwarded.Outcome;
 import io.cartwheel.cluster.message.ForwardMessages.Write;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.shard.RowBound;
+import io.cartwheel.cluster.version.ErasedValues;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.ArrayList;
@@ -141,7 +142,7 @@ final class RowExecutor {
 
   /** Turns the rows that this node holds into the new ones. */
   private List<StoredRow> step(List<StoredRow> own) {
-    if (!reserveRewrite(own)) {
+    if (asksForErasedValues(own) || !reserveRewrite(own)) {
       return own;
     }
     boolean isSealed = shard.rows().isSealed(keys.get(0).partition());
@@ -185,6 +186,25 @@ final class RowExecutor {
     return after;
   }
 
+  /**
+   * With R = 1 no peer has been asked, and a write that took an erased value for absent would
+   * overwrite the intact copies. Returns whether the writes begin again, with a read of all owners.
+   */
+  private boolean asksForErasedValues(List<StoredRow> own) {
+    if (operation.purpose() == ReadCheck.Purpose.BLIND_WRITE
+        || (readCheck != null && readCheck.hasAsked())) {
+      return false;
+    }
+    for (int k = 0; k < own.size(); k++) {
+      if (ErasedValues.areIn(own.get(k).row(), shard.hybrid().expiry())
+          && !keys.get(k).policy().all().isOne()) {
+        shard.loop().execute(() -> resume(ReadCheck.Purpose.READ_ALL_OWNERS));
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Returns false if large rows have to wait; they are dropped meanwhile, and all begins again. */
   private boolean reserveRewrite(List<StoredRow> own) {
     long bytes = 0;
@@ -193,13 +213,13 @@ final class RowExecutor {
     }
     return bytes <= ByteBudget.SMALL_BYTES
         || operation.purpose() == ReadCheck.Purpose.BLIND_WRITE
-        || operation.reserveRewrite(bytes, this::resume);
+        || operation.reserveRewrite(bytes, () -> resume(operation.purpose()));
   }
 
-  private void resume() {
+  private void resume(ReadCheck.Purpose purpose) {
     AttemptResult refusal = operation.refusal(writes);
     if (refusal == null) {
-      new RowExecutor(shard, operation).start(operation.purpose());
+      new RowExecutor(shard, operation).start(purpose);
     } else {
       operation.refuseAll(refusal);
     }
