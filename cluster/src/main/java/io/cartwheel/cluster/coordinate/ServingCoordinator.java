@@ -305,7 +305,7 @@ public final class ServingCoordinator implements Coordinator {
 
   @Override
   public void scan(ScanRequest request, Consumer<Result<ScanPage>> done) {
-    if (admits(done)) {
+    if (admits(done) && !time.holdsWalk(() -> scan(request, done))) {
       behind.scan(request, done);
     }
   }
@@ -320,14 +320,14 @@ public final class ServingCoordinator implements Coordinator {
   @Override
   public void randomKey(
       int database, PartitionSet partitions, Consumer<Result<byte @Nullable []>> done) {
-    if (admits(done)) {
+    if (admits(done) && !time.holdsWalk(() -> randomKey(database, partitions, done))) {
       behind.randomKey(database, partitions, done);
     }
   }
 
   @Override
   public void copies(CopiesRequest request, Consumer<Result<Copies>> done) {
-    if (admits(done)) {
+    if (admits(done) && !time.holdsWalk(() -> copies(request, done))) {
       behind.copies(request, done);
     }
   }
@@ -345,5 +345,10 @@ public final class ServingCoordinator implements Coordinator {
   @Override
   public long nowMillis() {
     return behind.nowMillis();
+  }
+
+  @Override
+  public boolean isAskingForTime() {
+    return time.isAsking() && closed() == null;
   }
 }

@@ -26,10 +26,10 @@ public final class TimeHold {
   private final EventLoop control;
   private final long timeoutMillis;
 
-  /** On the control loop, like the next field. */
+  /** On the control loop. */
   private final List<Held> held = new ArrayList<>();
 
-  private boolean mayUseOwnClock;
+  private volatile boolean mayUseOwnClock;
 
   /**
    * @param timeoutMillis after which a request that needs a peer fails
@@ -49,6 +49,20 @@ public final class TimeHold {
   /** Whether every request may begin. */
   boolean isOpen() {
     return clock.source().isShared();
+  }
+
+  /** Whether the node has no time yet, and still waits for its peers to tell it. */
+  boolean isAsking() {
+    return !mayUseOwnClock && clock.source() == TimeSource.NONE;
+  }
+
+  /** Holds a walk over the keys, which would skip those that a wrong clock takes for expired. */
+  boolean holdsWalk(Runnable resubmit) {
+    boolean isHeld = isAsking();
+    if (isHeld) {
+      control.execute(() -> control.schedule(POLL_MILLIS, resubmit));
+    }
+    return isHeld;
   }
 
   /**

@@ -43,7 +43,7 @@ final class Candidate {
   /** Compares candidates with the rows of their shard. On that shard's loop, like the others. */
   static void check(
       EvictionPorts shard, DeletedCollections deleted, List<Candidate> all, Runnable done) {
-    long nowMillis = shard.shard().hybrid().expiry().nowMillis();
+    long nowMillis = shard.shard().hybrid().expiry().knownMillis();
     List<VersionReader.Read> reads =
         all.stream()
             .map(

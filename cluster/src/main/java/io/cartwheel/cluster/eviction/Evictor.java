@@ -160,7 +160,7 @@ public final class Evictor implements ShardService, CacheTraffic {
     isTicking = false;
     onRing();
     reports.send(caches::usesToReport);
-    long nowMillis = home.hybrid().expiry().nowMillis();
+    long nowMillis = home.hybrid().expiry().knownMillis();
     caches.all().forEach(cache -> cache.size.advanceTo(nowMillis));
     advance();
     throttle.onTick();

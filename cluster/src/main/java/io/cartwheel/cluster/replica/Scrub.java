@@ -10,6 +10,7 @@ import io.cartwheel.cluster.metric.Metric;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.version.TimeSource;
 import io.cartwheel.storage.StorageEngine;
 import io.cartwheel.storage.StorageException;
 import java.util.List;
@@ -87,7 +88,7 @@ public final class Scrub {
     this.scan = replica.scan();
     this.home = shards.get(0).shard;
     this.stored = ScrubCursor.of(storage.memory.get(STORED_AS));
-    this.cursor = stored != null ? stored : ScrubCursor.first(home.hybrid().expiry().nowMillis());
+    this.cursor = stored != null ? stored : ScrubCursor.UNDATED;
     this.rows = metrics.counter(ROWS);
     this.rounds = metrics.counter(ROUNDS);
     metrics.register(AGE, (Gauge<Long>) this::ageMillis);
@@ -98,8 +99,17 @@ public final class Scrub {
 
   /** Call once. */
   public void start() {
-    home.loop()
-        .execute(() -> lookIn(cursor.isHurried() ? 0 : Math.min(LOOK_MILLIS, millisToNextStep())));
+    home.loop().execute(this::awaitTime);
+  }
+
+  /** A round that a wrong wall clock had dated would be overdue, and run without pauses. */
+  private void awaitTime() {
+    if (home.hybrid().expiry().source() == TimeSource.NONE) {
+      timer = home.loop().schedule(SCAN_LOOK_MILLIS, this::awaitTime);
+    } else {
+      cursor = cursor.noLaterThan(home.hybrid().expiry().nowMillis());
+      lookIn(Math.min(LOOK_MILLIS, millisToNextStep()));
+    }
   }
 
   /** Begins a new round, which does not wait between its steps. */
@@ -113,7 +123,7 @@ public final class Scrub {
   }
 
   public long ageMillis() {
-    return Math.max(0, home.hybrid().expiry().nowMillis() - cursor.begunMillis());
+    return Math.max(0, home.hybrid().expiry().knownMillis() - cursor.begunMillis());
   }
 
   public boolean isOverdue() {

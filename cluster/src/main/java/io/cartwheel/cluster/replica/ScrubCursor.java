@@ -5,7 +5,7 @@ import io.cartwheel.cluster.version.ByteWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far the {@link Scrub} is. Times are of the wall clock, since they outlast the process.
+ * How far the {@link Scrub} is. Times are in cluster time, since they outlast the process.
  *
  * @param begunMillis when the last round ended, or else when the first one began
  * @param step the next one of this round
@@ -17,9 +17,8 @@ record ScrubCursor(
     long begunMillis, int step, boolean isHurried, long findings, long lastFindings) {
   private static final int FORMAT = 1;
 
-  static ScrubCursor first(long nowMillis) {
-    return new ScrubCursor(nowMillis, 0, false, 0, 0);
-  }
+  /** The first round, until {@link #noLaterThan} dates it. */
+  static final ScrubCursor UNDATED = new ScrubCursor(Long.MAX_VALUE, 0, false, 0, 0);
 
   ScrubCursor afterStep(int found) {
     return new ScrubCursor(begunMillis, step + 1, isHurried, findings + found, lastFindings);

@@ -94,6 +94,14 @@ public interface Coordinator {
   long nowMillis();
 
   /**
+   * Whether the node has just started, and {@link #nowMillis} is only its own wall clock. That ends
+   * within seconds, even if no peer answers.
+   */
+  default boolean isAskingForTime() {
+    return false;
+  }
+
+  /**
    * @param r how many replicas to ask, 0 for the keyspace's r; the caller has checked 1..N
    */
   record GetRequest(EntryId entry, int r) {}

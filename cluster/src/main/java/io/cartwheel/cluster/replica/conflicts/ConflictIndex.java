@@ -251,8 +251,9 @@ public final class ConflictIndex implements RowStore.Listener, Summarizer {
         : ConflictPage.cursorOf(Position.firstOf(partition, partitions));
   }
 
+  /** A conflict that a wrong clock took for expired at the start would never be listed. */
   private long nowMillis() {
-    return shard.hybrid().expiry().nowMillis();
+    return shard.hybrid().expiry().knownMillis();
   }
 
   @Override

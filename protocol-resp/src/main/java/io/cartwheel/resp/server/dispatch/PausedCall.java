@@ -48,7 +48,8 @@ public final class PausedCall {
         && !awaitsScript
         && !isHeld(next)
         && !wouldOvertake(next)
-        && !VersionGate.holds(next)) {
+        && !VersionGate.holds(next)
+        && !TimeGate.holds(next)) {
       return false;
     }
     call = next;
@@ -99,7 +100,8 @@ public final class PausedCall {
         || awaitsScript
         || isHeld(next)
         || wouldOvertake(next)
-        || VersionGate.holds(next)) {
+        || VersionGate.holds(next)
+        || TimeGate.holds(next)) {
       return null;
     }
     drop();
