@@ -70,7 +70,6 @@ public final class Sibling {
     OMITTED,
     /** The value is here. */
     VALUE,
-
     /** The write was a delete. */
     TOMBSTONE
   }

@@ -156,6 +156,25 @@ class ClusterTimeTest {
     assertEquals(0, restarts);
   }
 
+  @ParameterizedTest
+  @ValueSource(longs = {-40_000, -YEAR})
+  void restartAfterAStepBack_neverJudgesExpiryByTheLeadingHybridTime(long millis) {
+    start(3);
+    setAllClocks(millis);
+    pass(STEP_DELAY + 2_000);
+
+    restart(0);
+
+    cluster.await(
+        () -> {
+          assertTime(millis);
+          return !gauges("clock.confirmed").contains(0);
+        },
+        "agreement");
+    assertServes();
+    assertEquals(0, restarts);
+  }
+
   @Test
   void keysThatAreWrittenAfterAStepBack_areCounted() {
     start(1);

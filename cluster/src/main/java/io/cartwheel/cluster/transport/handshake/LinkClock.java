@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.transport.handshake;
 
 import io.cartwheel.cluster.format.Feature;
+import io.cartwheel.cluster.version.ExpiryClock;
 import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.TimeSource;
 import java.util.function.IntSupplier;
@@ -12,6 +13,9 @@ public final class LinkClock {
 
   /** Null on links to other sites. */
   private final @Nullable IntSupplier clusterVersion;
+
+  /** Whether a handshake has told this starting node the cluster time. */
+  private volatile boolean hasClusterTime;
 
   private LinkClock(HybridClock clock, @Nullable IntSupplier clusterVersion) {
     this.clock = clock;
@@ -32,15 +36,25 @@ public final class LinkClock {
     return clock.now();
   }
 
-  /** A starting peer adopts the time in a handshake, so that is 0 unless it has been agreed. */
+  /**
+   * A starting peer judges expiry by the time in a handshake. So that is 0 unless it has been
+   * agreed, and it is cluster time: after the clocks were set back, hybrid time leads by the whole
+   * step.
+   */
   public long handshakeTime() {
-    return sharesTime() && clock.expiry().source() != TimeSource.AGREED ? 0 : clock.now();
+    if (!sharesTime()) {
+      return clock.now();
+    }
+    ExpiryClock expiry = clock.expiry();
+    return expiry.source() == TimeSource.AGREED ? HybridClock.ofMillis(expiry.nowMillis()) : 0;
   }
 
   /** Takes note of an authenticated peer's time; returns false if the peer is to be refused. */
   public boolean onHandshake(long hybridTime) {
-    if (sharesTime() && isStarting()) {
+    if (sharesTime() && isStarting() && hybridTime != 0) {
       clock.catchUp(hybridTime);
+      clock.expiry().assume(HybridClock.millisOf(hybridTime));
+      hasClusterTime = true;
     }
     return onFrame(hybridTime) || keepsPeersAhead();
   }
@@ -48,7 +62,7 @@ public final class LinkClock {
   /** Takes note of a frame's time; returns false if it is too far ahead, and was ignored. */
   public boolean onFrame(long hybridTime) {
     boolean isCredible = clock.observe(hybridTime);
-    if (isCredible && isStarting()) {
+    if (isCredible && isStarting() && !hasClusterTime) {
       clock.expiry().assume(HybridClock.millisOf(hybridTime));
     }
     return isCredible;
