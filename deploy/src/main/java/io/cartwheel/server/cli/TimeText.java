@@ -29,13 +29,25 @@ final class TimeText {
   static final String EXAMPLES =
       "2027-01-04T14:30:00Z, '2027-01-04 15:30 +01:00', 'yesterday 14:30', '2h ago', or Unix time";
 
-  private static final Pattern UNIX = Pattern.compile("@?(\\d{10})\\.?(\\d{3})?");
+  private static final Pattern UNIX =
+      Pattern.compile("@?(\\d{10})(?:\\.|(?=(?:\\d{3})*$))(\\d{1,9})?");
   private static final String AMOUNT =
       "(\\d{1,6}) ?(s|secs?|seconds?|m|mins?|minutes?|h|hrs?|hours?|d|days?|w|weeks?)(?![a-z])";
   private static final Pattern AGO = Pattern.compile("(?:now ?)?-? ?(?:" + AMOUNT + " ?)+(?:ago)?");
 
   /** The basic format of ISO 8601, which the IDs of backups have. */
   private static final Pattern COMPACT = Pattern.compile("(?i)^(\\d{8})T(\\d\\d)(\\d\\d)(\\d\\d)");
+
+  /** As in the access logs of Apache and nginx. */
+  private static final Pattern ACCESS_LOG = Pattern.compile("^(\\d\\d)/([A-Za-z]{3})/(\\d{4}):");
+
+  /**
+   * Go, and so Helm and Docker, print the zone's name after its offset; Java adds it in brackets.
+   */
+  private static final Pattern NAMED_OFFSET =
+      Pattern.compile("( [+-]\\d{4}|[+-]\\d\\d:\\d\\d)(?: [A-Z]{3,5}| [+-]\\d{2,4}|\\[.+])$");
+
+  private static final Pattern FULL_HOUR = Pattern.compile("(?i)(?<!\\S)(\\d{1,2}) ?([ap]m)\\b");
 
   private static final Pattern CLOCK =
       Pattern.compile(
@@ -54,7 +66,7 @@ final class TimeText {
 
   private static final List<String> DATES =
       List.of(
-          "uuuu-M-d",
+          "[EEE ]uuuu-M-d",
           "uuuu/M/d",
           "uuuuMMdd",
           "d.M.uuuu",
@@ -75,20 +87,29 @@ final class TimeText {
    */
   static SortedMap<Instant, String> readings(String given, ZonedDateTime now) {
     String text = given.strip();
-    Instant exact = exactTime(text.toLowerCase(Locale.ROOT), now.toInstant());
+    Instant exact =
+        exactTime(text.toLowerCase(Locale.ROOT).replaceFirst("^an? ", "1 "), now.toInstant());
     try {
       return exact != null
           ? new TreeMap<>(Map.of(exact, "UTC"))
-          : calendarTimes(COMPACT.matcher(text).replaceFirst("$1 $2:$3:$4"), now);
+          : calendarTimes(normalized(text), now);
     } catch (DateTimeException e) {
       throw malformed();
     }
   }
 
+  /** Rewrites other notations into those of {@link #CLOCK}, {@link #ZONE} and {@link #DATES}. */
+  private static String normalized(String given) {
+    String text = COMPACT.matcher(given).replaceFirst("$1 $2:$3:$4");
+    text = ACCESS_LOG.matcher(text).replaceFirst("$1 $2 $3 ");
+    text = NAMED_OFFSET.matcher(text).replaceFirst("$1");
+    return FULL_HOUR.matcher(text).replaceFirst("$1:00 $2");
+  }
+
   private static @Nullable Instant exactTime(String text, Instant now) {
     Matcher unix = UNIX.matcher(text);
     if (unix.matches()) {
-      return Instant.ofEpochSecond(Long.parseLong(unix.group(1))).plusMillis(number(unix.group(2)));
+      return Instant.ofEpochSecond(Long.parseLong(unix.group(1))).plusNanos(nanos(unix.group(2)));
     } else if (!text.equals("now") && !AGO.matcher(text).matches()) {
       return null;
     }
@@ -119,9 +140,12 @@ final class TimeText {
     if (clock.find()) {
       time = timeOfDay(clock);
       Matcher zone = ZONE.matcher(text.substring(clock.end()));
-      zones = zone.find() ? List.of(zone(zone.group())) : zones;
+      zones = zone.find() ? List.of(zone(zone.group(), now)) : zones;
       day = (text.substring(0, clock.start()) + " " + zone.replaceFirst("")).strip();
-      day = day.isEmpty() ? "today" : day;
+      if (day.isEmpty()) {
+        requirePassed(time, now.withZoneSameInstant(zones.get(zones.size() - 1)));
+        day = "today";
+      }
     }
     SortedMap<Instant, String> readings = new TreeMap<>();
     for (ZoneId zone : zones) {
@@ -140,6 +164,15 @@ final class TimeText {
     return readings;
   }
 
+  /** Just after midnight, today's 23:50 would select the latest backup, which has the damage. */
+  private static void requirePassed(LocalTime time, ZonedDateTime now) {
+    if (time.isAfter(now.toLocalTime())) {
+      throw new IllegalArgumentException(
+          "is ambiguous: %s is still to come in %s; add the day, as in 'yesterday %s'"
+              .formatted(time, now.getZone(), time));
+    }
+  }
+
   private static LocalTime timeOfDay(Matcher clock) {
     int hour = number(clock.group(1));
     if (clock.group(5) != null) {
@@ -148,16 +181,18 @@ final class TimeText {
       }
       hour = hour % 12 + (clock.group(5).equalsIgnoreCase("p") ? 12 : 0);
     }
-    String nanos = (Objects.requireNonNullElse(clock.group(4), "") + "0".repeat(9)).substring(0, 9);
-    return LocalTime.of(hour, number(clock.group(2)), number(clock.group(3)), number(nanos));
+    return LocalTime.of(
+        hour, number(clock.group(2)), number(clock.group(3)), nanos(clock.group(4)));
   }
 
-  private static ZoneId zone(String name) {
+  private static ZoneId zone(String name, ZonedDateTime now) {
     Integer hours = ZONE_HOURS.get(name);
-    if (hours != null) {
-      return ZoneOffset.ofHours(hours);
-    } else if (name.matches("(?i)z|utc|gmt")) {
+    if (name.matches("(?i)z|utc|gmt")) {
       return ZoneId.of("UTC");
+    } else if (name.equals(DateTimeFormatter.ofPattern("z", Locale.US).format(now))) {
+      return now.getOffset(); // As date prints it on this machine.
+    } else if (hours != null) {
+      return ZoneOffset.ofHours(hours);
     } else if (name.matches("[A-Z]+")) {
       throw new IllegalArgumentException(
           "has the unknown or ambiguous zone "
@@ -201,6 +236,10 @@ final class TimeText {
     } catch (DateTimeException otherPattern) {
       return Optional.empty();
     }
+  }
+
+  private static int nanos(@Nullable String fraction) {
+    return number((Objects.requireNonNullElse(fraction, "") + "0".repeat(9)).substring(0, 9));
   }
 
   private static int number(@Nullable String digits) {

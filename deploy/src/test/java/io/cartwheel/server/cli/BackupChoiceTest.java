@@ -6,10 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,6 +51,13 @@ class BackupChoiceTest {
         "Thu Jan 14 15:30:00 2027 +0100",
         "January 14, 2027, 14:30 utc",
         "yesterday 14:30Z",
+        "2027-01-14 15:30:00.000000000 +0100 CET",
+        "2027-01-14 17:30:00 +0300 +03",
+        "2027-01-14T15:30+01:00[Europe/Berlin]",
+        "Thu 2027-01-14 14:30:00 UTC",
+        "14/Jan/2027:15:30:00 +0100",
+        "yesterday 8pm +05:30",
+        "1799937000.000000000",
         "20h30m",
         "20 hours 30 minutes ago",
         "now-1230m",
@@ -65,10 +74,24 @@ class BackupChoiceTest {
 
   @ParameterizedTest
   @CsvSource({
+    "Asia/Kolkata, Thu Jan 14 20:00:00 IST 2027",
+    "America/Chicago, Thu Jan 14 08:30:00 AM CST 2027",
+    "Asia/Shanghai, Thu Jan 14 22:30:00 CST 2027",
+    "Australia/Sydney, Fri 15 Jan 2027 01:30:00 AEDT"
+  })
+  void outputOfDate_isReadInTheMachinesZone(ZoneId machine, String time) {
+    assertEquals(
+        Set.of(Instant.parse("2027-01-14T14:30:00Z")),
+        TimeText.readings(time, NOW.withZoneSameInstant(machine)).keySet());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
     "2027-01-15, 20270114T020000Z",
     "9:00, 20270115T020000Z",
     "20270114T020000Z, 20261025T010000Z",
     "2027-01-15T02:00:00.4Z, 20270114T020000Z",
+    "an hour ago, 20270115T020000Z",
     "now, 20270115T020000Z"
   })
   void backup_isStrictlyEarlier_inEveryReading(String time, String expected) throws IOException {
@@ -85,6 +108,8 @@ class BackupChoiceTest {
           2026-03-29 02:30 Europe/Berlin | does not exist
           01/02/2027                     | 2027-01-02 or 2027-02-01
           2027-01-14 14:30 IST           | ambiguous zone IST
+          23:50                          | as in 'yesterday 23:50'
+          20270114143000                 | is not a time
           2027-02-30                     | is not a time
           25:00                          | is not a time
           2 months ago                   | is not a time
