@@ -133,6 +133,27 @@ class FlushClusterTest {
     assertEquals(List.of("100"), at(first, "HGET", "key100", "f").texts());
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {0, 100})
+  void nodeThatWasDownDuringTheChange_keepsTheKeysFromItsStartOn(int uptimeMillis) {
+    start(Consistency.EVENTUAL, 200);
+    SimulatedNode second = simulation.nodes.get(1);
+    first.kill();
+    simulation.time.advanceMillis(3_000);
+    assertEquals(
+        List.of("OK"), at(second, "RING", "KEYSPACE", "SET", "key", "FLUSH", "keep").texts());
+    simulation.time.advanceMillis(3_000);
+
+    first.start();
+    assertTrue(simulation.time.runUntil(first::takesClients, 10_000));
+    simulation.time.advanceMillis(uptimeMillis);
+    Call flush = new Call("FLUSHALL");
+    new Connection(simulation, first).send(flush, () -> {});
+    simulation.await("a reply", () -> flush.reply != null);
+
+    assertEquals(200, size(second));
+  }
+
   @Test
   void stop_endsTheFlushesOfOtherNodes_andNothingIsDeletedAfterItsReply() {
     start(Consistency.EVENTUAL, KEYS);
