@@ -158,6 +158,8 @@ public final class RedisExport {
               + FailureText.of(failure)
               + "), so all keys are copied again");
       notes.accept(ageOfCopy());
+      notes.accept(
+          "End this export before clients switch to the Redis, or it will undo their writes.");
     }
     report.beginStage("restarting", 0);
     report.waits(this, FailureText.of(failure));
