@@ -127,6 +127,25 @@ class ExportUnderFaultsTest {
   }
 
   @Test
+  void redisThatEvictsCopiedKeys_makesTheExitCodeOne() throws Exception {
+    try (TestCluster cluster = TestCluster.start(1);
+        RealRedis target = redis(DEBIAN, directory, "--maxmemory-policy", "allkeys-lru")) {
+      TestNode node = cluster.node(0);
+      ask(node.port(), "MSET a 1 b 2 c 3");
+      try (WayBack export = new WayBack(node, target, directory)) {
+        export.awaitFollowing();
+        ask(target.port(), "CONFIG SET maxmemory 1");
+        Await.quietly("evictions", WAIT_MILLIS, () -> ask(target.port(), "DBSIZE").equals(":0"));
+        export.run().process().destroy();
+
+        assertTrue(export.run().expect(1).out().contains("evicted keys"), export.run().out());
+      }
+      ask(target.port(), "CONFIG SET maxmemory 0");
+      MigrationKit.cartwheel(node, directory, "export " + url(target)).expect(0);
+    }
+  }
+
+  @Test
   void clusterThatLostOverHalfOfItsKeysUnseen_changesNothingAtTheRedis() throws Exception {
     try (TestCluster cluster = TestCluster.start(1);
         RealRedis target = redis(DEBIAN, directory)) {

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes to a Redis as long as the cluster does not import from it; see {@link CopyLoops}. It
  * repeats that check once a second, because a restart or a failover changes the servers'
- * identities. The same check notices a lost or replaced master while nothing is being written.
+ * identities. The same check notices evictions, and a lost or replaced master while nothing is
+ * being written.
  */
 final class ExportSink implements KeySink {
   private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -39,6 +40,7 @@ final class ExportSink implements KeySink {
   private final List<RedisConnection> masters = new ArrayList<>();
   private final KeySink sink;
   private final Report report;
+  private final TargetEvictions evictions;
   private @Nullable RedisConnection announcement;
   private List<String> announcedIds = List.of();
   private long dueNanos;
@@ -54,6 +56,7 @@ final class ExportSink implements KeySink {
     this.target = target;
     this.sink = sink;
     this.report = report;
+    this.evictions = new TargetEvictions(report);
   }
 
   /**
@@ -97,6 +100,7 @@ final class ExportSink implements KeySink {
     for (RedisConnection master : masters) {
       ServerInfo info = new ServerInfo(master);
       target.requireSameMasters(info);
+      evictions.check(master.url(), info);
       ids.addAll(info.identities());
     }
     if (!ids.equals(announcedIds)) {
