@@ -165,9 +165,14 @@ public final class ShardSyncState {
   /** A peer has come or gone, or has had to do without this node. */
   void onMissedWith(NodeName peer) {
     for (int i = 0; i < replicas.length; i++) {
-      replicas[i].absence.onAbsence(peer);
-      if (table != null && ring.owners(share.partitionAt(i)).include(peer)) {
+      int partition = share.partitionAt(i);
+      if (table != null && ring.owners(partition).include(peer)) {
         replicas[i].exchanged.end();
+      }
+      // A replica that has missed nothing loses nothing with a fallback. No exchange would follow
+      // to clear that absence, so it would later count against a stalled owner.
+      if (table == null || !hasExchangedWithAll(partition) || awaitsHints(partition)) {
+        replicas[i].absence.onAbsence(peer);
       }
       look(i);
     }
@@ -276,13 +281,17 @@ public final class ShardSyncState {
     Replica replica = of(partition);
     copies.onExchanged(partition, peer, generation);
     boolean counts = replica.exchanged.onCompleted(peer, generation);
-    if (ring.owners(partition).committed().stream()
-        .allMatch(owner -> owner.equals(ring.self()) || replica.exchanged.isWith(owner))) {
+    if (hasExchangedWithAll(partition)) {
       replica.absence.onComplete();
     }
     if (counts) {
       look(share.placeOf(partition));
     }
+  }
+
+  private boolean hasExchangedWithAll(int partition) {
+    return ring.owners(partition).committed().stream()
+        .allMatch(owner -> owner.equals(ring.self()) || of(partition).exchanged.isWith(owner));
   }
 
   /** Whether an exchange with this owner is missing, and would count if it began now. */

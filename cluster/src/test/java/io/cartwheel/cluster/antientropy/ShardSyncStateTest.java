@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.cluster.kit.FakeEventLoop;
 import io.cartwheel.cluster.kit.FakeRing;
 import io.cartwheel.cluster.kit.SimulatedTime;
+import io.cartwheel.cluster.membership.FakeReports;
 import io.cartwheel.cluster.membership.PeerReports;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
@@ -26,6 +27,7 @@ class ShardSyncStateTest {
   private static final NodeName SELF = new NodeName("a");
   private static final NodeName B = new NodeName("b");
   private static final NodeName C = new NodeName("c");
+  private static final NodeName FALLBACK = new NodeName("d");
   private static final int SHARED = 1;
   private static final int FOREIGN = 3;
   private static final int REPLICA_TIMEOUT_MILLIS = 150;
@@ -33,6 +35,7 @@ class ShardSyncStateTest {
   private final SimulatedTime time = new SimulatedTime(1);
   private final FakeEventLoop loop = time.newLoop();
   private final FakeRing ring = new FakeRing(SELF, table(1), keyspaces());
+  private final PeerReports reports = new PeerReports();
   private final ShardSyncState freshness = shard(false);
 
   private static Keyspaces keyspaces() {
@@ -55,7 +58,7 @@ class ShardSyncStateTest {
             loop,
             new Shard.Node(time, new HybridClock(time), ring, (shard, to, message) -> false),
             1),
-        new PeerReports(),
+        reports,
         new ShardSyncState.Settings(4, REPLICA_TIMEOUT_MILLIS, 800, isEmptied));
   }
 
@@ -95,6 +98,34 @@ class ShardSyncStateTest {
     ring.reachable.remove(B);
     freshness.onMissedWith(B);
     assertFalse(freshness.isCurrent(SHARED));
+  }
+
+  @Test
+  void stalledOwner_isNotAwaited_ifAFallbackLeftWhileTheReplicaWasCurrent() {
+    exchange(B);
+    exchange(C);
+    freshness.onMissedWith(FALLBACK);
+    freshness.onMissed(SHARED);
+
+    FakeReports.stall(reports, C);
+    freshness.onTick();
+    exchange(B);
+
+    assertTrue(freshness.isCurrent(SHARED));
+  }
+
+  @Test
+  void stalledOwner_isAwaited_ifAFallbackLeftWhileTheReplicaLackedWrites() {
+    exchange(B);
+    exchange(C);
+    freshness.onMissed(SHARED);
+    freshness.onMissedWith(FALLBACK);
+
+    FakeReports.stall(reports, C);
+    freshness.onTick();
+    exchange(B);
+
+    assertFalse(freshness.isCurrent(SHARED), "the stalled owner may have the only copy");
   }
 
   @Test
