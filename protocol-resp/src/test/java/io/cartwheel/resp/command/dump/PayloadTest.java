@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.plan.ReplyException;
+import io.cartwheel.resp.fake.Console;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.rdb.DumpPayload;
 import io.cartwheel.resp.rdb.Part;
@@ -63,6 +64,21 @@ class PayloadTest {
   })
   void liesUnderATrueChecksum_areRefused(String lie, String body) {
     assertEquals("ERR Bad data format", decoded(DumpPayload.seal(HEX.parseHex(body), 9)), lie);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"no type, ''", "an unknown type, 63", "another module, 070000", "a string, 00"})
+  void existingKey_isReportedBeforeAnUnreadablePayload(String what, String body) {
+    Console console = new Console();
+    String payload = new String(DumpPayload.seal(HEX.parseHex(body), 9), ISO_8859_1);
+    console.line("SET k old");
+
+    assertEquals(
+        "-BUSYKEY Target key name already exists.\r\n",
+        console.run("RESTORE", "k", "0", payload),
+        what);
+    assertEquals("-ERR Bad data format\r\n", console.run("RESTORE", "k", "0", payload, "REPLACE"));
+    assertEquals("$3\r\nold\r\n", console.line("GET k"));
   }
 
   @Test
