@@ -5,17 +5,17 @@ import io.cartwheel.cluster.ring.EntryId;
 import java.util.List;
 
 /**
- * Hears what the requests that one shard coordinates do, as far as others may have to be told. On
- * its loop only.
+ * Observes the requests that one shard coordinates, for keyspace notifications, client tracking and
+ * blocked clients. On the shard's loop only.
  */
 public interface RequestEvents {
-  /** Whether any node wants to hear of any; else none need be made. */
+  /** Whether any node subscribes to key events. If not, writes skip creating them. */
   boolean areWanted();
 
   /**
    * A write has been stamped.
    *
-   * @return to be run when it has ended; nobody is told before
+   * @return publishes the events; to be run when the write has ended
    */
   Runnable onStamped(List<? extends EntryId> entries, List<Update.Event> events);
 
