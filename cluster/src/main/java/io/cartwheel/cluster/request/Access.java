@@ -12,5 +12,10 @@ public enum Access {
   /** The update sets elements, whatever they hold. */
   ELEMENT_OVERWRITE,
   /** The update computes new data from the stored data. */
-  READ_MODIFY_WRITE
+  READ_MODIFY_WRITE;
+
+  /** Whether the written data is independent of the stored data. */
+  public boolean isOverwrite() {
+    return this == OVERWRITE || this == ELEMENT_OVERWRITE;
+  }
 }

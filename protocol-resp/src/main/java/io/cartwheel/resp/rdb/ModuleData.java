@@ -13,10 +13,10 @@ final class ModuleData {
   private static final int LETTER_BITS = 6;
 
   static final int END = 0;
-  static final int SIGNED = 1;
-  static final int UNSIGNED = 2;
-  static final int FLOAT = 3;
-  static final int DOUBLE = 4;
+  private static final int SIGNED = 1;
+  private static final int UNSIGNED = 2;
+  private static final int FLOAT = 3;
+  private static final int DOUBLE = 4;
   static final int STRING = 5;
 
   /** The low bits of an ID are the version of the type's encoding. */

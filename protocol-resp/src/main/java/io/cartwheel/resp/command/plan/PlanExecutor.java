@@ -216,7 +216,7 @@ public final class PlanExecutor {
   public void send(Plan.Write write, Consumer<Result<UpdateResult>> done) {
     if (observer != null && write.update().isQuery()) {
       VersionedQuery.send(coordinator, write.keys(), write.update(), observer, done);
-    } else if (write.isRetry() && isOverwrite(write.update().traits().access())) {
+    } else if (write.isRetry() && write.update().traits().access().isOverwrite()) {
       WriteRequest<UpdateResult> request =
           write.update().traits().access() == Access.OVERWRITE
               ? WriteRequest.plain(write.keys(), write.update(), write.w())
@@ -228,10 +228,6 @@ public final class PlanExecutor {
       coordinator.write(
           WriteRequest.context(write.keys(), write.update(), write.past(), write.w()), done);
     }
-  }
-
-  private static boolean isOverwrite(Access access) {
-    return access == Access.OVERWRITE || access == Access.ELEMENT_OVERWRITE;
   }
 
   /** Notes a result for WAIT, and for the counts of hits and misses. */

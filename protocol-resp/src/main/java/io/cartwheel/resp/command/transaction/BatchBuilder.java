@@ -235,9 +235,7 @@ public final class BatchBuilder extends TransactionBuilder {
     /** Whether it is no MULTI, and what it writes does not depend on what is there. */
     public boolean onlyOverwrites() {
       return !isTransaction
-          && steps.stream()
-              .map(step -> step.update().traits().access())
-              .allMatch(access -> access == Access.OVERWRITE || access == Access.ELEMENT_OVERWRITE);
+          && steps.stream().allMatch(step -> step.update().traits().access().isOverwrite());
     }
 
     /** Whether it overwrites whole keys, as SET and DEL do. */
