@@ -12,6 +12,9 @@ import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.kit.Wire;
+import io.cartwheel.cluster.message.MergeAll;
+import io.cartwheel.cluster.message.MergeMessages;
+import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.ReadMessages;
 import io.cartwheel.cluster.request.ClusterBus;
 import io.cartwheel.cluster.request.Coordinator;
@@ -100,13 +103,24 @@ class LoneElementsTest {
         (from, to, message, delayNanos) -> {
           boolean isLost =
               to.equals(nodes.get(2).address())
-                  && (message instanceof ReadMessages.RowRead
-                      || new String(Wire.bytes(message), ISO_8859_1)
-                          .contains(new String(first.element(), ISO_8859_1)));
+                  && (message instanceof ReadMessages.RowRead || brings(message, first));
           return new VirtualNetwork.Passage(isLost ? List.of() : List.of(delayNanos), false);
         });
     add(1);
     add(2);
+  }
+
+  /** A swap holds the whole pack, but a replica with a gap merges only the changed rows. */
+  private static boolean brings(Message message, ElementId element) {
+    if (message instanceof Message.Batch batch) {
+      return batch.messages().stream().anyMatch(part -> brings(part, element));
+    } else if (message instanceof MergeAll all) {
+      return all.parts().stream().anyMatch(part -> brings(part, element));
+    } else if (message instanceof MergeMessages.Merge merge) {
+      return merge.rows().stream().anyMatch(row -> row.entry().equals(element));
+    }
+    return new String(Wire.bytes(message), ISO_8859_1)
+        .contains(new String(element.element(), ISO_8859_1));
   }
 
   private void closeTheGap() {
