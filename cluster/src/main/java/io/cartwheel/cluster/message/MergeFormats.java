@@ -40,8 +40,8 @@ final class MergeFormats {
                   126,
                   Merge.class,
                   (out, m) ->
-                      writeBody(out.writeVarint(flagsOf(m, true)).writeLong(m.id()), m, true),
-                  in -> readBody(in, readFlags(in, true), in.readLong()))
+                      writeBody(out.writeLong(m.id()).writeVarint(flagsOf(m, true)), m, true),
+                  MergeFormats::readMerge)
               .since(Feature.PACK_SWAP),
           new Format<>(
                   42,
@@ -96,6 +96,12 @@ final class MergeFormats {
     out.writeLong(part.readTime());
     Fields.nullableName(out, part.hintFor());
     out.writeList(part.replies(), RowFormats::forwarded);
+  }
+
+  /** The id comes first, because a {@link Refusal} reads nothing else. */
+  private static Merge readMerge(ByteReader in) {
+    long id = in.readLong();
+    return readBody(in, readFlags(in, true), id);
   }
 
   private static MergeAll readMergeAll(ByteReader in, Function<ByteReader, Merge> readPart) {

@@ -72,6 +72,23 @@ class MessageCodecTest {
   }
 
   @Test
+  void refusalOfEveryRequestAndReply_hasItsId() {
+    RandomMessages messages = new RandomMessages(new SplittableRandom(1));
+    for (Class<?> type : types()) {
+      Message message = messages.message(type);
+      if (message instanceof Message.Request request) {
+        assertEquals(request.id(), refusedId(message), type.getName());
+      } else if (message instanceof Message.Reply reply) {
+        assertEquals(reply.id(), refusedId(message), type.getName());
+      }
+    }
+  }
+
+  private static long refusedId(Message message) {
+    return Refusal.of(new ByteReader(encode(message))).answer().id();
+  }
+
+  @Test
   void hierarchy_isFoundWhole() {
     assertTrue(types().size() >= 18, types().toString());
     assertTrue(
