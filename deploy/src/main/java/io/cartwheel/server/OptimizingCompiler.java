@@ -37,7 +37,7 @@ final class OptimizingCompiler {
       List<String> command = new ArrayList<>(List.of("renice", "-n", NICENESS, "-p"));
       int words = command.size();
       for (Path thread : threads.toList()) {
-        if (Files.readString(thread.resolve("comm")).startsWith(NAME)) {
+        if (isCompiler(thread)) {
           command.add(thread.getFileName().toString());
         }
       }
@@ -48,8 +48,16 @@ final class OptimizingCompiler {
             .start();
       }
     } catch (IOException | UncheckedIOException e) {
-      // There is no such program, or a thread has just ended.
+      // There is no such program.
       log.debug("the compiler keeps its priority: {}", e.toString());
+    }
+  }
+
+  private static boolean isCompiler(Path thread) {
+    try {
+      return Files.readString(thread.resolve("comm")).startsWith(NAME);
+    } catch (IOException threadHasEnded) {
+      return false;
     }
   }
 }
