@@ -82,6 +82,15 @@ public final class JsonStrings {
     return known < 0 ? -1 : ESCAPED.charAt(known);
   }
 
+  /** The length of {@link #unquote}. */
+  static int unquotedLength(byte[] text, int start, int end) {
+    int length = 0;
+    for (int at = start + 1; at < end - 1; length++) {
+      at += text[at] != '\\' ? 1 : text[at + 1] != 'u' ? 2 : CONTROL_PREFIX.length + 2;
+    }
+    return length;
+  }
+
   /** The content of the canonical string in a range, which includes the quotes. */
   static byte[] unquote(byte[] text, int start, int end) {
     ByteWriter out = new ByteWriter(end - start - 2);

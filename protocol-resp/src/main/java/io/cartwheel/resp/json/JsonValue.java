@@ -1,5 +1,9 @@
 package io.cartwheel.resp.json;
 
+import static io.cartwheel.resp.json.JsonScanner.endOfString;
+import static io.cartwheel.resp.json.JsonScanner.endOfValue;
+import static io.cartwheel.resp.json.JsonScanner.isClosing;
+import static io.cartwheel.resp.json.JsonScanner.levelChange;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
@@ -12,10 +16,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * A value inside {@linkplain JsonText canonical text}. The text is known to be valid and has no
  * white space, so moving through it takes only matching quotes and brackets. For one thread.
+ *
+ * <p>A {@link DocumentIndex} saves scans, but the budget is charged for them all the same, so that
+ * no reply depends on what a node has cached.
  */
 public final class JsonValue {
   private final byte[] text;
   private final WorkBudget budget;
+  private final @Nullable DocumentIndex documentIndex;
   private final int entryStart;
   private final int start;
   private final int depth;
@@ -23,9 +31,20 @@ public final class JsonValue {
   /** 0 until it is needed: a path that leads into a value does not scan the rest of it. */
   private int end;
 
-  private JsonValue(byte[] text, WorkBudget budget, int entryStart, int start, int depth) {
+  private JsonValue(byte[] text, WorkBudget budget, @Nullable DocumentIndex documentIndex) {
     this.text = text;
     this.budget = budget;
+    this.documentIndex = documentIndex;
+    this.entryStart = 0;
+    this.start = 0;
+    this.depth = 0;
+    this.end = text.length;
+  }
+
+  private JsonValue(JsonValue relative, int entryStart, int start, int depth) {
+    this.text = relative.text;
+    this.budget = relative.budget;
+    this.documentIndex = relative.documentIndex;
     this.entryStart = entryStart;
     this.start = start;
     this.depth = depth;
@@ -33,9 +52,12 @@ public final class JsonValue {
 
   /** The root of a canonical text. All work on it and on its descendants counts for the budget. */
   public static JsonValue root(byte[] text, WorkBudget budget) {
-    JsonValue root = new JsonValue(text, budget, 0, 0, 0);
-    root.end = text.length;
-    return root;
+    return new JsonValue(text, budget, null);
+  }
+
+  /** The same for a stored document that may be read again. Once for each command. */
+  public static JsonValue indexedRoot(byte[] text, WorkBudget budget) {
+    return new JsonValue(text, budget, DocumentIndex.of(text));
   }
 
   public WorkBudget budget() {
@@ -60,10 +82,19 @@ public final class JsonValue {
   /** The offset after its last byte. */
   int end() {
     if (end == 0) {
-      end = endOfValue(start);
+      end = endOf(start);
       budget.spend(end - start);
     }
     return end;
+  }
+
+  private int endOf(int valueStart) {
+    Outline outline = outlineAt(valueStart);
+    return outline != null ? outline.end() : endOfValue(text, valueStart);
+  }
+
+  private @Nullable Outline outlineAt(int valueStart) {
+    return documentIndex == null ? null : documentIndex.outline(text, valueStart);
   }
 
   /** How many arrays and objects enclose it. */
@@ -142,6 +173,13 @@ public final class JsonValue {
     return JsonStrings.unquote(text, start, end());
   }
 
+  /** The length of {@link #string}. */
+  public int stringLength() {
+    budget.spend(sizeBytes());
+    Outline outline = outlineAt(start);
+    return outline != null ? outline.length() : JsonStrings.unquotedLength(text, start, end());
+  }
+
   /** The name of a member in UTF-8. */
   public byte[] name() {
     return JsonStrings.unquote(text, entryStart, start - 1);
@@ -160,28 +198,52 @@ public final class JsonValue {
   }
 
   private JsonValue entryAt(int offset, boolean isMember, int entryDepth) {
-    int valueStart = isMember ? endOfString(offset) + 1 : offset;
+    int valueStart = isMember ? endOfString(text, offset) + 1 : offset;
     budget.visit();
     budget.spend(valueStart - offset);
-    return new JsonValue(text, budget, offset, valueStart, entryDepth);
+    return new JsonValue(this, offset, valueStart, entryDepth);
   }
 
   /** How many elements or members it has. */
   public int length() {
-    int length = 0;
-    for (JsonValue child = first(); child != null; child = child.next()) {
-      length++;
+    if (!isContainer() || isClosing(text[start + 1])) {
+      return 0;
     }
+    Outline outline = outlineAt(start);
+    int length = 0;
+    if (outline != null) {
+      length = outline.length();
+      end = outline.end();
+    } else {
+      int at = start;
+      do {
+        length++;
+        at = endOfValue(text, isObject() ? endOfString(text, at + 1) + 1 : at + 1);
+      } while (text[at] == ',');
+      end = at + 1;
+    }
+    budget.pass(length, end - start);
     return length;
   }
 
   /** Null if it is no array, or has no such index. */
   public @Nullable JsonValue element(long index) {
-    JsonValue element = isArray() && index >= 0 ? first() : null;
-    for (long i = 0; i < index && element != null; i++) {
-      element = element.next();
+    if (!isArray() || index < 0 || isClosing(text[start + 1])) {
+      return null;
     }
-    return element;
+    Outline outline = index < Outline.STRIDE ? null : outlineAt(start);
+    int passed = 0;
+    int before = start;
+    if (outline != null) {
+      int mark = (int) Math.min(index / Outline.STRIDE, outline.offsets().length - 1);
+      passed = mark * Outline.STRIDE;
+      before = outline.offsets()[mark] - 1;
+    }
+    for (; passed < index && text[before] != ']'; passed++) {
+      before = endOf(before + 1);
+    }
+    budget.pass(passed, before - start);
+    return text[before] == ']' ? null : entryAt(before + 1, false, depth + 1);
   }
 
   /**
@@ -193,18 +255,32 @@ public final class JsonValue {
     if (!isObject() || isClosing(text[start + 1])) {
       return null;
     }
-    // The most frequent step of a path, so it allocates nothing for the members that it passes.
+    Outline outline = outlineAt(start);
+    int before;
+    if (outline != null) {
+      int found = outline.member(text, name);
+      before = (found != 0 ? found : outline.end()) - 1;
+    } else {
+      before = scanFor(name);
+    }
+    budget.spend(before - start);
+    return text[before] == '}' ? null : entryAt(before + 1, true, depth + 1);
+  }
+
+  /**
+   * The offset before the member, or that of the closing brace. It is the most frequent step of a
+   * path, so it allocates nothing for the members that it passes.
+   */
+  private int scanFor(byte[] name) {
     int at = start;
     do {
-      int nameStart = at + 1;
-      int nameEnd = endOfString(nameStart);
-      if (Arrays.equals(text, nameStart, nameEnd, name, 0, name.length)) {
-        return entryAt(nameStart, true, depth + 1);
+      int nameEnd = endOfString(text, at + 1);
+      if (Arrays.equals(text, at + 1, nameEnd, name, 0, name.length)) {
+        return at;
       }
-      at = endOfValue(nameEnd + 1);
-      budget.spend(at - nameStart);
+      at = endOfValue(text, nameEnd + 1);
     } while (text[at] == ',');
-    return null;
+    return at;
   }
 
   /** The members of an object in order, by their quoted names. Of equal names the last counts. */
@@ -256,44 +332,10 @@ public final class JsonValue {
     int level = 0;
     for (int at = start;
         isContainer() && at < end();
-        at = text[at] == '"' ? endOfString(at) : at + 1) {
+        at = text[at] == '"' ? endOfString(text, at) : at + 1) {
       level += levelChange(text[at]);
       height = Math.max(height, level);
     }
     return height;
-  }
-
-  private int endOfValue(int from) {
-    int at = from + 1;
-    if (text[from] == '"') {
-      return endOfString(from);
-    } else if (levelChange(text[from]) == 0) {
-      while (text[at] != ',' && !isClosing(text[at])) {
-        at++;
-      }
-      return at;
-    }
-    for (int level = 1; level > 0; at = text[at] == '"' ? endOfString(at) : at + 1) {
-      level += levelChange(text[at]);
-    }
-    return at;
-  }
-
-  private int endOfString(int quote) {
-    int at = quote + 1;
-    for (byte b = text[at]; b != '"'; b = text[++at]) {
-      if (b == '\\') {
-        at++;
-      }
-    }
-    return at + 1;
-  }
-
-  private static int levelChange(byte b) {
-    return b == '{' || b == '[' ? 1 : isClosing(b) ? -1 : 0;
-  }
-
-  private static boolean isClosing(byte b) {
-    return b == '}' || b == ']';
   }
 }

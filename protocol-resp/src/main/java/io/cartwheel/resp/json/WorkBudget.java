@@ -33,9 +33,18 @@ public final class WorkBudget {
     }
   }
 
+  long stepsLeft() {
+    return stepsLeft;
+  }
+
   /** Counts a visit to a value, or one test of it. */
   public void visit() {
     spend(STEPS_PER_VISIT);
+  }
+
+  /** Counts the visits to values that a search has passed, and their bytes. */
+  void pass(int passedValues, int bytes) {
+    spend((long) STEPS_PER_VISIT * passedValues + bytes);
   }
 
   /** Counts a value that stays in memory. */

@@ -4,7 +4,8 @@
  *
  * <p>No tree is built. A {@code JsonValue} is a position in canonical text, and a change is a set
  * of {@code Splices}. So a command scans a document up to its matches, and copies it at most once.
- * A {@code WorkBudget} bounds the time and memory of each command.
+ * Repeated reads of a large document skip the scan through its {@code DocumentIndex}. A {@code
+ * WorkBudget} bounds the time and memory of each command.
  *
  * <p>May import only {@code ByteWriter} from the rest of Cartwheel.
  */

@@ -44,6 +44,10 @@ final class Invocation {
   private final long maxBytes;
   private final WorkBudget budget;
   private byte @Nullable [] document;
+
+  /** Null unless it only reads. */
+  private @Nullable JsonValue indexedRoot;
+
   private boolean isChanged;
   private long replyBytes;
 
@@ -79,6 +83,12 @@ final class Invocation {
     }
     budget.allowFor(shown.value());
     return shown.value();
+  }
+
+  /** Makes it a read. A write uses no index, because it replaces the version that it has read. */
+  Invocation readOnly() {
+    indexedRoot = document == null ? null : JsonValue.indexedRoot(document, budget);
+    return this;
   }
 
   int argc() {
@@ -118,7 +128,7 @@ final class Invocation {
     if (document == null) {
       throw new ReplyException(JsonReplies.NO_KEY);
     }
-    return JsonValue.root(document, budget);
+    return indexedRoot != null ? indexedRoot : JsonValue.root(document, budget);
   }
 
   JsonPrinter printer(JsonPrinter.Layout layout) {

@@ -90,7 +90,8 @@ final class JsonPlans {
       try {
         return action.run(
             new Invocation(
-                argv, protocolVersion, maxBytes, budget, Invocation.documentOf(reading, budget)));
+                    argv, protocolVersion, maxBytes, budget, Invocation.documentOf(reading, budget))
+                .readOnly());
       } catch (ReplyException e) {
         return e.reply();
       } catch (JsonException e) {

@@ -30,7 +30,7 @@ final class JsonQueries {
   }
 
   static Reply stringLength(Invocation in) throws ReplyException {
-    return describeTyped(in, JsonType.STRING, string -> Reply.integer(string.string().length));
+    return describeTyped(in, JsonType.STRING, string -> Reply.integer(string.stringLength()));
   }
 
   static Reply arrayLength(Invocation in) throws ReplyException {
