@@ -8,17 +8,16 @@ import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An element of a collection, as commands see it. The arrays must not be changed.
- *
- * @param expiryMillis since 1970, or {@link Sibling#NO_EXPIRY}; only a {@link ElementKind#FIELD}
- *     may have one
+ * An element of a collection, as commands see it. The arrays must not be changed. The value of an
+ * expiring element is copied out of its row only when it is asked for.
  */
-public record Element(byte[] name, byte[] value, long expiryMillis) {
+public final class Element {
   public static final byte[] NO_VALUE = {};
 
   /**
@@ -29,9 +28,52 @@ public record Element(byte[] name, byte[] value, long expiryMillis) {
 
   private static final byte EXPIRING = 33;
 
+  private final byte[] name;
+  private final long expiryMillis;
+
+  /** The value is the rest of these bytes from {@link #valueAt} on. */
+  private final byte[] bytes;
+
+  private final int valueAt;
+
   /** One that does not expire. */
   public Element(byte[] name, byte[] value) {
     this(name, value, Sibling.NO_EXPIRY);
+  }
+
+  public Element(byte[] name, byte[] value, long expiryMillis) {
+    this(name, value, 0, expiryMillis);
+  }
+
+  private Element(byte[] name, byte[] bytes, int valueAt, long expiryMillis) {
+    this.name = name;
+    this.bytes = bytes;
+    this.valueAt = valueAt;
+    this.expiryMillis = expiryMillis;
+  }
+
+  public byte[] name() {
+    return name;
+  }
+
+  /** A new copy for each call, if it was stored with an expiry. */
+  public byte[] value() {
+    return valueAt == 0 ? bytes : Arrays.copyOfRange(bytes, valueAt, bytes.length);
+  }
+
+  /** The length of the value. */
+  public int valueBytes() {
+    return bytes.length - valueAt;
+  }
+
+  /** Since 1970, or {@link Sibling#NO_EXPIRY}; only a {@link ElementKind#FIELD} may have one. */
+  public long expiryMillis() {
+    return expiryMillis;
+  }
+
+  /** The same name and value. */
+  public Element expiringAt(long millis) {
+    return new Element(name, bytes, valueAt, millis);
   }
 
   /**
@@ -68,7 +110,7 @@ public record Element(byte[] name, byte[] value, long expiryMillis) {
   }
 
   private static Count count(Sibling value) {
-    return Count.of(value, of(NO_VALUE, value).value);
+    return Count.of(value, of(NO_VALUE, value).value());
   }
 
   /** By the time of a later write: what a row shows must not depend on a clock. */
@@ -94,9 +136,8 @@ public record Element(byte[] name, byte[] value, long expiryMillis) {
     if (sibling.type() != EXPIRING) {
       return new Element(name, sibling.value());
     }
-    ByteReader in = new ByteReader(sibling.value());
-    long expiryMillis = in.readLong();
-    return new Element(name, in.readRaw(in.remaining()), expiryMillis);
+    byte[] stored = sibling.value();
+    return new Element(name, stored, Long.BYTES, new ByteReader(stored).readLong());
   }
 
   /** Whether {@link #of(ElementKind, byte[], Row)} finds one. */
@@ -126,12 +167,12 @@ public record Element(byte[] name, byte[] value, long expiryMillis) {
 
   Sibling toSibling(Stamp stamp) {
     return expiryMillis == Sibling.NO_EXPIRY
-        ? stamp.element(LASTING, value)
+        ? stamp.element(LASTING, value())
         : stamp.element(
             EXPIRING,
-            ByteBuffer.allocate(Long.BYTES + value.length)
+            ByteBuffer.allocate(Long.BYTES + valueBytes())
                 .putLong(expiryMillis)
-                .put(value)
+                .put(bytes, valueAt, valueBytes())
                 .array());
   }
 }

@@ -115,8 +115,7 @@ public final class Elements {
 
   /** Gives another expiry, or {@link Sibling#NO_EXPIRY}, to an element that is there. */
   public void expireAt(Element element, long millis) {
-    edits.renew(
-        known(element.name()), asStored(new Element(element.name(), element.value(), millis)));
+    edits.renew(known(element.name()), asStored(element.expiringAt(millis)));
   }
 
   /** The names of the first {@code most} fields whose expiry is {@link HeldExpiry held}. */
@@ -148,9 +147,7 @@ public final class Elements {
 
   private Element asStored(Element element) {
     long millis = edits.execution().storedExpiry(element.expiryMillis());
-    return millis == element.expiryMillis()
-        ? element
-        : new Element(element.name(), element.value(), millis);
+    return millis == element.expiryMillis() ? element : element.expiringAt(millis);
   }
 
   private Edits.Known known(byte[] name) {

@@ -64,8 +64,7 @@ public final class Items {
     }
     if (element.expiryMillis() != Sibling.NO_EXPIRY) {
       items.add(
-          new Item(
-              byExpiry(element.expiryMillis(), stored), Long.MAX_VALUE, element.value().length));
+          new Item(byExpiry(element.expiryMillis(), stored), Long.MAX_VALUE, element.valueBytes()));
     }
     return items;
   }

@@ -60,14 +60,14 @@ final class HashReads {
                 .key("RO")
                 .arguments("key field"),
             "Tells whether a field exists.",
-            argv -> ofField(argv[2], Reply.ZERO, value -> Reply.ONE)),
+            argv -> ofField(argv[2], Reply.ZERO, field -> Reply.ONE)),
         CollectionCommand.of(
             command("hstrlen", 3, "hash", "3.2.0")
                 .flags("readonly", "fast")
                 .key("RO")
                 .arguments("key field"),
             "Counts the bytes of a field's value.",
-            argv -> ofField(argv[2], Reply.ZERO, value -> Reply.integer(value.length))),
+            argv -> ofField(argv[2], Reply.ZERO, field -> Reply.integer(field.valueBytes()))),
         CollectionCommand.of(
             command("hlen", 2, "hash", "2.0.0")
                 .flags("readonly", "fast")
@@ -113,7 +113,7 @@ final class HashReads {
 
   private static Action get(byte[][] argv) throws ReplyException {
     if (argv.length == 3) {
-      return ofField(argv[2], Reply.NULL, Reply::bulk);
+      return ofField(argv[2], Reply.NULL, field -> Reply.bulk(field.value()));
     }
     if (argv.length > 4 || !Args.is(argv[3], "CONTEXT")) {
       throw new ReplyException(Arguments.wrongArity("hget"));
@@ -131,10 +131,10 @@ final class HashReads {
     return new Reply.Array(items);
   }
 
-  private static Action ofField(byte[] name, Reply ifAbsent, Function<byte[], Reply> view) {
+  private static Action ofField(byte[] name, Reply ifAbsent, Function<Element, Reply> view) {
     return step -> {
       Element field = Hashes.fields(step).get(name);
-      return field == null ? ifAbsent : view.apply(field.value());
+      return field == null ? ifAbsent : view.apply(field);
     };
   }
 

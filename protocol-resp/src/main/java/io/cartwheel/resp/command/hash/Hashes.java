@@ -88,7 +88,7 @@ public final class Hashes {
     if (field == null) {
       return Reply.NULL;
     }
-    step.execution().onShown(field.value().length);
+    step.execution().onShown(field.valueBytes());
     return Reply.bulk(field.value());
   }
 
@@ -100,7 +100,7 @@ public final class Hashes {
 
   /** As {@link Elements#expireAt}. */
   static void expireAt(Draft key, Element field, long millis, EncodingLimits limits) {
-    note(key, new Element(field.name(), field.value(), millis), limits);
+    note(key, field.expiringAt(millis), limits);
     key.elements(ElementKind.FIELD).expireAt(field, millis);
   }
 
@@ -128,7 +128,7 @@ public final class Hashes {
     boolean isNew = form != HASHTABLE && fields.get(field.name()) == null;
     if (form == HASHTABLE
         || fields.size() + (isNew ? 1 : 0) > Math.min(limits.hashEntries(), MAX_ORDERED)
-        || Math.max(field.name().length, field.value().length) > limits.hashValueBytes()) {
+        || Math.max(field.name().length, field.valueBytes()) > limits.hashValueBytes()) {
       key.note(new byte[] {HASHTABLE});
       return;
     }

@@ -51,7 +51,7 @@ record KeyUsage(long samples) implements Action {
       // A name is in its row, and in the index.
       double meanBytes =
           all.range(0, all.fitting(0, samples, false, MAX_SAMPLED_BYTES)).stream()
-              .mapToLong(one -> 2L * one.name().length + one.value().length)
+              .mapToLong(one -> 2L * one.name().length + one.valueBytes())
               .average()
               .orElse(0);
       bytes += Math.round(all.size() * (meanBytes + keyBytes + ELEMENT_BYTES));
