@@ -4,6 +4,8 @@ import com.sun.management.ThreadMXBean;
 import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.storage.StorageEngine;
+import io.cartwheel.storage.StorageIterator;
+import io.cartwheel.storage.WriteBatch;
 import java.lang.management.ManagementFactory;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -11,6 +13,7 @@ import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Counts the work of all nodes of a simulation together. Heartbeats and gossip are left out. */
 @SuppressWarnings("EnumOrdinal") // A map of boxed totals would count its own allocations.
@@ -25,6 +28,11 @@ final class CostMeter {
     ALLOCATED
   }
 
+  /** The entries that the engines have returned and been given, and their bytes. */
+  record DiskWork(long rowsRead, long bytesRead, long rowsStored, long bytesStored) {
+    static final DiskWork NONE = new DiskWork(0, 0, 0, 0);
+  }
+
   /** Of every message, so that the time with a message in flight counts the serial rounds. */
   static final long DELAY_NANOS = 1_000_000;
 
@@ -34,6 +42,7 @@ final class CostMeter {
   private final double[] totals = new double[Cost.values().length];
   private long lastArrivalNanos;
   private double emptyReads;
+  private DiskWork diskWork = DiskWork.NONE;
 
   void onSent(Message message, int bytes, long nowNanos) {
     if (message instanceof Control) {
@@ -60,13 +69,59 @@ final class CostMeter {
               try {
                 Object result = method.invoke(engine, arguments);
                 emptyReads += isRead && result == null ? 1 : 0;
-                return result;
+                return countEntries(arguments, result);
               } catch (InvocationTargetException thrown) {
                 throw thrown.getCause();
               } finally {
                 leaveOutSince(before);
               }
             });
+  }
+
+  /** Adds a call of an engine to the {@link #diskWork}, and returns its result. */
+  private @Nullable Object countEntries(Object @Nullable [] arguments, @Nullable Object result) {
+    if (result instanceof StorageIterator entries) {
+      return new MeteredIterator(entries);
+    } else if (result instanceof byte[] value) {
+      add(new DiskWork(1, value.length, 0, 0));
+    } else if (arguments != null && arguments[0] instanceof WriteBatch batch) {
+      add(new DiskWork(0, 0, batch.size(), batch.end()));
+    }
+    return result;
+  }
+
+  private final class MeteredIterator implements StorageIterator {
+    private final StorageIterator entries;
+
+    MeteredIterator(StorageIterator entries) {
+      this.entries = entries;
+    }
+
+    @Override
+    public boolean next() {
+      boolean isFound = entries.next();
+      long before = allocated();
+      if (isFound) {
+        add(new DiskWork(1, entries.value().length, 0, 0));
+      }
+      leaveOutSince(before);
+      return isFound;
+    }
+
+    @Override
+    public byte[] key() {
+      return entries.key();
+    }
+
+    @Override
+    public byte[] value() {
+      return entries.value();
+    }
+
+    @Override
+    public void close() {
+      entries.close();
+    }
   }
 
   /** The bytes that the calling thread has allocated so far. */
@@ -93,6 +148,7 @@ final class CostMeter {
   Map<Cost, Double> measure(Runnable load) {
     Arrays.fill(totals, 0);
     emptyReads = 0;
+    diskWork = DiskWork.NONE;
     count(load);
     Map<Cost, Double> costs = new EnumMap<>(Cost.class);
     for (Cost cost : Cost.values()) {
@@ -104,6 +160,20 @@ final class CostMeter {
   /** How many reads of the last measurement found no row. */
   double emptyReads() {
     return emptyReads;
+  }
+
+  /** Since the start of the last measurement. */
+  DiskWork diskWork() {
+    return diskWork;
+  }
+
+  private void add(DiskWork more) {
+    diskWork =
+        new DiskWork(
+            diskWork.rowsRead + more.rowsRead,
+            diskWork.bytesRead + more.bytesRead,
+            diskWork.rowsStored + more.rowsStored,
+            diskWork.bytesStored + more.bytesStored);
   }
 
   private void add(Cost cost, double amount) {

@@ -157,6 +157,14 @@ final class SimulatedNode {
     nodeLimits = new NodeSettings.Limits(16 << 20, 2, 100, PURGE_MILLIS, 1_000, 64L << 20);
   }
 
+  /** Before the first start: keeps periodic repair and the purge of tombstones out of a test. */
+  void makeQuiet() {
+    int dayMillis = 86_400_000;
+    repair =
+        new NodeSettings.Repair(
+            REPAIR.hintsMaxBytes(), REPAIR.hintsMaxAgeMillis(), dayMillis, dayMillis);
+  }
+
   /** While no process runs. */
   void makeDiskFallible() {
     disk = new VolatileDisk(disk);

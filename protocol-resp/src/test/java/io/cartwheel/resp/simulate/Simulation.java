@@ -121,13 +121,17 @@ final class Simulation {
       long seed, int nodes, int loops, Consistency level, Path directory) {
     Simulation simulation =
         new Simulation(new Setup(seed, nodes, loops, Set.of(), true), directory, false);
-    simulation.startAt(level);
+    simulation.startSteadyAt(level);
+    return simulation;
+  }
+
+  void startSteadyAt(Consistency wanted) {
+    startAt(wanted);
     VirtualNetwork.Passage steady =
         new VirtualNetwork.Passage(List.of(CostMeter.DELAY_NANOS), false);
-    simulation.network.setWeather((from, to, message, drawnNanos) -> steady);
+    network.setWeather((from, to, message, drawnNanos) -> steady);
     // Until then, new nodes compare their replicas, and ask more of them than they need.
-    simulation.time.advanceMillis(5_000);
-    return simulation;
+    time.advanceMillis(5_000);
   }
 
   /**

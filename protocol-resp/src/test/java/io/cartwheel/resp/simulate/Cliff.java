@@ -1,0 +1,74 @@
+package io.cartwheel.resp.simulate;
+
+import io.cartwheel.resp.simulate.GrowthTrial.Mode;
+import io.cartwheel.resp.simulate.GrowthTrial.Route;
+import java.util.function.BiPredicate;
+import java.util.stream.Stream;
+
+/**
+ * The exceptions of {@link CostGrowthTest}: costs that may be linear although Redis's are not. Each
+ * is a row of the table in {@code limits.md}.
+ */
+enum Cliff {
+  RENAME(
+      "`RENAME`, `RENAMENX`, `MOVE`",
+      "the key's size",
+      "A key's name decides which nodes store it, and is a part of each of its rows.",
+      matching(".*/(RENAME|RENAMENX|MOVE) .*")),
+
+  TRANSACTION(
+      "using the bytes or changing the expiry of a large value in a transaction",
+      "the value's length",
+      "One node executes the transaction, and any witness must be able to finish its commit alone.",
+      (subject, route) ->
+          subject.section().hasLargeValue()
+              && (route.mode() == Mode.ACROSS_SLOTS
+                  || (route.level().isTransactional() && subject.spec().isWrite()))),
+
+  JSON_EDIT(
+      "an edit of a JSON document",
+      "the document's size",
+      "A document is one value, which each change stores and replicates whole.",
+      (subject, route) -> subject.section().name().equals("document") && subject.spec().isWrite()),
+
+  FIELD_EXPIRY(
+      "a change of a field's expiry",
+      "the length of the field's value",
+      "The expiry is a part of the value, so that concurrent writes merge both together.",
+      matching("long-field/HEXPIRE .*")),
+
+  LONG_NAME(
+      "a write beside a very long member or field name",
+      "the length of that name",
+      "Neighbouring names share a page of the key's index, which is stored whole.",
+      (subject, route) ->
+          subject.section().name().equals("long-member") && subject.spec().isWrite());
+
+  private final String what;
+  private final String growsWith;
+  private final String reason;
+
+  @SuppressWarnings("ImmutableEnumChecker") // The predicates have no state.
+  private final BiPredicate<GrowthCase, Route> scope;
+
+  Cliff(String what, String growsWith, String reason, BiPredicate<GrowthCase, Route> scope) {
+    this.what = what;
+    this.growsWith = growsWith;
+    this.reason = reason;
+    this.scope = scope;
+  }
+
+  /** Whether the case is linear in Redis, or an exception. */
+  static boolean mayBeLinear(GrowthCase subject, Route route) {
+    return subject.isLinear()
+        || Stream.of(values()).anyMatch(one -> one.scope.test(subject, route));
+  }
+
+  String row() {
+    return "| " + what + " | " + growsWith + " | " + reason + " |";
+  }
+
+  private static BiPredicate<GrowthCase, Route> matching(String regex) {
+    return (subject, route) -> subject.toString().matches(regex);
+  }
+}
