@@ -28,7 +28,7 @@ final class ResourceWatch {
   private static final long HEAP_MIB = 384;
 
   /** With the growth that is tolerated; in half an hour, that is over about 13 minutes. */
-  private enum Resource {
+  enum Resource {
     /** Live objects after a full collection. The tolerance is some 20 bytes for each command. */
     HEAP(4 * MIB),
     /**
@@ -39,6 +39,8 @@ final class ResourceWatch {
     DISK(24 * MIB),
     /** Fewer than one for each fault. */
     DESCRIPTORS(20),
+    /** Pools start their threads on demand. */
+    THREADS(16),
     /** They are too small to show on the disk. A node gets this many within two minutes. */
     TOMBSTONES(2_000);
 
@@ -71,6 +73,26 @@ final class ResourceWatch {
     node.withJvmOption("-XX:MarkSweepDeadRatio=0");
   }
 
+  /** For all nodes of a soak: whatever fills up or waits to be purged does so within minutes. */
+  static String[] settings(long graceSeconds) {
+    return new String[] {
+      "tombstone.grace=" + graceSeconds + "s",
+      "reap.floor=8s",
+      "node.loops=2",
+      // Six processes and the clients share the machine.
+      "request-timeout=2s",
+      "attempt-timeout=900ms",
+      "replica-timeout=400ms",
+      "heartbeat.timeout=2s",
+      // At their default sizes these would fill for hours, and so look like leaks.
+      "row-cache-size=2MB",
+      "storage.rocksdb.log-buffer-size=1MB",
+      "storage.rocksdb.log-size=4MB",
+      "storage.rocksdb.memtable-size=1MB",
+      "storage.rocksdb.block-cache-size=2MB"
+    };
+  }
+
   /** Pauses the node for a full collection. */
   void sample() {
     boolean isFirst = samples.isEmpty();
@@ -83,7 +105,9 @@ final class ResourceWatch {
       Files.writeString(
           reports.resolve(node.port() + (isFirst ? "-first" : "-last") + ".txt"), histogram);
       add(Resource.HEAP, number("Total +\\d+ +(\\d+)", histogram));
-      long residentKib = number("RssAnon:\\s+(\\d+)", Files.readString(process.resolve("status")));
+      String status = Files.readString(process.resolve("status"));
+      add(Resource.THREADS, number("Threads:\\s+(\\d+)", status));
+      long residentKib = number("RssAnon:\\s+(\\d+)", status);
       add(Resource.NATIVE_MEMORY, residentKib * 1_024 - HEAP_MIB * MIB);
       add(Resource.DISK, size(node.dataDirectory().toFile()));
       add(Resource.TOMBSTONES, number(" tombstones:(\\d+)", node.ask("INFO", "ring")));
@@ -92,12 +116,20 @@ final class ResourceWatch {
     }
   }
 
-  /** Prints all samples, and returns a line for each resource that keeps growing. */
-  List<String> leaks() {
+  List<Long> samples(Resource resource) {
+    return samples.getOrDefault(resource, List.of());
+  }
+
+  /**
+   * Prints all samples, and returns a line for each resource that keeps growing.
+   *
+   * @param warmUpSamples at the start, which are not judged
+   */
+  List<String> leaks(int warmUpSamples) {
     List<String> leaks = new ArrayList<>();
     samples.forEach(
         (resource, series) -> {
-          Trend trend = Trend.of(series);
+          Trend trend = Trend.of(series.subList(warmUpSamples, series.size()));
           String line = resource + " of " + node.port() + ": " + trend + " of " + series;
           System.out.println(line);
           if (!trend.levelsOff(resource.tolerance)) {

@@ -49,6 +49,7 @@ class SoakTest {
       Duration.ofMinutes(Long.getLong("soak.minutes", Tier.size(10, 30)));
   private static final int NODES = 5;
   private static final int WATCHED = 2;
+  private static final Duration PACE = Duration.ofMillis(100);
 
   /** Two minutes in half an hour. */
   private static final long GRACE_SECONDS = Math.min(120, DURATION.toSeconds() / 15);
@@ -66,22 +67,7 @@ class SoakTest {
           Spell.PAUSED,
           Spell.SILENT);
 
-  private static final String[] SETTINGS = {
-    "tombstone.grace=" + GRACE_SECONDS + "s",
-    "reap.floor=8s",
-    "node.loops=2",
-    // Six processes and the clients share the machine.
-    "request-timeout=2s",
-    "attempt-timeout=900ms",
-    "replica-timeout=400ms",
-    "heartbeat.timeout=2s",
-    // At their default sizes these would fill for hours, and so look like leaks.
-    "row-cache-size=2MB",
-    "storage.rocksdb.log-buffer-size=1MB",
-    "storage.rocksdb.log-size=4MB",
-    "storage.rocksdb.memtable-size=1MB",
-    "storage.rocksdb.block-cache-size=2MB"
-  };
+  private static final String[] SETTINGS = ResourceWatch.settings(GRACE_SECONDS);
 
   private final long seed = Long.getLong("cartwheel.seed", System.nanoTime() % 1_000_000);
   private final Path reports = Path.of("target", "soak-" + seed).toAbsolutePath();
@@ -103,17 +89,16 @@ class SoakTest {
       // After half an hour, one failure must not hide the other verdicts.
       assertAll(
           () -> serve(new Weather(faulty, log, random.split(), watched), watches, random),
-          () -> writeReports(history),
+          () -> log.write(history),
+          () -> NodeLogs.save(faulty.cluster(), reports),
           () -> HistoryVerdict.expectKept(log.history(), history),
-          () -> assertEquals(List.of(), watches.stream().flatMap(w -> w.leaks().stream()).toList()),
-          () -> assertEquals(List.of(), nodesWithStackTraces(), "stack traces in " + reports));
-    }
-  }
-
-  private void writeReports(Path history) throws IOException {
-    log.write(history);
-    for (TestNode node : faulty.cluster().nodes()) {
-      Files.writeString(reports.resolve(node.port() + ".log"), node.log());
+          () ->
+              assertEquals(List.of(), watches.stream().flatMap(w -> w.leaks(0).stream()).toList()),
+          () ->
+              assertEquals(
+                  List.of(),
+                  NodeLogs.withStackTraces(faulty.cluster()),
+                  "stack traces in " + reports));
     }
   }
 
@@ -126,6 +111,7 @@ class SoakTest {
     Weather.logEveryLine(faulty);
     faulty.startAll();
     faulty.awaitSettled();
+    SteadyApplications.addLevels(faulty.members());
     SteadyApplications.addKeyspaces(faulty.members());
     assertTrue(faulty.node(0).ask("INFO", "ring").contains(" transport_peers_tls:" + (NODES - 1)));
   }
@@ -133,10 +119,13 @@ class SoakTest {
   private void serve(Weather weather, List<ResourceWatch> watches, SplittableRandom random)
       throws IOException {
     long startNanos = System.nanoTime();
-    try (SteadyApplications applications = new SteadyApplications(faulty::members, random.split());
+    try (PacedClients paced = new PacedClients(faulty::members, PACE, random.split());
         HistoryClients clients =
             new HistoryClients(
                 faulty.cluster().nodes(), log, random.split(), HistoryClients.STEADY)) {
+      SteadyApplications applications = new SteadyApplications(faulty::members, paced);
+      applications.startCommon();
+      applications.startForFaults();
       faultAndCalm(weather);
       weather.during("JOIN", false, () -> faulty.join(faulty.node(NODES)));
       weather.during("BACKUP", false, this::backUp);
@@ -151,7 +140,7 @@ class SoakTest {
         weather.during("COLLECTED", true, () -> watches.forEach(ResourceWatch::sample));
       }
       weather.during("RESTARTED", true, this::restartAll);
-      applications.stop();
+      paced.stop();
       clients.stop();
       faulty.awaitSettled();
       clients.readAll(faulty.members());
@@ -200,12 +189,5 @@ class SoakTest {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-  }
-
-  private List<Integer> nodesWithStackTraces() {
-    return faulty.cluster().nodes().stream()
-        .filter(node -> node.log().contains("\n\tat "))
-        .map(TestNode::port)
-        .toList();
   }
 }

@@ -4,6 +4,7 @@ import java.awt.Color;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -58,11 +59,31 @@ public final class Plot {
     XYChart chart = new XYChart(WIDTH, HEIGHT);
     chart.getStyler().setYAxisLogarithmic(true);
     chart.setXAxisTitle("seconds");
+    return withLines(title, chart, stepSeconds, series);
+  }
+
+  /** Lines over time, each as a share of its own median, so that they can have different units. */
+  public static Plot shares(String title, double stepMinutes, Map<String, List<Double>> series) {
+    XYChart chart = new XYChart(WIDTH, HEIGHT);
+    chart.getStyler().setYAxisMin(0.0);
+    chart.setXAxisTitle("minutes");
+    chart.setYAxisTitle("share of the median");
+    Map<String, List<Double>> shares = new LinkedHashMap<>();
+    series.forEach(
+        (name, values) -> {
+          double median = values.stream().sorted().toList().get(values.size() / 2);
+          shares.put(
+              name + ": " + Figure.tenths(median), values.stream().map(y -> y / median).toList());
+        });
+    return withLines(title, chart, stepMinutes, shares);
+  }
+
+  private static Plot withLines(
+      String title, XYChart chart, double step, Map<String, List<Double>> series) {
     series.forEach(
         (name, values) -> {
           if (values.stream().anyMatch(Plot::isDrawn)) {
-            double[] xs =
-                IntStream.range(0, values.size()).mapToDouble(i -> i * stepSeconds).toArray();
+            double[] xs = IntStream.range(0, values.size()).mapToDouble(i -> i * step).toArray();
             double[] ys = values.stream().mapToDouble(y -> isDrawn(y) ? y : Double.NaN).toArray();
             chart.addSeries(name, xs, ys).setMarker(SeriesMarkers.NONE);
           }
