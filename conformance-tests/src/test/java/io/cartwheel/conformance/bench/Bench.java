@@ -167,6 +167,7 @@ public final class Bench {
               progress,
               home);
       case "consistency" -> new ConsistencyCosts(options, sandbox, launcher, progress);
+      case "failover" -> new Failover(options, sandbox, home, progress);
       case "cache" -> new CacheCost(options, sandbox, launcher, progress);
       case "hitrates" -> new CacheHitRates(options, launcher, progress);
       case "json" -> new JsonCosts(options, sandbox, launcher, progress);

@@ -31,6 +31,7 @@ import java.util.stream.Stream;
  * @param thorough whether there is time for latency during compactions and Merkle exchanges
  * @param memoryMegabytes of the node that has much data; 0 for no limit
  * @param durationMillis of the fixed rate in production's configuration
+ * @param outageMillis for which a machine is killed, paused or cut off
  * @param against whether another commit is measured too
  * @param out the folder of the report, null for a new one
  */
@@ -53,6 +54,7 @@ record BenchOptions(
     int memoryMegabytes,
     Queues queues,
     long durationMillis,
+    long outageMillis,
     boolean against,
     String out,
     boolean help) {
@@ -83,6 +85,7 @@ record BenchOptions(
           "applications",
           "queues",
           "consistency",
+          "failover",
           "cache",
           "hitrates",
           "json",
@@ -114,8 +117,8 @@ record BenchOptions(
                              for their parts, no footprint, compactions or Merkle exchanges
         --only PART[,...]    of throughput, latency, coordination, fsync, versions, moves,
                              footprint (these), engines, commands, collections, transactions,
-                             applications, queues, consistency, cache, hitrates, json, production, tls,
-                             peers, large
+                             applications, queues, consistency, failover, cache, hitrates, json,
+                             production, tls, peers, large
         --against COMMIT     builds that commit, runs commands (or --only applications, queues) on it and
                              on the checkout in turns, and prints the ratios of rate and CPU time
         --delay MS           of messages between nodes, in each direction; for commands, collections,
@@ -124,6 +127,7 @@ record BenchOptions(
         --jobs J             that a queue runs before it is measured (3000)
         --spread             queues also measures with clients at all nodes
         --duration S         of the fixed rate in production (600)
+        --outage S           for which failover kills, pauses or cuts off a machine (40)
         --engines NAME[,...] what that part compares: rocksdb, bdb, mvstore, memory-log, memory,
                              jdbc (all)
         --applications A[,..] what that part runs: sessions, limiter, queue, reliable-queue, hot-pages,
@@ -164,6 +168,8 @@ record BenchOptions(
                     A and B, beside Redis with its append-only file and Kvrocks, which micromamba fetches for it
       queues        BullMQ, Sidekiq and Celery, beside Redis with its append-only file and two replicas
       consistency   each consistency level beside etcd, and the longest wait after a kill
+      failover      acknowledged writes lost and seconds without service when a machine is killed, paused
+                    or cut off, beside Redis 7 or later with Sentinel; needs Linux
       cache         SET into a full cache, beside plain SET
       hitrates      hit rates of caches of --keys / 50 on seven generated traces, beside Redis's allkeys-lru
       json          JSON.GET and JSON.SET of a path, beside Kvrocks
@@ -206,6 +212,7 @@ record BenchOptions(
                 "--libraries",
                 "--jobs",
                 "--duration",
+                "--outage",
                 "--memory-mb",
                 "--out"));
     boolean quick = given.has("--quick");
@@ -234,6 +241,7 @@ record BenchOptions(
             given.number("--jobs", 3_000),
             given.has("--spread")),
         given.millis("--duration", 600_000),
+        given.millis("--outage", 40_000),
         given.has("--against"),
         given.text("--out", null),
         given.has("--help"));

@@ -128,6 +128,30 @@ class BenchTest {
   }
 
   @Test
+  void failover_findsLostWritesAndOutages() throws Exception {
+    Ended ended = run("--only failover --outage 6 --rounds 1 --out " + directory.resolve("out"));
+
+    assertHasRows(ended, "paused: Redis, WAIT", "cut off: Redis, WAIT, down after 1 s");
+    for (String fault : List.of("killed", "paused", "cut off")) {
+      assertTrue(figure(ended, fault + ": Cartwheel", 0) > 0, ended.output);
+      assertEquals(0, figure(ended, fault + ": Cartwheel", 1), ended.output);
+    }
+    // This master restarts empty before the Sentinels give it up, and its replicas follow it.
+    assertTrue(figure(ended, "killed: Redis, defaults", 1) > 0, ended.output);
+    // A cut stops the clients on the side without a master, or without a quorum.
+    assertTrue(figure(ended, "cut off: Redis, defaults", 2) >= 5, ended.output);
+    assertTrue(figure(ended, "cut off: Cartwheel", 3) >= 5, ended.output);
+  }
+
+  /** The first number in a cell; the figures of a row count from 0. */
+  private static double figure(Ended ended, String row, int column) {
+    String line =
+        ended.output.lines().filter(it -> it.startsWith("| " + row)).findFirst().orElseThrow();
+    String cell = line.split("\\|", -1)[column + 2].strip();
+    return Double.parseDouble(cell.replaceAll(",| .*", ""));
+  }
+
+  @Test
   void tls_isComparedWithPlainSockets() throws Exception {
     Ended ended =
         run(

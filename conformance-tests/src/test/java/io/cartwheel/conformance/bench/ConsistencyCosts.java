@@ -14,14 +14,9 @@ import io.cartwheel.conformance.bench.server.Launcher;
 import io.cartwheel.conformance.bench.server.Sandbox;
 import io.cartwheel.conformance.bench.server.Servers;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -132,7 +127,7 @@ record ConsistencyCosts(
             return puts;
           });
     }
-    long puts = inParallel(connections).stream().mapToLong(Long::longValue).sum();
+    long puts = Parallel.run(connections).stream().mapToLong(Long::longValue).sum();
     return new Run(
         puts * 1e9 / (System.nanoTime() - begunNanos), (double) cpu.totalMicros() / puts, puts);
   }
@@ -184,24 +179,6 @@ record ConsistencyCosts(
                   OpenLoop.toAny(ports.size()),
                   event));
     }
-    return inParallel(loops);
-  }
-
-  private static <T> List<T> inParallel(List<Callable<T>> tasks) throws IOException {
-    ExecutorService threads = Executors.newFixedThreadPool(tasks.size());
-    try {
-      List<T> results = new ArrayList<>();
-      for (Future<T> task : threads.invokeAll(tasks)) {
-        results.add(task.get());
-      }
-      return results;
-    } catch (ExecutionException e) {
-      throw new IOException(e.getCause());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException();
-    } finally {
-      threads.shutdownNow();
-    }
+    return Parallel.run(loops);
   }
 }

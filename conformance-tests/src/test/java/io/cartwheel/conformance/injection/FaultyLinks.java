@@ -10,7 +10,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -27,6 +26,8 @@ public final class FaultyLinks implements AutoCloseable {
   private static final int NETWORK = 77;
 
   private final int size;
+  private final Path directory;
+  private final List<String> announced;
 
   /** By who dials, then who is dialled; null from a node to itself. */
   private final LinkProxy[][] proxies;
@@ -38,18 +39,35 @@ public final class FaultyLinks implements AutoCloseable {
 
   /** Only the first {@code founders} nodes are seeds; the others can join later. */
   FaultyLinks(TestCluster cluster, int founders) {
-    size = cluster.size();
-    proxies = new LinkProxy[size][size];
-    List<String> announced = new ArrayList<>();
-    for (int to = 0; to < size; to++) {
-      announced.add(name(to) + ":" + peerPort(cluster.node(to)));
+    this(cluster.nodes().stream().map(FaultyLinks::peerPort).toList(), cluster.directory());
+    for (int node = 0; node < size; node++) {
+      cluster
+          .node(node)
+          .withJvmOption(jvmOption(node))
+          .with(
+              "cartwheel.peer.announce=" + announced.get(node),
+              "cartwheel.cluster.seeds=" + String.join(",", announced.subList(0, founders)));
     }
+  }
+
+  /**
+   * For nodes that the caller starts, each with its {@link #jvmOption} and its {@linkplain
+   * #announced address}.
+   *
+   * @param directory gets the hosts files
+   */
+  public FaultyLinks(List<Integer> peerPorts, Path directory) {
+    this.directory = directory;
+    size = peerPorts.size();
+    proxies = new LinkProxy[size][size];
+    announced =
+        IntStream.range(0, size).mapToObj(to -> name(to) + ":" + peerPorts.get(to)).toList();
     for (int from = 0; from < size; from++) {
       StringBuilder hosts = new StringBuilder("127.0.0.1 localhost\n");
       for (int to = 0; to < size; to++) {
         InetAddress direct = InetAddress.getLoopbackAddress();
         InetAddress place = from == to ? direct : LinkProxy.loopback(NETWORK, from, to + 1);
-        int port = peerPort(cluster.node(to));
+        int port = peerPorts.get(to);
         if (from != to) {
           // A node may dial back where a connection came from; that must lead to a proxy too.
           InetAddress source = LinkProxy.loopback(NETWORK, to, from + 1);
@@ -59,15 +77,22 @@ public final class FaultyLinks implements AutoCloseable {
         }
         hosts.append(place.getHostAddress()).append(' ').append(name(to)).append('\n');
       }
-      Path file = cluster.directory().resolve("node-" + from + ".hosts");
-      write(file, hosts.toString());
-      cluster
-          .node(from)
-          .withJvmOption("-Djdk.net.hosts.file=" + file)
-          .with(
-              "cartwheel.peer.announce=" + announced.get(from),
-              "cartwheel.cluster.seeds=" + String.join(",", announced.subList(0, founders)));
+      write(hostsFile(from), hosts.toString());
     }
+  }
+
+  /** Makes a node look its peers up in its own hosts file. */
+  public String jvmOption(int node) {
+    return "-Djdk.net.hosts.file=" + hostsFile(node);
+  }
+
+  /** The {@code peer.announce} of each node. */
+  public List<String> announced() {
+    return announced;
+  }
+
+  private Path hostsFile(int node) {
+    return directory.resolve("node-" + node + ".hosts");
   }
 
   /** The host names that the nodes announce to each other. */

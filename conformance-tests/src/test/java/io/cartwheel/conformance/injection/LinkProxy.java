@@ -9,6 +9,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 
 /**
  * A wire with a switch: takes connections at one address and passes them on to another, until it is
@@ -40,6 +41,7 @@ public final class LinkProxy implements AutoCloseable {
   /** Has the socket as long as it runs, also once that is closed. */
   private Thread accepting;
 
+  private Predicate<InetAddress> isAffected = dialer -> true;
   private Flow outward = Flow.PASSES;
   private Flow inward = Flow.PASSES;
   private Delay outwardDelay = Delay.NONE;
@@ -62,17 +64,26 @@ public final class LinkProxy implements AutoCloseable {
     return at.getPort();
   }
 
+  /** Flows that are set from now on apply only to connections from these addresses. */
+  public synchronized void affectOnly(Predicate<InetAddress> dialers) {
+    isAffected = dialers;
+  }
+
+  private synchronized Flow flowOf(Socket dialled, Flow flow) {
+    return isAffected.test(dialled.getInetAddress()) ? flow : Flow.PASSES;
+  }
+
   /** Bytes from who dials here to the target. */
   public synchronized void outward(Flow flow) {
     outward = flow;
-    connections.forEach(connection -> connection.out.change(flow));
+    connections.forEach(connection -> connection.out.change(flowOf(connection.dialled, flow)));
     resetLosers();
   }
 
   /** Bytes from the target to who dialled here. */
   public synchronized void inward(Flow flow) {
     inward = flow;
-    connections.forEach(connection -> connection.in.change(flow));
+    connections.forEach(connection -> connection.in.change(flowOf(connection.dialled, flow)));
     resetLosers();
   }
 
@@ -185,8 +196,8 @@ public final class LinkProxy implements AutoCloseable {
     Connection(Socket dialled, Socket onward) {
       this.dialled = dialled;
       this.onward = onward;
-      out = new Pump(dialled, onward, outward, outwardDelay, this);
-      in = new Pump(onward, dialled, inward, inwardDelay, this);
+      out = new Pump(dialled, onward, flowOf(dialled, outward), outwardDelay, this);
+      in = new Pump(onward, dialled, flowOf(dialled, inward), inwardDelay, this);
     }
 
     boolean hasLost() {
@@ -246,7 +257,7 @@ public final class LinkProxy implements AutoCloseable {
     }
   }
 
-  static InetAddress loopback(int second, int third, int fourth) {
+  public static InetAddress loopback(int second, int third, int fourth) {
     try {
       return InetAddress.getByAddress(new byte[] {127, (byte) second, (byte) third, (byte) fourth});
     } catch (IOException e) {
