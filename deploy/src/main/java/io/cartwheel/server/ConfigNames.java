@@ -35,7 +35,8 @@ final class ConfigNames {
           "slowlog-log-slower-than",
           "slowlog-max-len",
           "tcp-keepalive",
-          "timeout");
+          "timeout",
+          "tracking-table-max-keys");
 
   /** Those of them that are numbers, and concern nothing here. */
   static final List<String> NUMBERS =
@@ -47,7 +48,8 @@ final class ConfigNames {
           "proto-max-bulk-len",
           "slowlog-log-slower-than",
           "slowlog-max-len",
-          "tcp-keepalive");
+          "tcp-keepalive",
+          "tracking-table-max-keys");
 
   /** Further names that Redis has for settings of ours. */
   static final Map<String, String> ALIASES =

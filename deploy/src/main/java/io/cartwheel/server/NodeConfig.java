@@ -276,6 +276,11 @@ final class NodeConfig implements ServerConfig {
   }
 
   @Override
+  public long trackingTableMaxKeys() {
+    return number("tracking-table-max-keys");
+  }
+
+  @Override
   public int slowLogLength() {
     return (int) number("slowlog-max-len");
   }

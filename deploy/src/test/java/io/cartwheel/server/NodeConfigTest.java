@@ -174,7 +174,8 @@ class NodeConfigTest {
                       "slowlog-max-len",
                       "busy-reply-threshold",
                       "tcp-keepalive",
-                      "timeout")
+                      "timeout",
+                      "tracking-table-max-keys")
                   .contains(setting.name())
               || EncodingLimits.NAMES.contains(setting.name())
               || SecuritySettings.NAMES.contains(setting.name())

@@ -4,6 +4,7 @@ import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.collection.BlockingQueues;
 import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.format.Feature;
+import io.cartwheel.cluster.memory.MemoryAccount;
 import io.cartwheel.cluster.memory.MemoryUse;
 import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.cluster.message.ClusterEvent;
@@ -39,10 +40,12 @@ public final class NodeBus implements ClusterBus {
   /**
    * @param partitions how many the ring has
    * @param replicaTimeoutMillis how long a read waits for owners to track its key
-   * @param budgetBytes half for tracked keys, a quarter each for keys that have expired and for
-   *     notices that wait; clients that block may take another half
+   * @param budgetBytes half for clients that block, and a quarter each for keys that have expired
+   *     and for notices that wait
+   * @param trackedBytes for the keys that are tracked here, as at their owner
    */
-  public record Settings(int partitions, int replicaTimeoutMillis, long budgetBytes) {}
+  public record Settings(
+      int partitions, int replicaTimeoutMillis, long budgetBytes, long trackedBytes) {}
 
   public NodeBus(
       Settings settings,
@@ -56,7 +59,8 @@ public final class NodeBus implements ClusterBus {
       EventStreams streams = new EventStreams(shard, waiting, metrics.counter(BusMetrics.DROPPED));
       RowStore rows = replica.rows(shard.index());
       ShardNotices part =
-          new ShardNotices(shard, rows, streams, settings.budgetBytes / shards.size());
+          new ShardNotices(
+              shard, rows, streams, memory.newAccount(MemoryUse.TRACKING), shards.size());
       rows.listen(part);
       parts.add(part);
     }
@@ -108,7 +112,7 @@ public final class NodeBus implements ClusterBus {
   }
 
   @Override
-  public void track(Key key, Runnable done) {
+  public void track(Key key, long readMillis, Runnable done) {
     Consumer<Boolean> onEnded =
         isTracked -> {
           if (!isTracked) {
@@ -120,7 +124,9 @@ public final class NodeBus implements ClusterBus {
     shard
         .loop()
         .execute(
-            () -> new TrackOperation(shard, onEnded).start(key, settings.replicaTimeoutMillis));
+            () ->
+                new TrackOperation(shard, onEnded)
+                    .start(key, readMillis, settings.replicaTimeoutMillis));
   }
 
   @Override
@@ -171,7 +177,9 @@ public final class NodeBus implements ClusterBus {
     private final TrackedKeys tracked;
     private final BlockedClients lines;
 
-    ShardNotices(Shard shard, RowStore rows, EventStreams streams, long budgetBytes) {
+    ShardNotices(
+        Shard shard, RowStore rows, EventStreams streams, MemoryAccount trackedMemory, int shards) {
+      long budgetBytes = settings.budgetBytes / shards;
       this.shard = shard;
       this.streams = streams;
       this.lines =
@@ -183,7 +191,9 @@ public final class NodeBus implements ClusterBus {
               budgetBytes / 2);
       this.events = new KeyEvents(interests, streams, lines, NodeBus.this::invalidate);
       this.expiries = new Expiries(shard, interests, events, budgetBytes / 4);
-      this.tracked = new TrackedKeys(shard, rows, interests, streams, budgetBytes / 2);
+      this.tracked =
+          new TrackedKeys(
+              shard, rows, interests, streams, trackedMemory, settings.trackedBytes / shards);
     }
 
     @Override

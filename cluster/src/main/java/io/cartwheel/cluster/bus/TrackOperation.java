@@ -31,11 +31,11 @@ final class TrackOperation implements Calls.Answer {
     this.done = done;
   }
 
-  void start(EntryId entry, int timeoutMillis) {
+  void start(EntryId entry, long readMillis, int timeoutMillis) {
     timer = shard.loop().schedule(timeoutMillis, () -> end(false));
     if (shard.ring().table() != null) {
       Owners owners = shard.ring().ownersOf(entry);
-      long nowMillis = shard.hybrid().expiry().nowMillis();
+      long nowMillis = Math.min(readMillis, shard.hybrid().expiry().nowMillis());
       LongFunction<Message> question =
           id -> new EventMessages.Track(id, owners.partition(), owners.epoch(), entry, nowMillis);
       for (NodeName owner : owners.committed()) {

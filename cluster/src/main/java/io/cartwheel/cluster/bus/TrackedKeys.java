@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.bus;
 
+import io.cartwheel.cluster.memory.MemoryAccount;
 import io.cartwheel.cluster.message.ClusterEvent;
 import io.cartwheel.cluster.message.EventMessages;
 import io.cartwheel.cluster.message.Message;
@@ -28,13 +29,21 @@ import org.jspecify.annotations.Nullable;
  */
 final class TrackedKeys {
   /** What a key takes here besides its bytes. */
-  private static final int OVERHEAD_BYTES = 240;
+  private static final int OVERHEAD_BYTES = 124;
+
+  /** What a key that expires takes on top of that. */
+  private static final int ALARM_BYTES = 64;
 
   /** While partitions move, all keys are looked at no more often than this. */
   private static final int REVIEW_MILLIS = 200;
 
   private static final class Readers {
-    private final List<NodeName> nodes = new ArrayList<>(1);
+    /**
+     * A bit for the index of each in {@link #askers}, modulo 64. So in a larger cluster a node may
+     * hear of a key that it has not read.
+     */
+    private long nodes;
+
     private Alarms.@Nullable Alarm alarm;
   }
 
@@ -50,17 +59,27 @@ final class TrackedKeys {
   /** The collections that have changed just now, and whether that is still to be told. */
   private final Map<EntryId, Boolean> changing = new LinkedHashMap<>();
 
-  private long freeBytes;
+  /** All nodes that have ever asked. */
+  private final List<NodeName> askers = new ArrayList<>();
+
+  private final MemoryAccount memory;
+  private final long maxBytes;
   private boolean reviewComes;
 
   TrackedKeys(
-      Shard shard, RowStore rows, Interests interests, EventStreams streams, long budgetBytes) {
+      Shard shard,
+      RowStore rows,
+      Interests interests,
+      EventStreams streams,
+      MemoryAccount memory,
+      long maxBytes) {
     this.shard = shard;
     this.rows = rows;
     this.interests = interests;
     this.streams = streams;
     this.alarms = new Alarms(shard, alarm -> tell(alarm.entry(), alarm.atMillis(), null));
-    this.freeBytes = budgetBytes;
+    this.memory = memory;
+    this.maxBytes = maxBytes;
   }
 
   void onTrack(NodeName from, EventMessages.Track asked) {
@@ -74,12 +93,17 @@ final class TrackedKeys {
     if (refusal == null) {
       changing.remove(asked.entry(), false);
       Readers readers = remember(asked.entry(), Lifetimes.nextMillis(row, asked.nowMillis()));
-      if (!readers.nodes.contains(from)) {
-        readers.nodes.add(from);
+      if (!askers.contains(from)) {
+        askers.add(from);
       }
+      readers.nodes |= bitOf(askers.indexOf(from));
       makeRoom();
     }
     shard.send(from, refusal == null ? new EventMessages.Tracked(asked.id()) : refusal);
+  }
+
+  private static long bitOf(int asker) {
+    return 1L << (asker % Long.SIZE);
   }
 
   void onStaged(EntryId id, Row before, Row after) {
@@ -153,11 +177,12 @@ final class TrackedKeys {
     if (readers == null) {
       readers = new Readers();
       tracked.put(id, readers);
-      freeBytes -= OVERHEAD_BYTES + id.key().length;
+      memory.add(OVERHEAD_BYTES + (long) id.key().length);
     }
     if (expiryMillis < (readers.alarm == null ? Lifetimes.NEVER : readers.alarm.atMillis())) {
       cancelAlarm(readers);
       readers.alarm = alarms.set(expiryMillis, id);
+      memory.add(ALARM_BYTES);
     }
     return readers;
   }
@@ -165,11 +190,12 @@ final class TrackedKeys {
   private void cancelAlarm(Readers readers) {
     if (readers.alarm != null) {
       alarms.cancel(readers.alarm);
+      memory.add(-ALARM_BYTES);
     }
   }
 
   private void makeRoom() {
-    while (freeBytes < 0) {
+    while (memory.bytes() > maxBytes) {
       tell(tracked.keySet().iterator().next(), 0, null);
     }
   }
@@ -179,8 +205,12 @@ final class TrackedKeys {
     SortedSet<NodeName> nodes = interests.inChanges(id.key());
     Readers readers = tracked.remove(id);
     if (readers != null) {
-      freeBytes += OVERHEAD_BYTES + id.key().length;
-      nodes.addAll(readers.nodes);
+      memory.add(-OVERHEAD_BYTES - (long) id.key().length);
+      for (int i = 0; i < askers.size(); i++) {
+        if ((readers.nodes & bitOf(i)) != 0) {
+          nodes.add(askers.get(i));
+        }
+      }
       cancelAlarm(readers);
     }
     ClusterEvent changed = new ClusterEvent.Changed(id, time, writer);

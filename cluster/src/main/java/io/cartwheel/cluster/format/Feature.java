@@ -90,6 +90,8 @@ public enum Feature {
   SITE_FITNESS(4),
   /** Sites record their purges, and refuse a site on older disks. Must be active at all sites. */
   PURGE_HORIZONS(4),
+  /** A coordinator reports the commands that a script has called, and the keys that they used. */
+  SCRIPT_REPORTS(4),
   /** Packs are compared by their fingerprints, and replicated as whole records. */
   PACK_SWAP(4);
 

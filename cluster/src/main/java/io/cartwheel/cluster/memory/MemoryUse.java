@@ -4,6 +4,8 @@ package io.cartwheel.cluster.memory;
 public enum MemoryUse {
   /** Clients' requests, replies and pub/sub messages. */
   CLIENTS(Stage.ADMISSION),
+  /** The keys that are tracked for clients' caches, at their nodes and at the owners. */
+  TRACKING(Stage.ADMISSION),
   /** The rows, results and Lua values of the transactions that this node executes. */
   TRANSACTIONS(Stage.ADMISSION),
   /** The locks of all nodes' transactions. */

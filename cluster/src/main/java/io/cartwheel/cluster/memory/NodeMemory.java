@@ -64,6 +64,13 @@ public final class NodeMemory {
     return budget;
   }
 
+  /** A registered account for a table of small objects, on which no collector wastes space. */
+  public MemoryAccount newAccount(MemoryUse use) {
+    MemoryAccount account = new MemoryAccount(caches::reclaim);
+    add(new Budget(use, account::bytes, account::bytes));
+    return account;
+  }
+
   /** What is left below the watermark, negative above it. Has the caches shrink if they must. */
   public long spareBytes(MemoryUse use) {
     caches.reclaim();

@@ -54,6 +54,11 @@ record NodeBudgets(
     return limits.waitingBytes() / PARTS * 4;
   }
 
+  /** What the keys may take on top of all that which this node tracks as their owner. */
+  static long ofTrackedKeys(NodeSettings.Limits limits) {
+    return parts(limits, PARTS / 4);
+  }
+
   /** What commands on collections may take on top of all that, for elements from the disk. */
   static ByteBudget ofElements(NodeSettings.Limits limits, NodeMemory memory) {
     return memory.newBudget(MemoryUse.ELEMENTS, parts(limits, PARTS / 2));

@@ -146,7 +146,8 @@ record ShardAssembly(
         new NodeBus.Settings(
             settings.partitions(),
             settings.timeouts().replica(),
-            NodeBudgets.ofNotices(settings.limits())),
+            NodeBudgets.ofNotices(settings.limits()),
+            NodeBudgets.ofTrackedKeys(settings.limits())),
         shards,
         replica,
         memory,

@@ -54,10 +54,22 @@ public interface ClusterBus {
    * @param done run when the key may be read: should what is read after this go out of date, the
    *     listener will have been told so after this call began
    */
-  void track(Key key, Runnable done);
+  default void track(Key key, Runnable done) {
+    track(key, Long.MAX_VALUE, done);
+  }
+
+  /**
+   * The same for a key that may have been read already.
+   *
+   * @param readMillis the instant of that read: an expiry after it is reported even if it is past
+   */
+  void track(Key key, long readMillis, Runnable done);
 
   /** Tells the nodes that want it of an event that is not a write's. Cheap if none does. */
   void raise(Key key, int event);
+
+  /** The arguments of {@link Listener#onChanged(EntryId, RequestId)}. */
+  record Change(EntryId key, @Nullable RequestId writer) {}
 
   /** Hears what arrives; called on any loop, and must not block. */
   interface Listener {
@@ -85,6 +97,11 @@ public interface ClusterBus {
      *     null
      */
     default void onChanged(EntryId key, @Nullable RequestId writer) {}
+
+    /** The same for several keys: those of one write, or of a burst such as a flush. */
+    default void onChanged(List<Change> changes) {
+      changes.forEach(change -> onChanged(change.key(), change.writer()));
+    }
 
     /**
      * The places with these tickets are called, see {@link

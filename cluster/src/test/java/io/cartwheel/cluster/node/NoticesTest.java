@@ -226,9 +226,9 @@ class NoticesTest {
   @Test
   void ownersWithoutRoom_invalidateTheOldestKeys() {
     start(1 << 20);
-    IntStream.range(0, 1_000).forEach(i -> track("k" + i));
+    IntStream.range(0, 4_000).forEach(i -> track("k" + i));
     cluster.time.advanceMillis(200);
     assertTrue(heard.contains("k0 changed"));
-    assertFalse(heard.contains("k999 changed"));
+    assertFalse(heard.contains("k3999 changed"));
   }
 }

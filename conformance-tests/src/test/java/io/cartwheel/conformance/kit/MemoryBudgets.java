@@ -63,7 +63,9 @@ public final class MemoryBudgets {
   private static boolean requireFree(String info, Set<String> exempt) {
     for (Matcher used = USED.matcher(info); used.find(); ) {
       long allowedBytes = used.group(1).equals("clients") ? ASKING_BYTES : 0;
+      // Owners track a key until it changes, also after its readers have gone.
       if (!exempt.contains(used.group(1))
+          && !used.group(1).equals("tracking")
           && Math.abs(Long.parseLong(used.group(2))) > allowedBytes) {
         throw new IllegalStateException(used.group());
       }

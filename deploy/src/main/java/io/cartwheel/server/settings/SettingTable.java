@@ -434,6 +434,12 @@ public final class SettingTable {
               "",
               "which keyspace notifications this node's subscribers get, in Redis's letters"),
           number(
+              "tracking-table-max-keys",
+              1_000_000,
+              0,
+              Long.MAX_VALUE,
+              "how many keys a node tracks for its clients' caches, if memory allows; 0 for no limit"),
+          number(
               "slowlog-log-slower-than",
               10_000,
               -1,

@@ -8,6 +8,8 @@ import io.cartwheel.resp.acl.Account;
 import io.cartwheel.resp.command.plan.WriteLedger;
 import io.cartwheel.resp.command.session.Client;
 import io.cartwheel.resp.command.session.Transaction;
+import io.cartwheel.resp.command.update.ScriptReport;
+import io.cartwheel.resp.push.TentativeReads;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -140,6 +142,14 @@ public interface Call {
   default @Nullable ScriptListener newScriptListener() {
     return null;
   }
+
+  /** What tracks the reads of this call's script for its client's cache; null if nothing does. */
+  default @Nullable TentativeReads tentativeReads() {
+    return null;
+  }
+
+  /** This call's script has ended, and its writes are stored. Called before its reply is made. */
+  default void onScriptEnded(ScriptReport report) {}
 
   /** Collects the commands that a script calls. Called on any thread. */
   interface ScriptListener {

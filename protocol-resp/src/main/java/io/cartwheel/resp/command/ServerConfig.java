@@ -92,6 +92,9 @@ public interface ServerConfig {
   /** How many commands SLOWLOG keeps. */
   int slowLogLength();
 
+  /** How many keys this node tracks for the caches of its clients; 0 for no limit. */
+  long trackingTableMaxKeys();
+
   /** LATENCY tells of commands that took at least so many milliseconds; 0 for none. */
   long latencyThresholdMillis();
 

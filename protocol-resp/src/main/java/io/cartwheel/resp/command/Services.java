@@ -1,6 +1,7 @@
 package io.cartwheel.resp.command;
 
 import com.codahale.metrics.MetricRegistry;
+import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.SystemDatabase;
@@ -85,6 +86,8 @@ public interface Services {
   MetricRegistry metrics();
 
   FrontMetrics frontMetrics();
+
+  Clock clock();
 
   /** The process around the node. */
   NodeProcess process();

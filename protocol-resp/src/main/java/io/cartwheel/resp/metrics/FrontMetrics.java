@@ -25,8 +25,13 @@ public final class FrontMetrics {
 
   public static final List<Metric> ALL =
       List.of(
-          counter("command.<name>.calls", "commands that were carried out"),
-          counter("command.<name>.micros", "time that they took, all together").in(MICROSECONDS),
+          counter(
+              "command.<name>.calls",
+              "commands that were carried out, also in transactions and scripts"),
+          counter(
+                  "command.<name>.micros",
+                  "time that they took, all together, unless they were blocked")
+              .in(MICROSECONDS),
           counter("command.<name>.rejected", "commands refused before they began"),
           counter("command.<name>.failed", "commands carried out and answered with an error"),
           histogram("command.<name>.latency", "time from a command's beginning to its reply")
@@ -108,7 +113,17 @@ public final class FrontMetrics {
       Counter rejected,
       Counter failed,
       Histogram latency,
-      LatencyDistribution distribution) {}
+      LatencyDistribution distribution) {
+    /** Counts one or more calls. In the distribution they all have their mean time. */
+    public void add(long count, long failedCount, long totalMicros) {
+      calls.inc(count);
+      micros.inc(totalMicros);
+      distribution.add(totalMicros / count, count);
+      if (failedCount > 0) {
+        failed.inc(failedCount);
+      }
+    }
+  }
 
   /**
    * The numbers of a command, made at its first use.
@@ -134,13 +149,8 @@ public final class FrontMetrics {
 
   /** A command was carried out, and has this reply. */
   public void onAnswered(String name, Reply reply, long micros) {
-    OfCommand numbers = of(name);
-    numbers.calls().inc();
-    numbers.micros().inc(micros);
-    numbers.latency().update(micros);
-    numbers.distribution().add(micros);
+    of(name).add(1, reply instanceof Reply.Error ? 1 : 0, micros);
     if (reply instanceof Reply.Error error) {
-      numbers.failed().inc();
       error(error.text());
     }
   }

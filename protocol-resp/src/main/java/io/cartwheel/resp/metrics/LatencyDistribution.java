@@ -25,13 +25,13 @@ public final class LatencyDistribution {
 
   private final LoopCounts counts = new LoopCounts(BUCKETS);
 
-  void add(long micros) {
+  void add(long micros, long calls) {
     int bucket = micros <= 1 ? 0 : Long.SIZE - Long.numberOfLeadingZeros(micros - 1);
     // The ends lie up to a tenth above the powers of two.
     while (bucket > 0 && micros <= ENDS_MICROS[Math.min(bucket, BUCKETS) - 1]) {
       bucket--;
     }
-    counts.add(Math.min(bucket, BUCKETS - 1), 1);
+    counts.add(Math.min(bucket, BUCKETS - 1), calls);
   }
 
   /**

@@ -38,14 +38,13 @@ public final class SlowLog {
   /**
    * Adds a command.
    *
-   * @param words without passwords; they are abridged here
+   * @param words without passwords, and {@link #abridged}
    * @param maxLength how many entries are kept, the latest ones
    */
   public synchronized void add(
-      long endMillis, long micros, byte[][] words, Source source, int maxLength) {
+      long endMillis, long micros, List<byte[]> words, Source source, int maxLength) {
     entries.addFirst(
-        new Entry(
-            nextId++, endMillis / 1000, micros, abridged(words), source.address, source.name));
+        new Entry(nextId++, endMillis / 1000, micros, words, source.address, source.name));
     while (entries.size() > maxLength) {
       entries.removeLast();
     }
@@ -59,7 +58,8 @@ public final class SlowLog {
    */
   public record Source(String address, String name) {}
 
-  private static List<byte[]> abridged(byte[][] words) {
+  /** The words of a command as an entry keeps them. */
+  public static List<byte[]> abridged(byte[][] words) {
     boolean tooMany = words.length > MAX_WORDS;
     int shown = tooMany ? MAX_WORDS - 1 : words.length;
     List<byte[]> abridged = new ArrayList<>();

@@ -37,14 +37,13 @@ public final class PushRouter implements ClusterBus.Listener {
 
   /**
    * @param filter the present value of notify-keyspace-events
-   * @param trackedBytes how much may be remembered of what connections have read
    * @param connections finds them by their ids
    */
   public PushRouter(
       ClusterBus notices,
       LongSupplier wallMicros,
       Supplier<EventFilter> filter,
-      LongSupplier trackedBytes,
+      Trackers trackers,
       LongFunction<@Nullable Receiver> connections,
       MessageBudget messages) {
     this.messages = messages;
@@ -52,7 +51,7 @@ public final class PushRouter implements ClusterBus.Listener {
     this.notices = notices;
     this.filter = filter;
     this.connections = connections;
-    this.trackers = new Trackers(trackedBytes);
+    this.trackers = trackers;
     this.waitQueues = new WaitQueues(wallMicros);
   }
 
@@ -102,6 +101,28 @@ public final class PushRouter implements ClusterBus.Listener {
     notices.want(filter.get().events(), prefixes, done);
   }
 
+  /**
+   * Remembers a read, and has the key's owners report its next change, unless they do already.
+   *
+   * @param readMillis as in {@link ClusterBus#track(Key, long, Runnable)}
+   */
+  void track(Reader reader, Key key, long readMillis, Runnable done) {
+    TrackingTable.Entry entry = trackers.remember(reader, key);
+    // After an earlier read, the key may have expired before the owners made their promise.
+    if (entry == null || (entry.isConfirmed && readMillis == Tracker.NOW)) {
+      done.run();
+      return;
+    }
+    notices.track(
+        key,
+        readMillis,
+        () -> {
+          // If the owners have not promised, the key was invalidated, and this entry is gone.
+          entry.isConfirmed = true;
+          done.run();
+        });
+  }
+
   /** A client of this node has read a key that does not exist. */
   public void onMiss(Key key) {
     notices.raise(key, KeyEvent.KEYMISS.number());
@@ -143,9 +164,13 @@ public final class PushRouter implements ClusterBus.Listener {
 
   @Override
   public void onChanged(EntryId key, @Nullable RequestId writer) {
-    if (key.database() != Database.SYSTEM) {
-      trackers.onChanged(key, writer);
-    }
+    onChanged(List.of(new ClusterBus.Change(key, writer)));
+  }
+
+  @Override
+  public void onChanged(List<ClusterBus.Change> changes) {
+    trackers.onChanged(
+        changes.stream().filter(change -> change.key().database() != Database.SYSTEM).toList());
   }
 
   @Override

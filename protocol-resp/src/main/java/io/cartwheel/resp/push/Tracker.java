@@ -4,8 +4,16 @@ import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.push.AccessedKeys.Access;
 import io.cartwheel.resp.push.TrackingMode.Choice;
+import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** CLIENT TRACKING of one connection. On its loop, unless said otherwise. */
@@ -18,9 +26,18 @@ public final class Tracker {
   /** What a prefix takes besides its bytes. */
   private static final int PREFIX_OVERHEAD_BYTES = 64;
 
+  /** As in Redis, each key gets its own message, unless more than so many change at once. */
+  private static final int MAX_SINGLE_MESSAGES = 8;
+
+  /** What a key takes in a message that waits, besides its bytes. */
+  private static final int KEY_OVERHEAD_BYTES = 40;
+
+  /** In place of the instant of a read that has yet to begin. */
+  static final long NOW = Long.MAX_VALUE;
+
   private final PushRouter board;
   private final Receiver own;
-  private final Trackers.Cache cache = this::invalidate;
+  private volatile @Nullable Reader reader;
   private volatile @Nullable TrackingMode mode;
   private volatile boolean isRedirectBroken;
   private boolean hasOpted;
@@ -64,8 +81,11 @@ public final class Tracker {
     mode = next;
     isRedirectBroken = false;
     sizeBytes = next.prefixes().stream().mapToLong(p -> PREFIX_OVERHEAD_BYTES + p.length()).sum();
-    board.trackers().enter(cache, next);
-    if (next.choice() == Choice.BCAST) {
+    Reader known = reader;
+    Reader connection = known != null ? known : board.trackers().enter(this);
+    reader = connection;
+    if (next.isBroadcast()) {
+      board.trackers().broadcast(connection, next);
       board.announce(done);
     } else {
       done.run();
@@ -75,13 +95,15 @@ public final class Tracker {
   /** Tracks no more, if it did. */
   public void end() {
     TrackingMode before = mode;
-    if (before != null) {
+    Reader connection = reader;
+    if (before != null && connection != null) {
       mode = null;
+      reader = null;
       isRedirectBroken = false;
       hasOpted = false;
       sizeBytes = 0;
-      board.trackers().leave(cache);
-      if (before.choice() == Choice.BCAST) {
+      board.trackers().leave(connection);
+      if (before.isBroadcast()) {
         board.announce(() -> {});
       }
     }
@@ -109,24 +131,39 @@ public final class Tracker {
    * @param done run on any loop when it may be
    */
   public void track(Key key, Runnable done) {
+    trackSince(key, NOW, done);
+  }
+
+  void trackSince(Key key, long readMillis, Runnable done) {
     TrackingMode now = mode;
-    if (now != null && now.choice() != Choice.BCAST) {
-      board.trackers().remember(cache, key);
-      board.notices().track(key, done);
-    } else if (now != null && now.follows(key)) {
-      // Owners tell of its changes anyway, but may not be watching for its expiry.
-      board.notices().track(key, done);
-    } else {
+    Reader connection = reader;
+    if (now == null || connection == null || !now.covers(key)) {
       done.run();
+    } else if (now.isBroadcast()) {
+      // Owners tell of its changes anyway, but may not be watching for its expiry.
+      board.notices().track(key, readMillis, done);
+    } else {
+      board.track(connection, key, readMillis, done);
     }
   }
 
-  /** Whether the next change of this key will be told. */
+  /**
+   * For a call whose reads only its end shows. Only while tracking is on.
+   *
+   * @param holdsPushes whether all invalidations wait for the call's reply
+   */
+  public TentativeReads newTentativeReads(boolean holdsPushes) {
+    Reader tentative = board.trackers().newTentativeReader(Objects.requireNonNull(reader));
+    return new TentativeReads(board, this, tentative, Objects.requireNonNull(mode), holdsPushes);
+  }
+
+  /** Whether the next change of this key will be told. From any thread. */
   public boolean watches(Key key) {
     TrackingMode now = mode;
-    return (now != null && now.choice() == Choice.BCAST)
-        ? now.follows(key)
-        : board.trackers().remembers(cache, key);
+    Reader connection = reader;
+    return now != null
+        && connection != null
+        && (now.isBroadcast() ? now.follows(key) : board.trackers().remembers(connection, key));
   }
 
   /** Whether this connection's own writes go untold. */
@@ -137,27 +174,56 @@ public final class Tracker {
 
   /** This request is such a write. From any thread. */
   public void onOwnWrite(RequestId request) {
-    board.trackers().spare(cache, request);
+    Reader connection = reader;
+    if (connection != null) {
+      board.trackers().spare(connection, request);
+    }
   }
 
-  /**
-   * A command that may have changed this key is being answered: its client must not find the old
-   * value in its cache next.
-   */
-  public void onWritten(Key key) {
-    board.trackers().onWritten(key, isNoLoop() ? cache : null);
+  /** A call is being answered: its client must not find the old values in its cache next. */
+  public void onWritten(AccessedKeys keys) {
+    if (isNoLoop()) {
+      // The write makes the owners forget the key, so a read after it cannot stay cached.
+      board.trackers().onWritten(keys.with(access -> access == Access.READ_AFTER_WRITE), null);
+    }
+    board.trackers().onWritten(keys.written(), isNoLoop() ? reader : null);
+  }
+
+  /** From any thread. */
+  void invalidate(List<? extends EntryId> keys) {
+    TrackingMode now = mode;
+    if (now != null && now.isBroadcast()) {
+      byPrefix(keys, now).forEach(this::push);
+    } else if (keys.size() > MAX_SINGLE_MESSAGES) {
+      push(keys.stream().map(EntryId::key).toList());
+    } else {
+      keys.forEach(key -> push(List.of(key.key())));
+    }
+  }
+
+  /** The names that the user may know, sorted and each once, as Redis sends them. */
+  private Collection<SortedSet<byte[]>> byPrefix(List<? extends EntryId> keys, TrackingMode now) {
+    SortedMap<String, SortedSet<byte[]>> names = new TreeMap<>();
+    for (EntryId key : keys) {
+      String prefix = now.prefixOf(key);
+      if (prefix != null && own.mayKnowOf(key.key())) {
+        names.computeIfAbsent(prefix, any -> new TreeSet<>(Arrays::compareUnsigned)).add(key.key());
+      }
+    }
+    return names.values();
+  }
+
+  /** From any thread. */
+  void invalidateAll() {
+    own.push(0, () -> route(Reply.NULL, 0));
   }
 
   /**
    * Even what is redirected waits for this connection's replies, one of which may bring the value.
    */
-  private void invalidate(@Nullable EntryId key) {
-    TrackingMode now = mode;
-    if (key != null && now != null && now.choice() == Choice.BCAST && !own.mayKnowOf(key.key())) {
-      return;
-    }
-    long bytes = key == null ? 0 : key.key().length;
-    Reply keys = key == null ? Reply.NULL : new Reply.Array(List.of(Reply.bulk(key.key())));
+  private void push(Collection<byte[]> names) {
+    long bytes = names.stream().mapToLong(name -> KEY_OVERHEAD_BYTES + name.length).sum();
+    Reply keys = new Reply.Array(names.stream().<Reply>map(Reply::bulk).toList());
     own.push(bytes, () -> route(keys, bytes));
   }
 

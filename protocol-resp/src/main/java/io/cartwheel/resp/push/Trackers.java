@@ -1,147 +1,191 @@
 package io.cartwheel.resp.push;
 
+import io.cartwheel.cluster.memory.MemoryAccount;
+import io.cartwheel.cluster.request.ClusterBus.Change;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.version.RequestId;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which connections of this node may have kept what they read of which keys. Whatever has to be
- * forgotten for lack of room is invalidated, as in Redis. Safe for use by all threads; connections
- * that do not track never come here.
+ * Which connections of this node may have cached which keys. A key that is evicted for lack of room
+ * is invalidated, as in Redis. Safe for use by all threads; connections that do not track never
+ * come here.
  */
 public final class Trackers {
-  /** What it takes that one connection has read one key, besides the key's bytes. */
-  private static final int OVERHEAD_BYTES = 256;
-
-  /**
-   * Of so many writes it is remembered whose they are; NOLOOP fails for one that is told later
-   * still.
-   */
+  /** The writers of so many requests are remembered; NOLOOP fails for one reported later still. */
   private static final int MAX_WRITES = 16_384;
 
-  /** A connection that tracks. */
-  interface Cache {
-    /**
-     * @param key null for all
-     */
-    void invalidate(@Nullable EntryId key);
-  }
+  /** Bounds how long an eviction holds the lock, and the length of its messages. */
+  private static final int EVICTIONS_AT_ONCE = 1_024;
+
+  /**
+   * How large the table may grow. Both limits can change.
+   *
+   * @param maxKeys 0 for no limit
+   */
+  public record Limits(LongSupplier maxBytes, LongSupplier maxKeys) {}
 
   /** The numbers that INFO shows. */
   public record Counts(int clients, int keys, long items, int prefixes) {}
 
-  private final LongSupplier maxBytes;
-  private final Map<Cache, Set<EntryId>> keysOf = new HashMap<>();
+  /** Invalidations by connection. They are collected under the lock, and sent outside it. */
+  private static final class Outbox {
+    private final Map<Tracker, List<EntryId>> keys = new LinkedHashMap<>(2);
 
-  /** The oldest first. */
-  private final Map<EntryId, Set<Cache>> cachesOf = new LinkedHashMap<>();
+    void add(Tracker tracker, EntryId key) {
+      keys.computeIfAbsent(tracker, any -> new ArrayList<>(1)).add(key);
+    }
 
-  private final Map<Cache, TrackingMode> broadcasts = new HashMap<>();
-  private final Map<RequestId, Cache> writers = new LinkedHashMap<>();
-  private long sizeBytes;
-
-  Trackers(LongSupplier maxBytes) {
-    this.maxBytes = maxBytes;
-  }
-
-  synchronized void enter(Cache cache, TrackingMode mode) {
-    keysOf.putIfAbsent(cache, new HashSet<>());
-    if (mode.choice() == TrackingMode.Choice.BCAST) {
-      broadcasts.put(cache, mode);
+    void send() {
+      keys.forEach(Tracker::invalidate);
     }
   }
 
-  synchronized void leave(Cache cache) {
-    List.copyOf(keysOf.getOrDefault(cache, Set.of())).forEach(key -> forget(cache, key));
-    keysOf.remove(cache);
-    broadcasts.remove(cache);
-    writers.values().removeIf(cache::equals);
+  private final Limits limits;
+  private final TrackingTable table;
+  private final Map<Reader, Tracker> connections = new LinkedHashMap<>();
+  private final Map<Reader, TrackingMode> broadcasts = new LinkedHashMap<>();
+  private final Map<RequestId, Reader> writers = new LinkedHashMap<>();
+  private long lastReaderId;
+
+  public Trackers(Limits limits, MemoryAccount memory) {
+    this.limits = limits;
+    this.table = new TrackingTable(memory);
   }
 
-  /** A connection is about to read a key. */
-  void remember(Cache cache, EntryId key) {
-    List<Runnable> evicted = new ArrayList<>();
+  /** A connection begins to track. */
+  synchronized Reader enter(Tracker tracker) {
+    Reader connection = new Reader(++lastReaderId, tracker);
+    connections.put(connection, tracker);
+    return connection;
+  }
+
+  /** The connection wants every change of the keys with these prefixes. */
+  synchronized void broadcast(Reader connection, TrackingMode mode) {
+    broadcasts.put(connection, mode);
+  }
+
+  synchronized void leave(Reader connection) {
+    table.leave(connection);
+    connections.remove(connection);
+    broadcasts.remove(connection);
+    writers.values().removeIf(connection::equals);
+  }
+
+  /** A reader that is told nothing: {@link #settle} shows what has changed. */
+  synchronized Reader newTentativeReader(Reader connection) {
+    return new Reader(++lastReaderId, connection);
+  }
+
+  /** A key is about to be read. Returns its entry; null if the connection has left. */
+  TrackingTable.@Nullable Entry remember(Reader reader, EntryId key) {
+    TrackingTable.Entry entry;
+    boolean isFull;
     synchronized (this) {
-      Set<EntryId> keys = keysOf.get(cache);
-      if (keys != null && keys.add(key)) {
-        cachesOf.computeIfAbsent(key, any -> new HashSet<>(2)).add(cache);
-        sizeBytes += OVERHEAD_BYTES + key.key().length;
-      }
-      while (sizeBytes > maxBytes.getAsLong()) {
-        EntryId oldest = cachesOf.keySet().iterator().next();
-        takeReaders(oldest, null).forEach(one -> evicted.add(() -> one.invalidate(oldest)));
-      }
+      entry = reader.hasLeft() ? null : table.add(key, reader);
+      isFull = isFull();
     }
-    evicted.forEach(Runnable::run);
+    if (isFull) {
+      evict();
+    }
+    return entry;
   }
 
   /** Whether a connection is yet to be told of a key's next change. */
-  synchronized boolean remembers(Cache cache, EntryId key) {
-    return keysOf.getOrDefault(cache, Set.of()).contains(key);
+  synchronized boolean remembers(Reader connection, EntryId key) {
+    return table.contains(key, connection);
+  }
+
+  /**
+   * Ends a tentative read.
+   *
+   * @param isKept whether the connection takes it over
+   * @return whether the key is unchanged since it was remembered
+   */
+  synchronized boolean settle(Reader tentative, EntryId key, boolean isKept) {
+    boolean isUnchanged = table.contains(key, tentative);
+    if (isUnchanged && isKept && !tentative.hasLeft()) {
+      table.add(key, tentative.connection);
+    }
+    table.remove(key, tentative);
+    return isUnchanged;
+  }
+
+  /** Invalidates the oldest keys until the table is within its limits. */
+  public void evict() {
+    for (boolean isFull = true; isFull; ) {
+      Outbox outbox = new Outbox();
+      synchronized (this) {
+        for (int i = 0; i < EVICTIONS_AT_ONCE && isFull(); i++) {
+          take(table.oldest(), null, outbox);
+        }
+        isFull = isFull();
+      }
+      outbox.send();
+    }
+  }
+
+  private boolean isFull() {
+    long maxKeys = limits.maxKeys.getAsLong();
+    return table.sizeBytes() > limits.maxBytes.getAsLong()
+        || (maxKeys > 0 && table.keys() > maxKeys);
   }
 
   /** A connection is not to be told of what this request changes. */
-  synchronized void spare(Cache cache, RequestId request) {
-    writers.put(request, cache);
+  synchronized void spare(Reader connection, RequestId request) {
+    writers.put(request, connection);
     if (writers.size() > MAX_WRITES) {
       writers.remove(writers.keySet().iterator().next());
     }
   }
 
-  /** As {@link io.cartwheel.cluster.request.ClusterBus.Listener#onChanged}. */
-  void onChanged(EntryId key, @Nullable RequestId writer) {
-    List<Cache> told;
+  /** Each connection gets its share of these changes at once. */
+  void onChanged(List<Change> changes) {
+    Outbox outbox = new Outbox();
     synchronized (this) {
-      Cache spared = writers.get(writer);
-      told = takeReaders(key, spared);
-      broadcasts.forEach(
-          (cache, mode) -> {
-            if (cache != spared && mode.follows(key)) {
-              told.add(cache);
-            }
-          });
+      for (Change change : changes) {
+        Reader spared = writers.get(change.writer());
+        take(change.key(), spared, outbox);
+        broadcasts.forEach(
+            (connection, mode) -> {
+              if (connection != spared
+                  && connection.tracker != null
+                  && mode.follows(change.key())) {
+                outbox.add(connection.tracker, change.key());
+              }
+            });
+      }
     }
-    told.forEach(cache -> cache.invalidate(key));
+    outbox.send();
   }
 
-  /** Tells those that have read a key, without waiting for word from its owners. */
-  void onWritten(EntryId key, @Nullable Cache spared) {
-    takeReaders(key, spared).forEach(cache -> cache.invalidate(key));
+  /** Tells those that have read these keys, without waiting for word from the owners. */
+  void onWritten(List<? extends EntryId> keys, @Nullable Reader spared) {
+    if (!keys.isEmpty()) {
+      Outbox outbox = new Outbox();
+      synchronized (this) {
+        keys.forEach(key -> take(key, spared, outbox));
+      }
+      outbox.send();
+    }
   }
 
   void onLost() {
-    List<Cache> told;
+    List<Tracker> all;
     synchronized (this) {
-      told = List.copyOf(keysOf.keySet());
-      keysOf.values().forEach(Set::clear);
-      cachesOf.clear();
-      sizeBytes = 0;
+      all = List.copyOf(connections.values());
+      table.clear();
     }
-    told.forEach(cache -> cache.invalidate(null));
+    all.forEach(Tracker::invalidateAll);
   }
 
-  /** The spared one stays: it may have read the key again since its write. */
-  private synchronized List<Cache> takeReaders(EntryId key, @Nullable Cache spared) {
-    List<Cache> readers = new ArrayList<>(cachesOf.getOrDefault(key, Set.of()));
-    readers.remove(spared);
-    readers.forEach(cache -> forget(cache, key));
-    return readers;
-  }
-
-  private void forget(Cache cache, EntryId key) {
-    Objects.requireNonNull(keysOf.get(cache)).remove(key);
-    cachesOf.computeIfPresent(
-        key, (any, caches) -> caches.remove(cache) && caches.isEmpty() ? null : caches);
-    sizeBytes -= OVERHEAD_BYTES + key.key().length;
+  private void take(EntryId key, @Nullable Reader spared, Outbox outbox) {
+    table.take(key, spared, tracker -> outbox.add(tracker, key));
   }
 
   /** Those of all connections, each once. */
@@ -153,10 +197,6 @@ public final class Trackers {
   }
 
   public synchronized Counts counts() {
-    return new Counts(
-        keysOf.size(),
-        cachesOf.size(),
-        keysOf.values().stream().mapToLong(Set::size).sum(),
-        prefixes().size());
+    return new Counts(connections.size(), table.keys(), table.items(), prefixes().size());
   }
 }

@@ -1,9 +1,8 @@
 package io.cartwheel.resp.push;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import io.cartwheel.cluster.ring.EntryId;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The options of CLIENT TRACKING ON.
@@ -27,8 +26,36 @@ public record TrackingMode(Choice choice, boolean noLoop, long redirect, List<St
     BCAST
   }
 
+  boolean isBroadcast() {
+    return choice == Choice.BCAST;
+  }
+
+  /** Whether a read of the key can be tracked. */
+  boolean covers(EntryId key) {
+    return !isBroadcast() || follows(key);
+  }
+
   /** Whether the key has one of the prefixes. */
   boolean follows(EntryId key) {
-    return prefixes.stream().anyMatch(new String(key.key(), ISO_8859_1)::startsWith);
+    return prefixOf(key) != null;
+  }
+
+  /** Null if the key has none of them. It cannot have two, since they do not overlap. */
+  @Nullable String prefixOf(EntryId key) {
+    for (String prefix : prefixes) {
+      if (begins(key.key(), prefix)) {
+        return prefix;
+      }
+    }
+    return null;
+  }
+
+  private static boolean begins(byte[] name, String prefix) {
+    int same = 0;
+    while (same < Math.min(name.length, prefix.length())
+        && Byte.toUnsignedInt(name[same]) == prefix.charAt(same)) {
+      same++;
+    }
+    return same == prefix.length();
   }
 }

@@ -76,7 +76,7 @@ final class SentinelBus implements ClusterBus {
   }
 
   @Override
-  public void track(Key key, Runnable done) {
+  public void track(Key key, long readMillis, Runnable done) {
     done.run();
   }
 

@@ -2,6 +2,7 @@ package io.cartwheel.resp.server;
 
 import io.cartwheel.cluster.environment.ChannelLoop;
 import io.cartwheel.cluster.environment.Clock;
+import io.cartwheel.cluster.memory.MemoryUse;
 import io.cartwheel.resp.acl.AccessControl;
 import io.cartwheel.resp.acl.Account;
 import io.cartwheel.resp.command.CommandTable;
@@ -16,6 +17,7 @@ import io.cartwheel.resp.command.flush.Flushes;
 import io.cartwheel.resp.metrics.FrontMetrics;
 import io.cartwheel.resp.push.MessageBudget;
 import io.cartwheel.resp.push.PushRouter;
+import io.cartwheel.resp.push.Trackers;
 import io.cartwheel.resp.server.control.Monitors;
 import io.cartwheel.resp.server.control.NodeServices;
 import io.cartwheel.resp.server.control.Pause;
@@ -43,7 +45,7 @@ public final class FrontEnd {
    * Which keys clients have read may take one part in this many on top of what they take
    * themselves.
    */
-  private static final int TRACKED_SHARE = 8;
+  private static final int TRACKED_SHARE = 3;
 
   /** A command that has had no answer for this long is logged: the deadlines are far shorter. */
   private static final long SLOW_MILLIS = 60_000;
@@ -73,7 +75,10 @@ public final class FrontEnd {
             backend.notices(),
             clock::wallMicros,
             config::keyspaceEvents,
-            () -> budget.maxBytes() / TRACKED_SHARE,
+            new Trackers(
+                new Trackers.Limits(
+                    () -> budget.maxBytes() / TRACKED_SHARE, config::trackingTableMaxKeys),
+                backend.memory().newAccount(MemoryUse.TRACKING)),
             registry::client,
             new MessageBudget(budget));
     ScriptCache scripts = ScriptCache.of(backend.system(), backend.clock());

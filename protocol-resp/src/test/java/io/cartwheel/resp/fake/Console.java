@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.kit.SimulatedTime;
+import io.cartwheel.cluster.memory.MemoryUse;
 import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.request.Coordinator;
@@ -41,6 +42,7 @@ import io.cartwheel.resp.protocol.ReplyReader;
 import io.cartwheel.resp.protocol.RespEncoder;
 import io.cartwheel.resp.push.MessageBudget;
 import io.cartwheel.resp.push.PushRouter;
+import io.cartwheel.resp.push.Trackers;
 import io.cartwheel.resp.server.flow.ClientBudget;
 import java.util.ArrayList;
 import java.util.List;
@@ -266,12 +268,19 @@ public final class Console implements Services {
   }
 
   @Override
+  public ManualClock clock() {
+    return clock;
+  }
+
+  @Override
   public PushRouter switchboard() {
     return new PushRouter(
         new LocalNotices(),
         () -> System.currentTimeMillis() * 1_000,
         config()::keyspaceEvents,
-        () -> 0,
+        new Trackers(
+            new Trackers.Limits(() -> 0, () -> 0),
+            NodeMemory.unlimited().newAccount(MemoryUse.TRACKING)),
         id -> null,
         new MessageBudget(
             new ClientBudget(config()::clientsMaxMemoryBytes, NodeMemory.unlimited())));

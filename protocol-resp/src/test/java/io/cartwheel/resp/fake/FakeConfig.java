@@ -29,6 +29,7 @@ public class FakeConfig implements ServerConfig {
   public volatile EncodingLimits encodingLimits = EncodingLimits.DEFAULT;
   public volatile boolean protectedMode = true;
   public volatile long idleTimeoutMillis;
+  public volatile long trackingTableMaxKeys = 1_000_000;
   public volatile long slowLogMicros = 10_000;
   public volatile int slowLogLength = 128;
   public volatile long latencyThresholdMillis;
@@ -132,6 +133,11 @@ public class FakeConfig implements ServerConfig {
   @Override
   public long slowLogMicros() {
     return slowLogMicros;
+  }
+
+  @Override
+  public long trackingTableMaxKeys() {
+    return trackingTableMaxKeys;
   }
 
   @Override

@@ -50,7 +50,7 @@ public final class LocalNotices implements ClusterBus {
   }
 
   @Override
-  public void track(Key key, Runnable done) {
+  public void track(Key key, long readMillis, Runnable done) {
     if (silent) {
       CompletableFuture.delayedExecutor(5, TimeUnit.MILLISECONDS).execute(() -> track(key, done));
     } else {

@@ -198,7 +198,7 @@ class PushTest {
       try (RawClient client = tracking(server)) {
         client.call("GET", "k").expect("_\r\n");
         client.send(
-            IntStream.range(0, 1_000)
+            IntStream.range(0, 3_000)
                 .mapToObj(i -> " k" + i)
                 .collect(Collectors.joining("", "EXISTS", "\r\n")));
         client.expect(":0\r\n" + INVALIDATED);
@@ -212,6 +212,21 @@ class PushTest {
                   .trackers()
                   .counts()
                   .equals(new Trackers.Counts(0, 0, 0, 0)));
+    }
+  }
+
+  @Test
+  void keysBeyondTheLimit_areInvalidated_alsoWhenItIsLowered() throws Exception {
+    try (TestServer server = new TestServer();
+        RawClient client = tracking(server)) {
+      server.config.trackingTableMaxKeys = 2;
+      client.send("EXISTS k a b\r\n").expect(":0\r\n" + INVALIDATED);
+
+      server.config.trackingTableMaxKeys = 1;
+      server.server.services().switchboard().trackers().evict();
+
+      client.expect(INVALIDATED.replace("k", "a"));
+      client.send("SET b v\r\n").expect("+OK\r\n" + INVALIDATED.replace("k", "b"));
     }
   }
 

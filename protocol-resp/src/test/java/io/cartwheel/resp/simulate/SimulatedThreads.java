@@ -78,6 +78,11 @@ final class SimulatedThreads implements ScriptThreads {
 
   /** Scripts take no virtual time. */
   @Override
+  public long monotonicNanos() {
+    return time.monotonicNanos();
+  }
+
+  @Override
   public long processorNanos() {
     return 0;
   }

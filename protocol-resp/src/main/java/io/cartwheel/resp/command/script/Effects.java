@@ -45,7 +45,7 @@ final class Effects {
    * @param reply an error, or a bulk with the bytes that the client gets
    */
   UpdateResult with(Reply reply) {
-    return new Evaluated(reply, messages, lines);
+    return new Evaluated(reply, messages, lines, null);
   }
 
   /** Carries out the effects of a script that has ended, and then answers. */

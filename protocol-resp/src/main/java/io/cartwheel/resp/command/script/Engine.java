@@ -9,6 +9,7 @@ import io.cartwheel.resp.lua.Halt;
 import io.cartwheel.resp.lua.ScriptError;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,15 +20,17 @@ record Engine(
     CommandTable commands,
     RecentlyUsed<Chunk> scripts,
     RecentlyUsed<Chunk> libraries,
-    DistinctMicros micros) {
+    DistinctMicros micros,
+    LongSupplier clockNanos) {
   private static final long COMPILED_BYTES = 8 << 20;
 
-  Engine(CommandTable commands) {
+  Engine(CommandTable commands, LongSupplier clockNanos) {
     this(
         commands,
         new RecentlyUsed<>(COMPILED_BYTES, Chunk::sizeBytes),
         new RecentlyUsed<>(COMPILED_BYTES, Chunk::sizeBytes),
-        new DistinctMicros());
+        new DistinctMicros(),
+        clockNanos);
   }
 
   /** Null unless it has been compiled lately. */

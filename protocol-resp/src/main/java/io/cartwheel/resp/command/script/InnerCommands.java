@@ -44,6 +44,7 @@ final class InnerCommands {
   private final ScriptCall script;
   private final ScriptKeys keys;
   private final Effects effects;
+  private final ScriptRecorder recorder;
 
   /** A script's SELECT holds until it ends, and not for its client. */
   private int database;
@@ -51,12 +52,14 @@ final class InnerCommands {
   /** The reply of TIME; 0 until it is called. */
   private long toldMicros;
 
-  InnerCommands(Engine engine, ScriptCall script, ScriptKeys keys, Effects effects) {
+  InnerCommands(
+      Engine engine, ScriptCall script, ScriptKeys keys, Effects effects, ScriptRecorder recorder) {
     this.table = engine.commands();
     this.micros = engine.micros();
     this.script = script;
     this.keys = keys;
     this.effects = effects;
+    this.recorder = recorder;
     this.database = script.caller().database();
   }
 
@@ -114,8 +117,16 @@ final class InnerCommands {
     if (trace != null) {
       trace.onCommand(call);
     }
+    recorder.onBegun();
+    Reply reply = execute(spec, call);
+    recorder.onAnswered(spec, call, reply);
+    return reply;
+  }
+
+  private Reply execute(CommandSpec spec, Call call) {
+    byte[][] argv = call.argv();
     boolean isAtNode = AT_NODE.contains(spec.name());
-    if (isAtNode || (spec.hasKeys() && !isMessage)) {
+    if (isAtNode || (spec.hasKeys() && spec.order() != CommandSpec.Order.MESSAGE)) {
       keys.beginCommand(call.keys());
       Reply reply =
           isAtNode ? keys.runAtNode(spec, call) : ScriptExecutor.run(spec.plan(call), keys);

@@ -22,12 +22,15 @@ final class Interpreter {
   private final ScriptCall call;
   private final ScriptKeys keys;
   private final Meter meter;
+  private final ScriptRecorder recorder;
 
-  Interpreter(Engine engine, ScriptCall call, ScriptKeys keys, Meter meter) {
+  Interpreter(
+      Engine engine, ScriptCall call, ScriptKeys keys, Meter meter, ScriptRecorder recorder) {
     this.engine = engine;
     this.call = call;
     this.keys = keys;
     this.meter = meter;
+    this.recorder = recorder;
   }
 
   /**
@@ -53,7 +56,8 @@ final class Interpreter {
 
   private UpdateResult evaluate(Chunk chunk) {
     Effects effects = new Effects();
-    RedisLibrary redis = new RedisLibrary(new InnerCommands(engine, call, keys, effects), effects);
+    RedisLibrary redis =
+        new RedisLibrary(new InnerCommands(engine, call, keys, effects, recorder), effects);
     Sandbox sandbox = new Sandbox(meter, call.caller().seed(), Libraries.STRING_METATABLE);
     ReadOnlyTable globals = Libraries.globals().with("redis", redis.table());
     meter.onSlowCall();

@@ -57,6 +57,11 @@ public final class PooledThreads implements ScriptThreads {
   }
 
   @Override
+  public long monotonicNanos() {
+    return System.nanoTime();
+  }
+
+  @Override
   public long processorNanos() {
     return CpuClock.OF_THREAD.get().nanos();
   }

@@ -40,7 +40,7 @@ public final class ScriptCommands {
    * @param table has the commands that scripts may call
    */
   public ScriptCommands(CommandTable table, ScriptThreads threads) {
-    this.engine = new Engine(table);
+    this.engine = new Engine(table, threads::monotonicNanos);
     this.resources = new ScriptResources(threads);
   }
 
@@ -59,7 +59,7 @@ public final class ScriptCommands {
   }
 
   public List<Opcode> opcodes() {
-    return List.of(ScriptUpdate.opcode(engine));
+    return List.of(ScriptUpdate.opcode(engine), ScriptUpdate.reportingOpcode(engine));
   }
 
   /** Whether a call runs a script or function that is not known to be {@code no-writes}. */
@@ -211,7 +211,8 @@ public final class ScriptCommands {
   }
 
   private Plan plan(Call call, ScriptCall script, boolean isNew) {
-    return new Evaluation(resources, call, new ScriptUpdate(engine, script, isNew)).plan();
+    ScriptUpdate update = new ScriptUpdate(engine, script, isNew, Reporting.of(call));
+    return new Evaluation(resources, call, update).plan();
   }
 
   /**

@@ -20,4 +20,7 @@ public interface ScriptThreads {
 
   /** The processor time that the calling script thread has used. */
   long processorNanos();
+
+  /** The clock by which scripts and their commands are timed, on any thread. */
+  long monotonicNanos();
 }

@@ -10,6 +10,7 @@ import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.update.ResultSizes;
+import io.cartwheel.resp.command.update.StepTimes;
 import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.lua.Halt;
 import io.cartwheel.resp.lua.Meter;
@@ -160,6 +161,8 @@ final class ScriptTransaction implements Plan.ScriptRun {
   private UpdateResult runSteps(TransactionRun<UpdateResult> run, TransactionKeys keys) {
     List<UpdateResult> results = new ArrayList<>(steps.size());
     ResultSizes sizes = new ResultSizes();
+    StepTimes times = new StepTimes(resources.threads::monotonicNanos, steps.size());
+    LateReads lateReads = new LateReads();
     work = 0;
     for (Plan.Write step : steps) {
       if (innerSteps != null && !innerSteps.get(results.size())) {
@@ -175,14 +178,21 @@ final class ScriptTransaction implements Plan.ScriptRun {
       if (result instanceof UpdateResult.Aborted) {
         return result;
       }
+      if (step.update() instanceof ScriptUpdate script
+          && result instanceof UpdateResult.Evaluated evaluated
+          && evaluated.report() != null) {
+        lateReads.add(script, evaluated.report());
+      }
       results.add(result);
+      times.onStepEnded();
       sizes.add(step.update(), result);
       reserve(run, sizes.bytes());
       if (result instanceof UpdateResult.Unmet) {
         break;
       }
     }
-    return new UpdateResult.Sequence(results);
+    lateReads.track(run, resources.threads);
+    return new UpdateResult.Sequence(results, times);
   }
 
   private void reserve(TransactionRun<UpdateResult> run, long bytes) {

@@ -5,6 +5,7 @@ import io.cartwheel.cluster.request.Access;
 import io.cartwheel.cluster.request.Trait;
 import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.request.WorkingSet;
+import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.update.CommandUpdate;
@@ -12,23 +13,33 @@ import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.lua.Meter;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A call of a script. As an update it takes the {@link ShortPath}, and yields what {@link
  * Interpreter#run} does, or {@code NeedsTransaction}.
  *
  * @param isNew whether this node has compiled it only for this call, so that others hardly know it
+ * @param reporting null if the client's node wants no report
  */
-record ScriptUpdate(Engine engine, ScriptCall call, boolean isNew) implements CommandUpdate {
+record ScriptUpdate(Engine engine, ScriptCall call, boolean isNew, @Nullable Reporting reporting)
+    implements CommandUpdate {
   private static final int CODE = 51;
+  private static final int REPORTING_CODE = 67;
 
   static Opcode opcode(Engine engine) {
-    return new Opcode(CODE, in -> new ScriptUpdate(engine, ScriptCall.read(in), false));
+    return new Opcode(CODE, in -> new ScriptUpdate(engine, ScriptCall.read(in), false, null));
+  }
+
+  static Opcode reportingOpcode(Engine engine) {
+    return new Opcode(
+        REPORTING_CODE,
+        in -> new ScriptUpdate(engine, ScriptCall.read(in), false, Reporting.read(in)));
   }
 
   /** The same without its source, if the coordinator has probably compiled that. */
   ScriptUpdate preferringDigest() {
-    return isNew ? this : new ScriptUpdate(engine, call.digestOnly(), false);
+    return isNew ? this : new ScriptUpdate(engine, call.digestOnly(), false, reporting);
   }
 
   /** As {@link Interpreter#run}. */
@@ -37,14 +48,21 @@ record ScriptUpdate(Engine engine, ScriptCall call, boolean isNew) implements Co
     if (trace != null) {
       trace.discard();
     }
-    return new Interpreter(engine, call, keys, meter).run();
+    ScriptRecorder recorder = new ScriptRecorder(reporting, engine.clockNanos());
+    UpdateResult result = new Interpreter(engine, call, keys, meter, recorder).run();
+    return reporting != null && result instanceof UpdateResult.Evaluated evaluated
+        ? evaluated.with(recorder.finish(call))
+        : result;
   }
 
-  /** As {@link Effects#ending}, after showing the commands of the last run to monitors. */
+  /** As {@link Effects#ending}, after reporting the commands of the last run. */
   Plan.Task ending(UpdateResult outcome, Call client) {
     Call.ScriptListener trace = call.caller().trace();
     if (trace != null) {
       trace.flush();
+    }
+    if (outcome instanceof UpdateResult.Evaluated evaluated && evaluated.report() != null) {
+      client.onScriptEnded(evaluated.report());
     }
     return Effects.ending(outcome, client);
   }
@@ -96,6 +114,10 @@ record ScriptUpdate(Engine engine, ScriptCall call, boolean isNew) implements Co
 
   @Override
   public byte[] encode() {
-    return call.write(opcode(engine).begin(valueBytes())).finish();
+    if (reporting == null || !reporting.travels()) {
+      return call.write(opcode(engine).begin(valueBytes())).finish();
+    }
+    ByteWriter out = reportingOpcode(engine).begin(valueBytes() + Reporting.MAX_BYTES);
+    return reporting.write(call.write(out)).finish();
   }
 }

@@ -12,10 +12,12 @@
  *
  * <p>Either way {@code Interpreter} runs the Lua code, and every command that it calls passes
  * through {@code InnerCommands}. A run may be repeated, so it has no effect but on its keys: what
- * it publishes and logs comes back with its reply ({@code Effects}).
+ * it publishes and logs comes back with its reply ({@code Effects}), and so does a report of its
+ * commands ({@code ScriptRecorder}).
  *
  * <p>May import {@code command}, its {@code argument}, {@code plan}, {@code session}, {@code
- * transaction} and {@code update}; {@code rdb}; and {@code lua}, which is not loaded before the
- * first script. Start with {@code ScriptCommands}, then {@code Evaluation}.
+ * transaction} and {@code update}; {@code metrics}, {@code push} and {@code rdb}; and {@code lua},
+ * which is not loaded before the first script. Start with {@code ScriptCommands}, then {@code
+ * Evaluation}.
  */
 package io.cartwheel.resp.command.script;

@@ -128,6 +128,7 @@ final class ConfigCommands {
       done.accept(e.reply());
       return;
     }
+    call.services().switchboard().trackers().evict();
     if (call.services().config().keyspaceEvents() == before) {
       updateDefaultUser(call, done);
     } else {

@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command.session;
 
+import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.protocol.Reply;
@@ -70,13 +71,19 @@ public final class Blocking {
   private final AtomicReference<@Nullable Wait> current = new AtomicReference<>();
 
   private final Runnable onBegun;
+  private final Clock clock;
+
+  /** When the latest wait began, until {@link #takeBlockedMicros}. */
+  private @Nullable Long begunNanos;
+
   private boolean isClosed;
   private @Nullable Key backlog;
 
   /**
    * @param onBegun run when a wait has begun
    */
-  public Blocking(EventLoop loop, Runnable onBegun) {
+  public Blocking(EventLoop loop, Clock clock, Runnable onBegun) {
+    this.clock = clock;
     this.onBegun = onBegun;
     this.loop = loop;
   }
@@ -90,11 +97,19 @@ public final class Blocking {
   public Wait begin(long timeoutMillis, Supplier<Reply> reply, Consumer<Reply> to) {
     Wait wait = new Wait(reply, to);
     current.set(wait);
+    begunNanos = clock.monotonicNanos();
     if (timeoutMillis > 0 && timeoutMillis < LONGEST_MILLIS) {
       wait.timeout = loop.schedule(timeoutMillis, wait::end);
     }
     onBegun.run();
     return wait;
+  }
+
+  /** How long the command that is being answered has been blocked; once for each wait. */
+  public long takeBlockedMicros() {
+    long nanos = begunNanos == null ? 0 : clock.monotonicNanos() - begunNanos;
+    begunNanos = null;
+    return TimeUnit.NANOSECONDS.toMicros(nanos);
   }
 
   /** Runs a task on the connection's loop, never within this call. From any thread. */

@@ -63,6 +63,9 @@ public final class Transaction {
 
     /** What it wants done. */
     Plan plan();
+
+    /** Adds to the time that the statistics and the slow log attribute to it. */
+    void charge(long micros);
   }
 
   private final long maxBytes;

@@ -17,6 +17,7 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -87,7 +88,7 @@ public final class BatchBuilder extends TransactionBuilder {
   /** Adds any other command but EXEC. */
   public Part addPlain(Plan plan) {
     int from = stepCount();
-    Part part = new Part(from, addOne(plan), false);
+    Part part = new Part(from, addOne(plan), null);
     for (AtomicStep step : part.steps) {
       needsTransaction |= step.update().traits().access() != Access.READ_MODIFY_WRITE;
     }
@@ -101,11 +102,16 @@ public final class BatchBuilder extends TransactionBuilder {
   /** Adds the commands of an EXEC. */
   public Part addTransaction(List<Plan> plans) {
     int from = stepCount();
-    List<Plan.Task> endings = plans.stream().map(this::addOne).toList();
+    List<Plan.Task> endings = new ArrayList<>(plans.size());
+    int[] commandEnds = new int[plans.size()];
+    for (Plan plan : plans) {
+      endings.add(addOne(plan));
+      commandEnds[endings.size() - 1] = stepCount();
+    }
     return new Part(
         from,
         new Plan.Task(to -> Replies.gather(endings, all -> to.accept(new Reply.Array(all)))),
-        true);
+        commandEnds);
   }
 
   private Plan.Task addOne(Plan plan) {
@@ -205,11 +211,15 @@ public final class BatchBuilder extends TransactionBuilder {
     private final Plan.Task ending;
     private final boolean isTransaction;
 
-    private Part(int from, Plan.Task ending, boolean isTransaction) {
+    /** For an EXEC: where the steps of each of its commands end. Else null. */
+    private final int @Nullable [] commandEnds;
+
+    private Part(int from, Plan.Task ending, int @Nullable [] commandEnds) {
       this.from = from;
       this.steps = List.copyOf(steps().subList(from, stepCount()));
       this.ending = ending;
-      this.isTransaction = isTransaction;
+      this.commandEnds = commandEnds;
+      this.isTransaction = commandEnds != null;
       if (steps.size() > 1) {
         innerSteps.set(from + 1, stepCount());
       }
@@ -246,6 +256,17 @@ public final class BatchBuilder extends TransactionBuilder {
     /** After the commit: whether all its steps have been executed. */
     public boolean isDone() {
       return from + steps.size() <= results().size() - (wasInterrupted() ? 1 : 0);
+    }
+
+    /** Once it is done: how long its steps took. */
+    public long ownMicros() {
+      return micros(from, from + steps.size());
+    }
+
+    /** The same for one of the commands of an EXEC. */
+    public long queuedMicros(int index) {
+      int[] ends = Objects.requireNonNull(commandEnds);
+      return micros(index == 0 ? from : ends[index - 1], ends[index]);
     }
 
     /** After a failure: whether its script was killed or has run out of time. */

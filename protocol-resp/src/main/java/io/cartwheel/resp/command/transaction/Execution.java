@@ -1,5 +1,8 @@
 package io.cartwheel.resp.command.transaction;
 
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.plan.Failures;
@@ -95,9 +98,31 @@ final class Execution {
     return command != null && command.coversAllKeys() && command.isWrite();
   }
 
-  private static Plan.Task add(Transaction.Command command, TransactionBuilder transaction) {
+  private Plan.Task add(Transaction.Command command, TransactionBuilder transaction) {
     Plan plan = command.name().equals("unwatch") ? Plan.answering(Reply.OK) : command.plan();
-    return transaction.addCommand(plan, command.keys());
+    int from = transaction.stepCount();
+    Plan.Task ending = transaction.addCommand(plan, command.keys());
+    int to = transaction.stepCount();
+    if (to > from) {
+      return new Plan.Task(
+          done -> {
+            command.charge(transaction.micros(from, to));
+            ending.begin().accept(done);
+          });
+    }
+    // Without steps it does its work now, as KEYS and FLUSHDB do.
+    Clock clock = exec.services().clock();
+    return new Plan.Task(
+        done -> {
+          long begunNanos = clock.monotonicNanos();
+          ending
+              .begin()
+              .accept(
+                  reply -> {
+                    command.charge(NANOSECONDS.toMicros(clock.monotonicNanos() - begunNanos));
+                    done.accept(reply);
+                  });
+        });
   }
 
   /** The plan of RING COMMIT, for example, must see what a RING JOIN before it has done. */

@@ -52,6 +52,7 @@ public class TransactionBuilder extends AtomicExecutor {
   private final List<Integer> conditions = new ArrayList<>(0);
 
   private List<UpdateResult> results = List.of();
+  private UpdateResult.@Nullable Sequence committed;
 
   /** Null unless one of the commands is a script. */
   private Plan.@Nullable ScriptRunner scriptRunner;
@@ -220,7 +221,8 @@ public class TransactionBuilder extends AtomicExecutor {
     Consumer<TransactionRun<UpdateResult>> body =
         run -> {
           update.onNamed(run.id());
-          new TransactionDriver(run, keys, steps, maxResultBytes).proceed();
+          new TransactionDriver(run, keys, steps, maxResultBytes, call.services().clock())
+              .proceed();
         };
     TransactionRequest<UpdateResult> request =
         new TransactionRequest<>(
@@ -265,6 +267,11 @@ public class TransactionBuilder extends AtomicExecutor {
     return results;
   }
 
+  /** After the commit: how long the executed steps from one index up to another took. */
+  final long micros(int from, int to) {
+    return committed == null ? 0 : committed.micros(from, to);
+  }
+
   private ValueNeed valueNeed() {
     int readers = 0;
     for (AtomicStep step : steps) {
@@ -300,6 +307,7 @@ public class TransactionBuilder extends AtomicExecutor {
   private void onResult(
       UpdateResult result, Runnable onCommitted, Consumer<UpdateResult> onFailed) {
     if (result instanceof UpdateResult.Sequence all) {
+      committed = all;
       results = all.results();
       onCommitted.run();
     } else {

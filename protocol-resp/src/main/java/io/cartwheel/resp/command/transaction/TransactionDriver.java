@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command.transaction;
 
+import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.TransactionRun;
@@ -8,6 +9,7 @@ import io.cartwheel.resp.command.plan.AtomicStep;
 import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.command.update.ResultSizes;
+import io.cartwheel.resp.command.update.StepTimes;
 import io.cartwheel.resp.command.update.UpdateResult;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -25,6 +27,7 @@ final class TransactionDriver {
   private final List<Key> keys;
   private final List<AtomicStep> steps;
   private final long maxResultBytes;
+  private final StepTimes times;
   private final List<UpdateResult> results = new ArrayList<>();
 
   private final ResultSizes sizes = new ResultSizes();
@@ -37,11 +40,13 @@ final class TransactionDriver {
       TransactionRun<UpdateResult> run,
       List<Key> keys,
       List<AtomicStep> steps,
-      long maxResultBytes) {
+      long maxResultBytes,
+      Clock clock) {
     this.run = run;
     this.keys = keys;
     this.steps = steps;
     this.maxResultBytes = maxResultBytes;
+    this.times = new StepTimes(clock::monotonicNanos, steps.size());
   }
 
   /** Executes the remaining steps, and commits or rolls back. */
@@ -61,6 +66,7 @@ final class TransactionDriver {
         return;
       }
       results.add(result);
+      times.onStepEnded();
       sizes.add(update, result);
       if (sizes.bytes() > maxResultBytes) {
         run.rollback(Failures.orFailed(new Result<>(null, new Failure.TooLarge())));
@@ -71,6 +77,6 @@ final class TransactionDriver {
         break;
       }
     }
-    run.commit(new UpdateResult.Sequence(results));
+    run.commit(new UpdateResult.Sequence(results, times));
   }
 }

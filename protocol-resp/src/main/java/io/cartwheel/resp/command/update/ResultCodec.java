@@ -58,7 +58,8 @@ final class ResultCodec implements Update.Codec<UpdateResult> {
     } else if (result instanceof WithKeys keyed) {
       return FIELD_BYTES + keyed.flags().length() + sizeOf(keyed.result());
     } else if (result instanceof Evaluated it && it.messages().isEmpty() && it.lines().isEmpty()) {
-      return FIELD_BYTES + ReplyCodec.sizeOf(it.reply());
+      long reportBytes = it.report() == null ? 0 : it.report().sizeBytes();
+      return FIELD_BYTES + ReplyCodec.sizeOf(it.reply()) + reportBytes;
     } else if (result instanceof Read read) {
       long bytes = FIELD_BYTES * (1L + read.reading().context().size());
       for (Sibling sibling : read.reading().liveAndHidden()) {
@@ -96,13 +97,14 @@ final class ResultCodec implements Update.Codec<UpdateResult> {
     } else if (result instanceof NeedsSource) {
       return out.writeByte('u');
     } else if (result instanceof Evaluated it) {
-      return ReplyCodec.write(out.writeByte('e'), it.reply())
+      ReplyCodec.write(out.writeByte(it.report() == null ? 'e' : 'E'), it.reply())
           .writeList(
               it.messages(),
               (to, m) ->
                   to.writeBytes(m.channel()).writeBytes(m.payload()).writeBoolean(m.isSharded()))
           .writeList(
               it.lines(), (to, line) -> to.writeString(line.line()).writeBoolean(line.isWarning()));
+      return it.report() == null ? out : it.report().write(out);
     } else if (result instanceof Read it && !it.reading().hidden().isEmpty()) {
       // Only JSON documents hide values, so no node of cluster version 1 gets this tag.
       RowCodec.writeVector(out.writeByte('h'), it.reading().context());
@@ -131,12 +133,13 @@ final class ResultCodec implements Update.Codec<UpdateResult> {
       case 'n' -> new Unmet();
       case 't' -> new NeedsTransaction();
       case 'u' -> new NeedsSource();
-      case 'e' ->
+      case 'e', 'E' ->
           new Evaluated(
               ReplyCodec.read(in),
               in.readList(
                   m -> new Evaluated.Published(m.readBytes(), m.readBytes(), m.readBoolean())),
-              in.readList(line -> new Evaluated.Logged(line.readString(), line.readBoolean())));
+              in.readList(line -> new Evaluated.Logged(line.readString(), line.readBoolean())),
+              tag == 'E' ? ScriptReport.read(in) : null);
       case 'r' ->
           new Read(new Reading(RowCodec.readVector(in), in.readList(ResultCodec::readSibling)));
       case 'h' ->

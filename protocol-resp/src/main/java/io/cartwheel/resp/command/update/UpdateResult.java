@@ -5,6 +5,7 @@ import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.BitSet;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a command's update yields at its coordinator. It stays an object unless it has to travel to
@@ -68,9 +69,16 @@ public sealed interface UpdateResult {
 
   /**
    * A script has ended. The client's node publishes and logs for it, once its writes are stored.
+   *
+   * @param report null unless the client's node has asked for it
    */
-  record Evaluated(Reply reply, List<Published> messages, List<Logged> lines)
+  record Evaluated(
+      Reply reply, List<Published> messages, List<Logged> lines, @Nullable ScriptReport report)
       implements UpdateResult {
+    public Evaluated with(ScriptReport made) {
+      return new Evaluated(reply, messages, lines, made);
+    }
+
     public record Published(byte[] channel, byte[] payload, boolean isSharded) {}
 
     public record Logged(String line, boolean isWarning) {}
@@ -79,8 +87,30 @@ public sealed interface UpdateResult {
   /** What a key holds, for a read inside a transaction. */
   record Read(Reading reading) implements UpdateResult {}
 
-  /** The results of the commands of a transaction or a batch, in order. */
-  record Sequence(List<UpdateResult> results) implements UpdateResult {}
+  /**
+   * The results of the commands of a transaction or a batch, in order.
+   *
+   * @param times null if they ran as one step at a coordinator; they never travel
+   */
+  record Sequence(List<UpdateResult> results, @Nullable StepTimes times) implements UpdateResult {
+    public Sequence(List<UpdateResult> results) {
+      this(results, null);
+    }
+
+    /** How long the steps from one index up to another took. A coordinator times only scripts. */
+    public long micros(int from, int to) {
+      if (times != null) {
+        return times.micros(from, to);
+      }
+      long micros = 0;
+      for (int i = from; i < to; i++) {
+        if (results.get(i) instanceof Evaluated script && script.report() != null) {
+          micros += script.report().micros();
+        }
+      }
+      return micros;
+    }
+  }
 
   /**
    * A result with a flag for each key of the request: for a query, whether the key is missing; for

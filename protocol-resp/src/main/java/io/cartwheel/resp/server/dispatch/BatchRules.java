@@ -42,7 +42,7 @@ final class BatchRules {
   /** Whether the command may be in a batch, as far as that is known without its plan. */
   static boolean fits(PendingCall call) {
     if (call.solo != null
-        || call.state() == PendingCall.State.UNTRACKED
+        || (call.state() == PendingCall.State.UNTRACKED && !isTrackedByBatch(call))
         || call.watched != null
         || call.longBytes() > 0) {
       return false;
@@ -60,6 +60,14 @@ final class BatchRules {
           && call.client().tracker().mode() == null;
     }
     return isStep(call);
+  }
+
+  /**
+   * A batch tracks the keys of its scripts. It is one request, though, so with NOLOOP the client
+   * would not hear that a write in it has ended the tracking for a later read.
+   */
+  private static boolean isTrackedByBatch(PendingCall call) {
+    return call.tentativeReads() != null && !call.client().tracker().isNoLoop();
   }
 
   private static boolean isStep(ParsedCommand call) {

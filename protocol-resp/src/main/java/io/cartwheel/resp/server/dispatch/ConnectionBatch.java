@@ -14,6 +14,7 @@ import io.cartwheel.resp.server.flow.SessionScheduler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -107,12 +108,18 @@ final class ConnectionBatch {
     running.observer.showToMonitors(members.get(0).call());
     Plan.Write supply = members.get(0).supply();
     if (supply == null) {
-      send();
+      running.observer.trackBatch(calls(), this::send);
     } else {
       running.executor.send(
           supply,
           result -> running.client.run(() -> onSupply(supply, Failures.orFailed(result).reply())));
     }
+  }
+
+  private List<PendingCall> calls() {
+    List<PendingCall> calls = new ArrayList<>(members.size());
+    members.forEach(member -> calls.add(member.call()));
+    return calls;
   }
 
   /** Blocking commands take only what no client that is already blocked has a claim to. */
@@ -179,7 +186,25 @@ final class ConnectionBatch {
     if (done < parts.size() && builder.wasInterrupted()) {
       members.get(done).call().solo = SoloRun.USUAL;
     }
+    chargeTime(done);
     makeReplies(new Reply[done], 0);
+  }
+
+  private void chargeTime(int done) {
+    for (int i = 0; i < done; i++) {
+      PendingCall call = members.get(i).call();
+      call.charge(parts.get(i).ownMicros());
+      for (int k = 0; k < call.queued().size(); k++) {
+        call.queued().get(k).charge(parts.get(i).queuedMicros(k));
+      }
+    }
+    if (done > 0) {
+      CallStatistics.chargeSharedTime(calls().subList(0, done), elapsedMicros());
+    }
+  }
+
+  private long elapsedMicros() {
+    return TimeUnit.NANOSECONDS.toMicros(scheduler.time.nanos() - begunNanos);
   }
 
   /**
@@ -228,12 +253,14 @@ final class ConnectionBatch {
     } else if (concernsAll(failure)) {
       members.forEach(member -> member.call().solo = SoloRun.refusal(outcome.reply()));
     }
+    PendingCall charged = members.get(0).call();
     for (int i = 0; i < members.size(); i++) {
-
       if (parts.get(i).wasStopped() && outcome instanceof UpdateResult.Aborted) {
-        members.get(i).call().solo = SoloRun.refusal(outcome.reply());
+        charged = members.get(i).call();
+        charged.solo = SoloRun.refusal(outcome.reply());
       }
     }
+    charged.charge(elapsedMicros());
     end(0);
   }
 

@@ -10,8 +10,10 @@ import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.Plans;
 import io.cartwheel.resp.command.session.Transaction;
 import io.cartwheel.resp.command.update.NoLoopUpdate;
+import io.cartwheel.resp.command.update.ScriptReport;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.protocol.RespLimits;
+import io.cartwheel.resp.push.TentativeReads;
 import io.cartwheel.resp.push.Tracker;
 import io.cartwheel.resp.server.control.NodeServices;
 import io.cartwheel.resp.server.dispatch.Authorization.Stage;
@@ -51,8 +53,10 @@ abstract class ParsedCommand extends Ticket implements Call, Transaction.Command
   /** A plan that was made for a batch, and is used instead of a new one. */
   private @Nullable Plan prepared;
 
-  /** The number of the command's line in the audit log; 0 for none. */
-  private long auditSequence;
+  private CallNotes notes = CallNotes.NONE;
+
+  /** Its share of the time of its batch or transaction. An int, to keep a call small. */
+  private int chargedMicros;
 
   /**
    * @param spec null for words that are no command, and are answered with an error
@@ -135,6 +139,11 @@ abstract class ParsedCommand extends Ticket implements Call, Transaction.Command
     return block != null && name().equals("exec");
   }
 
+  /** EVAL, FCALL or one of their variants. */
+  boolean isScript() {
+    return spec().order() == Order.SCRIPT && spec().hasKeys();
+  }
+
   /** The plan as a command of a MULTI. */
   @Override
   public Plan plan() {
@@ -150,7 +159,10 @@ abstract class ParsedCommand extends Ticket implements Call, Transaction.Command
     if (refusal != null) {
       return Plan.answering(refusal);
     }
-    auditSequence = Authorization.audit(this, spec());
+    long auditSequence = Authorization.audit(this, spec());
+    if (auditSequence != notes.auditSequence) {
+      editNotes().auditSequence = auditSequence;
+    }
     Plan plan = spec().plan(this);
     Tracker tracker = client.tracker();
     return tracker.isNoLoop()
@@ -158,8 +170,35 @@ abstract class ParsedCommand extends Ticket implements Call, Transaction.Command
         : plan;
   }
 
-  long auditSequence() {
-    return auditSequence;
+  /** Not to be changed. */
+  CallNotes notes() {
+    return notes;
+  }
+
+  CallNotes editNotes() {
+    if (notes == CallNotes.NONE) {
+      notes = new CallNotes();
+    }
+    return notes;
+  }
+
+  @Override
+  public @Nullable TentativeReads tentativeReads() {
+    return notes.reads;
+  }
+
+  @Override
+  public void onScriptEnded(ScriptReport report) {
+    editNotes().script = report;
+  }
+
+  @Override
+  public void charge(long micros) {
+    chargedMicros = (int) Math.min(Integer.MAX_VALUE, chargedMicros + micros);
+  }
+
+  long chargedMicros() {
+    return chargedMicros;
   }
 
   /** Makes its plan early; null if that throws, which is reported when it runs alone. */
@@ -244,6 +283,13 @@ abstract class ParsedCommand extends Ticket implements Call, Transaction.Command
   /** The commands of an EXEC; none for any other command. */
   List<ParsedCommand> queued() {
     return queued;
+  }
+
+  /** Their replies within that of the EXEC; none if it has not run them. */
+  List<Reply> repliesOfQueued(Reply reply) {
+    return reply instanceof Reply.Array all && all.items().size() == queued.size()
+        ? all.items()
+        : List.of();
   }
 
   /** The commands of a transaction, as the session has put them there. */

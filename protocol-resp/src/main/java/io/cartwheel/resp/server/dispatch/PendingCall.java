@@ -29,7 +29,9 @@ public final class PendingCall extends ParsedCommand implements Recipient, Clien
   enum State {
     /** The call waits for its turn. */
     WAITING,
-    /** The call waits for its turn, and must then have its keys tracked for its client's cache. */
+    /**
+     * The call waits for its turn, and must then have its keys tracked, by itself or by its batch.
+     */
     UNTRACKED,
     /** The call has had its turn, and begins once the owners track its keys. */
     TRACKING,
@@ -58,7 +60,8 @@ public final class PendingCall extends ParsedCommand implements Recipient, Clien
       return switch (this) {
         case UNTRACKED -> before == WAITING;
         case TRACKING -> before == UNTRACKED;
-        case RUNNING -> before == WAITING || before == TRACKING || before == POSTPONED;
+        case RUNNING ->
+            before == WAITING || before == UNTRACKED || before == TRACKING || before == POSTPONED;
         case WAITING, DETACHED -> before == RUNNING;
         case POSTPONED -> before.isRunning() || before == AWAITING_MEMORY;
         case AWAITING_MEMORY -> before == POSTPONED;

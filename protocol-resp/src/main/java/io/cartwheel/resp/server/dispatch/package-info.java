@@ -7,7 +7,8 @@
  * once it fits ({@code ReplyBudget}).
  *
  * <p>{@code PendingCall.State} lists the stages of a call. {@code CommandObserver} tells tracking,
- * statistics, the slow log and MONITOR of it.
+ * statistics, the slow log and MONITOR of it, through {@code CallTracking} and {@code
+ * CallStatistics}.
  *
  * <p>May import {@code io}, {@code control} and {@code flow}. Start with {@code SessionIntake}.
  */

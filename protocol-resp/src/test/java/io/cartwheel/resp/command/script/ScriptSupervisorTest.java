@@ -78,6 +78,11 @@ class ScriptSupervisorTest {
     }
 
     @Override
+    public long monotonicNanos() {
+      return processorNanos();
+    }
+
+    @Override
     public long processorNanos() {
       return TimeUnit.MILLISECONDS.toNanos(processorMillis);
     }

@@ -22,7 +22,7 @@ class ServerReportsTest {
     console
         .frontMetrics()
         .slowLog
-        .add(5_999, micros, argv, new SlowLog.Source("10.0.0.1:5", "me"), 3);
+        .add(5_999, micros, SlowLog.abridged(argv), new SlowLog.Source("10.0.0.1:5", "me"), 3);
   }
 
   /** A reply with spaces between its lines. */

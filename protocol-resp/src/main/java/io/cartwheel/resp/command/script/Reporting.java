@@ -1,0 +1,38 @@
+package io.cartwheel.resp.command.script;
+
+import io.cartwheel.cluster.format.Feature;
+import io.cartwheel.cluster.version.ByteReader;
+import io.cartwheel.cluster.version.ByteWriter;
+import io.cartwheel.resp.command.Call;
+import io.cartwheel.resp.push.TentativeReads;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the client's node wants in the report of a script.
+ *
+ * @param slowMicros from which a command belongs in the slow log
+ * @param wantsKeys whether the client tracks keys
+ * @param reads as {@link Call#tentativeReads}; null away from the client's node
+ * @param travels whether other nodes can make a report
+ */
+record Reporting(
+    long slowMicros, boolean wantsKeys, @Nullable TentativeReads reads, boolean travels) {
+  static final int MAX_BYTES = 10;
+
+  static Reporting of(Call call) {
+    long slowMicros = call.services().config().slowLogMicros();
+    return new Reporting(
+        slowMicros < 0 ? Long.MAX_VALUE : slowMicros,
+        call.client().tracker().mode() != null,
+        call.tentativeReads(),
+        Feature.SCRIPT_REPORTS.isActiveAt(call.clusterVersion()));
+  }
+
+  ByteWriter write(ByteWriter out) {
+    return out.writeVarint(slowMicros).writeBoolean(wantsKeys);
+  }
+
+  static Reporting read(ByteReader in) {
+    return new Reporting(in.readVarint(), in.readBoolean(), null, true);
+  }
+}
