@@ -65,8 +65,8 @@ final class Inbox {
     this.shard = shard;
     this.interests = interests;
     this.streams = streams;
-    this.changes =
-        new Changes(shard, change -> listener.onChanged(change.entry(), change.writer()));
+    ChangeBursts bursts = new ChangeBursts(shard.loop(), burst -> listener.onChanged(burst));
+    this.changes = new Changes(shard, bursts::onWrite);
   }
 
   void listen(ClusterBus.Listener next) {
@@ -125,6 +125,7 @@ final class Inbox {
       while (!batch.left.isEmpty() && admits(batch.left.element())) {
         batch.receivers.add(take(batch.from, batch.left.remove()));
       }
+      changes.onBatchEnded();
       if (batch.left.isEmpty()) {
         shard.send(batch.from, new EventMessages.Notified(batch.callId, batch.receivers));
       } else {

@@ -16,6 +16,8 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Queue;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A client's RESP3 connection to a node. Bytes travel with a fixed delay, into a real session on an
@@ -35,6 +37,9 @@ final class Connection {
   private final Queue<Pending> pending = new ArrayDeque<>();
   private final ByteArrayOutputStream received = new ByteArrayOutputStream();
   private boolean open = true;
+
+  /** Takes the keys of each message of CLIENT TRACKING; none stands for all. */
+  @Nullable Consumer<List<String>> onInvalidation;
 
   private record Pending(Call call, Runnable then) {}
 
@@ -124,7 +129,9 @@ final class Connection {
     received.reset();
     received.writeBytes(prefix.rest());
     for (Reply reply : prefix.replies()) {
-      if (open) {
+      if (open && onInvalidation != null && reply instanceof Reply.Push push) {
+        onInvalidation.accept(Call.texts(push.items().get(1)));
+      } else if (open) {
         Pending next = pending.remove();
         next.call.onReply(reply, time.monotonicNanos());
         end(next);

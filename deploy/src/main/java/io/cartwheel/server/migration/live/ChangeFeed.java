@@ -29,12 +29,16 @@ final class ChangeFeed implements Closeable {
   /** Pings keep a quiet connection from timing out, and reveal a dead one. */
   private static final long PING_MILLIS = 5_000;
 
+  /** A node holds an invalidation back for less than this, to join it with others. */
+  private static final long ANNOUNCEMENT_MILLIS = 100;
+
   private static final Pattern CHANNEL =
       Pattern.compile("__key(event|space)@(\\d{1,9})__:(.*)", Pattern.DOTALL);
 
   private final RedisConnection connection;
   private final Selection selection;
   private final long maxBacklogBytes;
+  private final long announcementMillis;
 
   /** Guarded by this, like what follows. */
   private final Backlog changed = new Backlog();
@@ -44,7 +48,12 @@ final class ChangeFeed implements Closeable {
   private long pongsReceived;
   private @Nullable IOException failure;
 
-  private ChangeFeed(RedisConnection connection, Selection selection, long maxBacklogBytes) {
+  private ChangeFeed(
+      RedisConnection connection,
+      Selection selection,
+      long maxBacklogBytes,
+      long announcementMillis) {
+    this.announcementMillis = announcementMillis;
     this.maxBacklogBytes = maxBacklogBytes;
     this.connection = connection;
     this.selection = selection;
@@ -78,7 +87,12 @@ final class ChangeFeed implements Closeable {
       connection.close();
       throw e;
     }
-    ChangeFeed feed = new ChangeFeed(connection, selection, maxBacklogBytes);
+    ChangeFeed feed =
+        new ChangeFeed(
+            connection,
+            selection,
+            maxBacklogBytes,
+            shard.traits().isCartwheel() ? ANNOUNCEMENT_MILLIS : 0);
     startDaemon("migration-changes", feed::listen);
     startDaemon("migration-pings", feed::keepAlive);
     return feed;
@@ -181,8 +195,12 @@ final class ChangeFeed implements Closeable {
     gap = null;
   }
 
-  /** Returns once all that the server has announced so far is collected. */
+  /** Returns once the changes that the server has made so far are collected. */
   synchronized void catchUp() throws IOException {
+    long dueNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(announcementMillis);
+    while (System.nanoTime() - dueNanos < 0) {
+      await(announcementMillis);
+    }
     for (long awaited = ping(); pongsReceived < awaited; await(PING_MILLIS)) {
       requireAlive();
     }
