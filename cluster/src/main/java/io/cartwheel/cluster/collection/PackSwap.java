@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.collection;
 
 import io.cartwheel.cluster.ring.ElementId;
+import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
@@ -80,6 +81,15 @@ public final class PackSwap {
   /** The head, and then the changed elements by name. One that the floor has passed is absent. */
   public List<Draft.Made> changes() {
     return changes;
+  }
+
+  /** The ids of the {@link #changes}. */
+  public List<EntryId> ids() {
+    List<EntryId> ids = new ArrayList<>(changes.size());
+    for (int i = 0; i < changes.size(); i++) {
+      ids.add(changes.get(i).id());
+    }
+    return ids;
   }
 
   /** The same swap for a node that has, and keeps, these local fields. */

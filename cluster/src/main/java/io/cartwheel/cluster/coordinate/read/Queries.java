@@ -195,9 +195,10 @@ public final class Queries {
 
     @Override
     protected @Nullable AttemptResult refusal(List<Pending> queries, boolean hasHeardAllOwners) {
-      if (queries.get(0).route != Route.SNAPSHOT
-          && group.keys().stream().anyMatch(shard.locks()::isPartlyMerged)) {
-        return AttemptResult.LOCKED;
+      for (int k = 0; k < group.keys().size() && queries.get(0).route != Route.SNAPSHOT; k++) {
+        if (shard.locks().isPartlyMerged(group.keys().get(k))) {
+          return AttemptResult.LOCKED;
+        }
       }
       return KeyReplicas.refusal(
           shard, keys.replicas(), shard.ring().epochOf(keys.replicas().get(0).partition()));

@@ -66,7 +66,9 @@ final class WholePacks {
   boolean tryTake(PackSwap swap) {
     Key key = swap.key();
     StorageMetrics metrics = ports.disk().metrics();
-    long own = fingerprint(key);
+    Stored stored = records.read(key, Stored::of);
+    long known = stored != null ? stored.fingerprint : records.evictedFingerprint(key);
+    long own = holdsAllRows(key, known) ? known : PackRecord.UNKNOWN;
     boolean differs = own == PackRecord.UNKNOWN ? keys.isUnpacked(key) : own != swap.base();
     if (differs || !ports.packing().admit(swap.next().pack())) {
       metrics.differingPacks.inc();
@@ -74,13 +76,18 @@ final class WholePacks {
     }
     // The mint of an evicted record is lost, which only makes this node begin a fresh actor.
     boolean isTaken =
-        own != PackRecord.UNKNOWN && trySwap(swap.withMint(records.read(key, WholePacks::mintOf)));
+        own != PackRecord.UNKNOWN && trySwap(swap.withMint(stored == null ? null : stored.mint));
     (isTaken ? metrics.swappedPacks : metrics.uncheckedPacks).inc();
     return isTaken;
   }
 
-  private static StoredRow.@Nullable Mint mintOf(byte[] bytes, int from, int length) {
-    return RowCodec.readMint(RowCodec.headOf(bytes, from, length));
+  /** What a swap needs to know of the record that it replaces. */
+  private record Stored(long fingerprint, StoredRow.@Nullable Mint mint) {
+    static Stored of(byte[] bytes, int from, int length) {
+      return new Stored(
+          PackRecord.fingerprintOf(bytes, from, length),
+          RowCodec.readMint(RowCodec.headOf(bytes, from, length)));
+    }
   }
 
   /** Stages a swap whose base is the key's current record, unless the key's rows are in use. */

@@ -64,7 +64,12 @@ public final class PackedRecords {
   /** The fingerprint of that record, also if it has been evicted; or {@link PackRecord#UNKNOWN}. */
   public long fingerprint(Key key) {
     Long resident = read(key, PackRecord::fingerprintOf);
-    return resident != null ? resident : table.committed().droppedFingerprint(key);
+    return resident != null ? resident : evictedFingerprint(key);
+  }
+
+  /** The same for a record that {@link #read} has not found. */
+  public long evictedFingerprint(Key key) {
+    return table.committed().droppedFingerprint(key);
   }
 
   private static @Nullable Pack decodeIfPack(byte[] bytes, int from, int length) {

@@ -28,12 +28,9 @@ import org.jspecify.annotations.Nullable;
  * to each replica in one message.
  */
 final class CollectionExecutor extends CollectionOperation<PendingWrite> {
-  /** A row of the key at an index, as it was before the step and is now. */
-  private record Changed(int key, Row before, Row after) {}
-
   private final WriteOperation operation;
   private final PartialDelete.OwnWrites ownWrites;
-  private final Map<EntryId, Changed> changed = new LinkedHashMap<>();
+  private StepRows staged;
   private long stepBytes;
 
   /** Hybrid time before this step's first write was stamped; 0 between steps. */
@@ -44,6 +41,7 @@ final class CollectionExecutor extends CollectionOperation<PendingWrite> {
     super(shard, operation.keys(), operation.group().requests());
     this.operation = operation;
     this.ownWrites = ownWrites;
+    this.staged = new StepRows(operation.keys().size());
   }
 
   @Override
@@ -145,8 +143,8 @@ final class CollectionExecutor extends CollectionOperation<PendingWrite> {
       return noSpace != null ? noSpace : AttemptResult.BUSY;
     }
     // A message has a key's own row once, however many writes of the step have replaced it.
-    Changed head = made.size() == 1 && bytes > 0 ? changed.get(write.entries().get(0)) : null;
-    stepBytes += bytes - (head == null ? 0 : head.after.sizeBytes());
+    boolean replacesHead = made.size() == 1 && bytes > 0;
+    stepBytes += bytes - (replacesHead ? staged.headBytes(keys.indexOf(write.entries().get(0), 0)) : 0);
     onCopied(bytes);
     return null;
   }
@@ -157,13 +155,8 @@ final class CollectionExecutor extends CollectionOperation<PendingWrite> {
     for (int i = 0; i < made.size(); i++) {
       int k = keys.indexOf(write.entries().get(i), i);
       keys.stage(k, made.get(i));
-      for (Draft.Made one : made.get(i)) {
-        any = true;
-        changed.merge(
-            one.id(),
-            new Changed(k, one.before().row(), one.after().row()),
-            (first, last) -> new Changed(first.key, first.before, last.after));
-      }
+      staged.add(k, made.get(i));
+      any |= !made.get(i).isEmpty();
     }
     return any;
   }
@@ -171,28 +164,26 @@ final class CollectionExecutor extends CollectionOperation<PendingWrite> {
   @Override
   protected long stepBytes() {
     // In a group on one key, the limit of each write includes that key's row.
-    Changed head = operation.keys().size() == 1 ? changed.get(keys.get(0).key()) : null;
-    return stepBytes - (head == null ? 0 : head.after.sizeBytes());
+    return stepBytes - (operation.keys().size() == 1 ? staged.headBytes(0) : 0);
   }
 
   @Override
   protected void onStep(List<PendingWrite> executed) {
     Mutation mutation = new Mutation(shard.ring(), readTime);
     PackSwap swap = keys.swap();
+    List<EntryId> ids;
     if (swap != null) {
       mutation.add(operation.keys().get(0), swap);
+      ids = swap.ids();
     } else {
-      changed.forEach(
-          (id, row) -> mutation.add(operation.keys().get(row.key), id, row.before, row.after));
+      ids = staged.addTo(mutation, operation.keys());
     }
-    List<EntryId> ids =
-        changed.isEmpty() ? List.of(keys.get(0).key()) : List.copyOf(changed.keySet());
-    changed.clear();
+    staged = new StepRows(operation.keys().size());
     stepBytes = 0;
     readTime = 0;
     keys.get(0)
         .whenStored(
-            ids, KeyReplicas.durability(operation.keys()), operation.replicate(executed, mutation));
+            ids.isEmpty() ? List.of(keys.get(0).key()) : ids, KeyReplicas.durability(operation.keys()), operation.replicate(executed, mutation));
   }
 
   @Override
