@@ -88,7 +88,14 @@ choose_collector() {
     done
   else
     collector=(-XX:+UseParallelGC)
+    enlarge_old_generation
   fi
+}
+
+# Full caches and the write buffer take over two thirds of the heap, which is all that the old generation gets by default.
+# Most collections would then be full ones.
+enlarge_old_generation() {
+  user_sets '-(Xmn|XX:(NewRatio|NewSize|MaxNewSize)=)' || collector+=(-XX:NewRatio=3)
 }
 
 # Where the kernel has them turned off, a JVM that asks for them prints a warning into the command's output.
@@ -154,6 +161,8 @@ launch() { # path of the launcher, directory for the class archive, default dire
   else
     java_flags+=(-XX:TieredStopAtLevel=1)
     user_sets '-Xms' || java_flags+=(-Xmx128m)
+    # The nodes of a local cluster inherit its collector.
+    [ "${1:-}" != local ] || enlarge_old_generation
   fi
   # The JVM does not start with two collectors.
   user_sets '-XX:\+Use(Serial|Parallel|G1|Z|Shenandoah|Epsilon)GC' || java_flags+=("${collector[@]}")

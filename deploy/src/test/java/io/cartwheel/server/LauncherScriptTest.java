@@ -93,6 +93,23 @@ class LauncherScriptTest {
     assertEquals(expected, collectorsOf(launch("server", Map.of("CARTWHEEL_JAVA_OPTS", options))));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "local, -Dnone, true",
+    "server, -Xmx1g, true",
+    "server, -Xmx1g -Xmn100m, false",
+    "server, -Xmx1g -XX:+UseG1GC, false",
+    "server, -Xmx2g, false"
+  })
+  void oldGeneration_isEnlargedForFullCaches_unlessTheUserOrG1SizesIt(
+      String command, String options, boolean isEnlarged) throws Exception {
+    javaThatKnowsItsHeap(17);
+
+    Ended ended = launch(command, Map.of("CARTWHEEL_JAVA_OPTS", options));
+
+    assertEquals(isEnlarged, ended.lines.contains("-XX:NewRatio=3"), ended.toString());
+  }
+
   /** The JVM reads this variable before its command line, where the launcher's option would win. */
   @Test
   void pauseGoalOfTheUser_isNotOverridden() throws Exception {

@@ -16,11 +16,8 @@ import io.cartwheel.cluster.request.Trait;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.version.RequestId;
-import io.cartwheel.cluster.version.Row;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -144,7 +141,8 @@ final class CollectionExecutor extends CollectionOperation<PendingWrite> {
     }
     // A message has a key's own row once, however many writes of the step have replaced it.
     boolean replacesHead = made.size() == 1 && bytes > 0;
-    stepBytes += bytes - (replacesHead ? staged.headBytes(keys.indexOf(write.entries().get(0), 0)) : 0);
+    stepBytes +=
+        bytes - (replacesHead ? staged.headBytes(keys.indexOf(write.entries().get(0), 0)) : 0);
     onCopied(bytes);
     return null;
   }
@@ -183,7 +181,9 @@ final class CollectionExecutor extends CollectionOperation<PendingWrite> {
     readTime = 0;
     keys.get(0)
         .whenStored(
-            ids.isEmpty() ? List.of(keys.get(0).key()) : ids, KeyReplicas.durability(operation.keys()), operation.replicate(executed, mutation));
+            ids.isEmpty() ? List.of(keys.get(0).key()) : ids,
+            KeyReplicas.durability(operation.keys()),
+            operation.replicate(executed, mutation));
   }
 
   @Override
