@@ -98,6 +98,13 @@ public final class ByteWriter {
     return this;
   }
 
+  ByteWriter writeZeros(int count) {
+    reserve(count);
+    Arrays.fill(bytes, size, size + count, (byte) 0);
+    size += count;
+    return this;
+  }
+
   /** Writes the length as a varint, then the bytes. */
   public ByteWriter writeBytes(byte[] value) {
     return writeVarint(value.length).writeRaw(value);

@@ -1,6 +1,5 @@
 package io.cartwheel.cluster.version;
 
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +30,7 @@ public final class Derivations {
     Derivation before = shown.impliedDerivation();
     return new Derivation(
         before.bornTime(),
-        Arrays.equals(fresh.value(), shown.value()) ? before.valueTime() : now,
+        fresh.hasValueOf(shown) ? before.valueTime() : now,
         fresh.expiryMillis() == shown.expiryMillis() ? before.expiryTime() : now);
   }
 

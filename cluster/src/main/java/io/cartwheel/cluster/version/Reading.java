@@ -1,7 +1,6 @@
 package io.cartwheel.cluster.version;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -177,6 +176,6 @@ public record Reading(
         && a.expiryMillis() == b.expiryMillis()
         && a.form() == Sibling.Form.VALUE
         && b.form() == Sibling.Form.VALUE
-        && Arrays.equals(a.value(), b.value());
+        && a.hasValueOf(b);
   }
 }

@@ -269,7 +269,9 @@ public final class RowCodec {
       out.writeLong(sibling.expiryMillis());
     }
     out.writeLong(sibling.requestProcess()).writeVarint(sibling.requestSequence());
-    if (sibling.form() == Sibling.Form.VALUE) {
+    if (sibling.hasBlocks()) {
+      sibling.blocks().writeTo(out.writeVarint(sibling.valueBytes()));
+    } else if (sibling.form() == Sibling.Form.VALUE) {
       out.writeBytes(sibling.value());
     }
     if (isImported) {

@@ -44,7 +44,9 @@ public final class Sibling {
   private final long requestSequence;
   private final int importMark;
   private final int storedBytes;
-  private final byte @Nullable [] value;
+
+  /** Null, an array, or the {@link BlockString} of a large string that has been edited. */
+  private final @Nullable Object value;
 
   /**
    * Null, a {@link Tally} or a {@link Derived}: two fields would add eight bytes to every sibling.
@@ -107,7 +109,11 @@ public final class Sibling {
         readModifyWrite);
   }
 
-  /** The same without the objects for its dot and its request. */
+  /**
+   * The same without the objects for its dot and its request.
+   *
+   * @param value as the field
+   */
   Sibling(
       long actor,
       long counter,
@@ -115,7 +121,7 @@ public final class Sibling {
       long expiryMillis,
       byte type,
       Form form,
-      byte @Nullable [] value,
+      @Nullable Object value,
       int omittedBytes,
       long requestProcess,
       long requestSequence,
@@ -130,7 +136,7 @@ public final class Sibling {
     this.type = type;
     this.form = indexOf(form);
     this.value = value;
-    this.storedBytes = value == null ? omittedBytes : value.length;
+    this.storedBytes = value == null ? omittedBytes : lengthOf(value);
     this.history = null;
     this.importMark = NOT_IMPORTED;
     this.requestProcess = requestProcess;
@@ -140,29 +146,33 @@ public final class Sibling {
 
   /** The same write, with less of its value, a tally or a mark. */
   private Sibling(Sibling whole, Form form, @Nullable Tally tally, int importMark) {
-    this(whole, form, tally, importMark, whole.derivation());
+    this(whole, form, whole.value, tally, importMark, whole.derivation());
   }
 
   private Sibling(
       Sibling whole,
       Form form,
+      @Nullable Object value,
       @Nullable Tally tally,
       int importMark,
       @Nullable Derivation derivation) {
-
     this.actor = whole.actor;
     this.counter = whole.counter;
     this.time = whole.time;
     this.expiryMillis = whole.expiryMillis;
     this.type = whole.type;
     this.form = indexOf(form);
-    this.value = form == Form.VALUE ? whole.value : null;
-    this.storedBytes = hasValue() ? whole.storedBytes : 0;
+    this.value = form == Form.VALUE ? value : null;
+    this.storedBytes = !hasValue() ? 0 : value == null ? whole.storedBytes : lengthOf(value);
     this.history = derivation == null ? tally : new Derived(tally, derivation);
     this.importMark = importMark;
     this.requestProcess = whole.requestProcess;
     this.requestSequence = whole.requestSequence;
     this.readModifyWrite = whole.readModifyWrite;
+  }
+
+  private static int lengthOf(Object value) {
+    return value instanceof byte[] bytes ? bytes.length : ((BlockString) value).length();
   }
 
   @SuppressWarnings("EnumOrdinal") // Neither stored nor sent.
@@ -210,10 +220,38 @@ public final class Sibling {
     return FORMS[form];
   }
 
-  /** The value's bytes; only for {@link Form#VALUE}. */
+  /**
+   * The value's bytes; only for {@link Form#VALUE}. Each call copies a value that {@link
+   * #hasBlocks}, so use {@link #valueBytes} for its length and {@link #blocks} for a part.
+   */
   @SuppressWarnings("NullAway")
   public byte[] value() {
-    return value;
+    return value instanceof BlockString blocks ? blocks.toBytes() : (byte[]) value;
+  }
+
+  /** Whether the value is held as a {@link BlockString}, which it may share with other versions. */
+  public boolean hasBlocks() {
+    return value instanceof BlockString;
+  }
+
+  /** The value without a copy, however it is held; only for {@link Form#VALUE}. */
+  public BlockString blocks() {
+    return value instanceof BlockString blocks ? blocks : BlockString.of(value());
+  }
+
+  /** The same write with its value held as these blocks; also if this copy has omitted it. */
+  public Sibling holding(BlockString blocks) {
+    return new Sibling(this, Form.VALUE, blocks, tally(), importMark, derivation());
+  }
+
+  /** Whether both have the same bytes here, or none. */
+  public boolean hasValueOf(Sibling other) {
+    if (value == null || other.value == null) {
+      return value == null && other.value == null;
+    }
+    return hasBlocks() || other.hasBlocks()
+        ? blocks().equals(other.blocks())
+        : Arrays.equals(value(), other.value());
   }
 
   /** How a counter came by its value; null for any other value, and where the value is not here. */
@@ -255,7 +293,7 @@ public final class Sibling {
 
   /** The same write with a {@link #derivation}, if there is one. */
   public Sibling derived(@Nullable Derivation from) {
-    return from == null ? this : new Sibling(this, form(), tally(), importMark, from);
+    return from == null ? this : new Sibling(this, form(), value, tally(), importMark, from);
   }
 
   long requestProcess() {
@@ -316,7 +354,18 @@ public final class Sibling {
 
   /** The same write, as readers see it together with concurrent ones that expire then. */
   Sibling expiringAt(long millis) {
-    return new Sibling(dot(), time, millis, type, form(), value, request(), readModifyWrite)
+    return new Sibling(
+            actor,
+            counter,
+            time,
+            millis,
+            type,
+            form(),
+            value,
+            storedBytes,
+            requestProcess,
+            requestSequence,
+            readModifyWrite)
         .marked(importMark);
   }
 
@@ -353,7 +402,7 @@ public final class Sibling {
 
   /** The length of the value that is here, 0 if there is none. */
   public int valueBytes() {
-    return value == null ? 0 : value.length;
+    return value == null ? 0 : storedBytes;
   }
 
   /** The same, with about what its tally and derivation take. */
@@ -404,7 +453,7 @@ public final class Sibling {
         && form() == that.form()
         && isOfRequestOf(that)
         && readModifyWrite == that.readModifyWrite
-        && Arrays.equals(value, that.value)
+        && hasValueOf(that)
         && Objects.equals(history, that.history);
   }
 
@@ -415,6 +464,6 @@ public final class Sibling {
 
   @Override
   public String toString() {
-    return dot() + "=" + (value == null ? form() : form() + "(" + value.length + " B)");
+    return dot() + "=" + (value == null ? form() : form() + "(" + storedBytes + " B)");
   }
 }

@@ -1,0 +1,26 @@
+package io.cartwheel.cluster.version;
+
+/**
+ * Which edited strings a node keeps as a {@link BlockString}, and the size of their blocks. Tests
+ * and the simulator make both numbers tiny.
+ *
+ * @param thresholdBytes a value of up to this length is one array, and an edit copies it whole
+ */
+public record BlockLayout(int blockBytes, int thresholdBytes) {
+  public static final BlockLayout DEFAULT = new BlockLayout(4 << 10, 16 << 10);
+
+  public BlockLayout {
+    if (blockBytes < 1 || thresholdBytes < blockBytes) {
+      throw new IllegalArgumentException("blocks of " + blockBytes + " above " + thresholdBytes);
+    }
+  }
+
+  public boolean isLarge(long valueBytes) {
+    return valueBytes > thresholdBytes;
+  }
+
+  /** The same bytes in blocks of this size; a copy only if an edited string has another size. */
+  public BlockString blocksOf(BlockString value) {
+    return value.blockBytes() == blockBytes ? value : BlockString.of(value.toBytes(), blockBytes);
+  }
+}
