@@ -4,6 +4,7 @@ import io.cartwheel.cluster.collection.tree.CacheMiss;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
+import io.cartwheel.cluster.version.BlockString;
 import io.cartwheel.cluster.version.Deadlines;
 import io.cartwheel.cluster.version.Dot;
 import io.cartwheel.cluster.version.ElementContext;
@@ -312,6 +313,18 @@ public final class Draft {
     value.markAsIncrement(shown, original.context());
   }
 
+  /** As {@link #set} or {@link #increment}, for a string that shares blocks with the one here. */
+  public void edit(BlockString string, long stringExpiryMillis, boolean isIncrement) {
+    Sibling shown = isIncrement ? reading().single() : null;
+    boolean wasReplaced = isReplaced;
+    delete();
+    value.set(string, stringExpiryMillis);
+    if (isIncrement) {
+      isReplaced = wasReplaced;
+      value.markAsIncrement(shown, original.context());
+    }
+  }
+
   /** The changes made here do not count as a client's: an imported key stays imported. */
   public void keepImportMark() {
     keepsImportMark = true;
@@ -403,7 +416,7 @@ public final class Draft {
       return nextHead().marked(nextImportMark());
     }
     if (isOverwritten && !value.siblings().isEmpty()) {
-      return value.siblings().get(0).marked(nextImportMark());
+      return value.toStore().marked(nextImportMark());
     }
     // What has expired is reaped sooner than a tombstone.
     return expiredMillis == 0

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.collection;
 
+import io.cartwheel.cluster.version.BlockLayout;
 import io.cartwheel.cluster.version.Derivation;
 import io.cartwheel.cluster.version.DotAllocator;
 import io.cartwheel.cluster.version.HeldExpiry;
@@ -39,6 +40,7 @@ public final class ExecutionContext {
    * @param site the number of its site, or {@link #NO_SITE}
    * @param sharedVersion the cluster version that is active at all sites
    * @param completeness as it was before the keys were read
+   * @param blocks how edited strings are stored
    */
   public record Coordinator(
       DotAllocator dots,
@@ -48,7 +50,8 @@ public final class ExecutionContext {
       int clusterVersion,
       int site,
       int sharedVersion,
-      Completeness completeness) {
+      Completeness completeness,
+      BlockLayout blocks) {
     public static final int NO_SITE = -1;
     private static final int PLACES_PER_SITE = 100;
 
@@ -57,6 +60,12 @@ public final class ExecutionContext {
         DotAllocator dots, HybridClock clock, int place, long maxBytes, int clusterVersion) {
       this(
           dots, clock, place, maxBytes, clusterVersion, NO_SITE, clusterVersion, Completeness.FULL);
+    }
+
+    /** With the default blocks. */
+    public Coordinator(
+        DotAllocator dots, HybridClock clock, int place, long maxBytes, int clusterVersion, int site, int sharedVersion, Completeness completeness) {
+      this(dots, clock, place, maxBytes, clusterVersion, site, sharedVersion, completeness, BlockLayout.DEFAULT);
     }
 
     boolean isLinked() {

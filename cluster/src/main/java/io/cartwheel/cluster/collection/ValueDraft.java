@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.collection;
 
+import io.cartwheel.cluster.version.BlockString;
 import io.cartwheel.cluster.version.Derivations;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.cluster.version.StringCounters;
@@ -35,11 +36,27 @@ final class ValueDraft {
     siblings = List.of();
   }
 
+  /** The value that has been set, in the form in which it is stored. */
+  Sibling toStore() {
+    return execution.coordinator().blocks().applyTo(siblings.get(0));
+  }
+
   void set(byte[] value, byte type, long expiryMillis) {
+    set(stamped(value, type, expiryMillis));
+  }
+
+  void set(BlockString string, long expiryMillis) {
+    set(stamped(Element.NO_VALUE, Sibling.STRING, expiryMillis).holding(string));
+  }
+
+  private Sibling stamped(byte[] value, byte type, long expiryMillis) {
+    return writer.stamp().head(type, value, execution.storedExpiry(expiryMillis));
+  }
+
+  private void set(Sibling sibling) {
     // Only the last value is stored: a script may set many bits of a long bitmap.
-    execution.onChanged(Math.max(0, value.length - longestBytes));
-    longestBytes = Math.max(longestBytes, value.length);
-    Sibling sibling = writer.stamp().head(type, value, execution.storedExpiry(expiryMillis));
+    execution.onChanged(Math.max(0, sibling.valueBytes() - longestBytes));
+    longestBytes = Math.max(longestBytes, sibling.valueBytes());
     siblings = sibling.isLive(execution.nowMillis()) ? List.of(sibling) : List.of();
   }
 

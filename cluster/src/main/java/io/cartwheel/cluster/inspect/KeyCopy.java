@@ -35,7 +35,7 @@ public record KeyCopy(
     for (int i = 0; i < previews.length; i++) {
       Sibling sibling = row.sibling(i);
       int shown = i < MAX_PREVIEWS ? Math.min(PREVIEW_BYTES, sibling.valueBytes()) : 0;
-      byte[] prefix = shown == 0 ? new byte[0] : Arrays.copyOf(sibling.value(), shown);
+      byte[] prefix = shown == 0 ? new byte[0] : sibling.blocks().read(0, shown);
       previews[i] = new Preview(prefix, sibling.valueBytes());
     }
     return new KeyCopy(row.versionsOnly(), List.of(previews), hintsFor, OptionalLong.empty());

@@ -8,6 +8,7 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Position;
 import io.cartwheel.cluster.ring.SharedSettings;
 import io.cartwheel.cluster.transport.handshake.PeerSecurity;
+import io.cartwheel.cluster.version.BlockLayout;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -308,6 +309,7 @@ public record NodeSettings(
    *     see {@link NodeBudgets}
    * @param transactionBytes how much one transaction may keep on the heap of its client's node
    * @param packing which collections this node stores as one record
+   * @param blocks which strings this node holds in blocks
    */
   public record Limits(
       int maxValueSizeBytes,
@@ -319,7 +321,8 @@ public record NodeSettings(
       long versionCacheBytes,
       long waitingBytes,
       long transactionBytes,
-      Pack.Limits packing) {
+      Pack.Limits packing,
+ BlockLayout blocks) {
     private static final long DEFAULT_WAITING_BYTES = 256L << 20;
 
     public static final Limits DEFAULTS =
@@ -352,10 +355,19 @@ public record NodeSettings(
           versionCacheBytes,
           waitingBytes,
           transactionBytes,
-          Pack.Limits.DEFAULTS);
+          Pack.Limits.DEFAULTS,
+ BlockLayout.DEFAULT);
     }
 
     public Limits withPacking(Pack.Limits other) {
+      return with(other, blocks);
+    }
+
+    public Limits withBlocks(BlockLayout other) {
+      return with(packing, other);
+    }
+
+    private Limits with(Pack.Limits newPacking, BlockLayout newBlocks) {
       return new Limits(
           maxValueSizeBytes,
           vectorEntries,
@@ -366,7 +378,8 @@ public record NodeSettings(
           versionCacheBytes,
           waitingBytes,
           transactionBytes,
-          other);
+          newPacking,
+          newBlocks);
     }
 
     /** With a limit for transactions in proportion to the memory for waiting data. */

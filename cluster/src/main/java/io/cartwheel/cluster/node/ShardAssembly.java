@@ -138,7 +138,8 @@ record ShardAssembly(
                 budgets.lingering(),
                 budgets.answers(),
                 budgets.replies(),
-                budgets.reads())));
+                budgets.reads())),
+ settings.limits().blocks());
   }
 
   NodeBus notices(NodeMemory memory) {

@@ -11,12 +11,6 @@ public enum Trait {
   /** The update neither reads nor keeps stored strings and documents, so they may be omitted. */
   IGNORES_VALUES(Inherited.FROM_ALL),
 
-  /**
-   * The update depends only on the bytes and the expiry of one string. It may continue the {@link
-   * Update.Change.Edit} of the previous request, and the two share one copy and one version.
-   */
-  ONLY_EDITS_STRING(Inherited.FROM_ALL),
-
   /** A slice of the expired fields is removed before the update runs, even if there are many. */
   REMOVES_EXPIRED(Inherited.FROM_ANY),
 

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.request;
 
 import io.cartwheel.cluster.collection.BlockingQueues;
+import io.cartwheel.cluster.version.BlockString;
 import io.cartwheel.cluster.version.RelativeExpiry;
 import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.cluster.version.Sibling;
@@ -112,9 +113,17 @@ public interface Update<R> {
         long expiryMillis = RelativeExpiry.resolve(put.expiryMillis, nowMillis);
         return new Put(put.value, put.type, expiryMillis, put.isIncrement);
       } else if (change instanceof Edit edit && RelativeExpiry.isRelative(edit.expiryMillis)) {
-        return new Edit(edit.value, RelativeExpiry.resolve(edit.expiryMillis, nowMillis));
+        return new Edit(
+ edit.value, RelativeExpiry.resolve(edit.expiryMillis, nowMillis), edit.isIncrement);
       }
       return change;
+    }
+
+    /** Keeps what was read, with another expiry. */
+    static Change expiring(Sibling current, long expiryMillis) {
+      return current.type() == Sibling.STRING
+          ? new Edit(current.blocks(), expiryMillis, true)
+          : new Put(current.value(), current.type(), expiryMillis, !current.isCollection());
     }
 
     /** The key stays as it is. */
@@ -137,25 +146,30 @@ public interface Update<R> {
       public Put(byte[] value, byte type, long expiryMillis) {
         this(value, type, expiryMillis, false);
       }
+    }
 
-      /** Keeps what was read, with another expiry. */
-      public static Put expiring(Sibling current, long expiryMillis) {
-        return new Put(current.value(), current.type(), expiryMillis, !current.isCollection());
+    /**
+     * A {@link Put} of a string that shares blocks with the one that was read. Only for a
+     * read-modify-write.
+     */
+    record Edit(BlockString value, long expiryMillis, boolean isIncrement) implements Change {
+      public Edit(BlockString value, long expiryMillis) {
+        this(value, expiryMillis, false);
       }
     }
 
-    /** A {@link Put} of a string that has not been copied yet. */
-    record Edit(EditedString value, long expiryMillis) implements Change {
-      public Put toPut() {
-        return new Put(value.toBytes(), Sibling.STRING, expiryMillis);
-      }
+    /** As in {@link Put}. */
+    default boolean isIncrement() {
+      return false;
     }
 
     /** The one change that does the first and then the next, which was decided from its result. */
     static Change both(Change first, Change next) {
-      boolean keepsCount = first instanceof None || (first instanceof Put put && put.isIncrement);
+      boolean keepsCount = first instanceof None || first.isIncrement();
       if (!keepsCount && next instanceof Put last) {
         return new Put(last.value, last.type, last.expiryMillis);
+      } else if (!keepsCount && next instanceof Edit last) {
+        return new Edit(last.value, last.expiryMillis);
       }
       return next instanceof None ? first : next;
     }

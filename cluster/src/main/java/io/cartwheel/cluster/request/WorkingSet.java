@@ -151,20 +151,21 @@ public final class WorkingSet {
   }
 
   private List<Sibling> liveAfter(Change change) {
-    if (!(change instanceof Change.Put put)) {
+    Sibling value;
+    if (change instanceof Change.Put put) {
+      value = unversioned(put.type(), put.expiryMillis()).holding(put.value());
+    } else if (change instanceof Change.Edit edit) {
+      value = unversioned(Sibling.STRING, edit.expiryMillis()).holding(edit.value());
+    } else {
       return List.of();
     }
-    Sibling value =
-        new Sibling(
-            NO_DOT,
-            HybridClock.ofMillis(nowMillis),
-            put.expiryMillis(),
-            put.type(),
-            Sibling.Form.VALUE,
-            put.value(),
-            NO_REQUEST,
-            true);
     return value.isLive(nowMillis) ? List.of(value) : List.of();
+  }
+
+  private Sibling unversioned(byte type, long expiryMillis) {
+    long time = HybridClock.ofMillis(nowMillis);
+    return new Sibling(
+        NO_DOT, time, expiryMillis, type, Sibling.Form.OMITTED, null, NO_REQUEST, true);
   }
 
   /** Changes a key as a whole. */
@@ -174,7 +175,7 @@ public final class WorkingSet {
     } else if (change instanceof Change.Put put) {
       put(drafts().get(key), put);
     } else if (change instanceof Change.Edit edit) {
-      put(drafts().get(key), edit.toPut());
+      drafts().get(key).edit(edit.value(), edit.expiryMillis(), edit.isIncrement());
     } else if (change instanceof Change.Delete) {
       drafts().get(key).delete();
     }
@@ -213,18 +214,9 @@ public final class WorkingSet {
     }
   }
 
-  /** The net change of a key, with an edit as a put; only for a set {@link #ofValues}. */
+  /** The net change of a key; only for a set {@link #ofValues}. */
   public Change change(int key) {
-    Value value = Objects.requireNonNull(values)[key];
-    if (value.change instanceof Change.Edit edit) {
-      value.change = edit.toPut();
-    }
-    return value.change;
-  }
-
-  /** The key's last change if that is an edit, and nobody has needed the whole string since. */
-  public Change.@Nullable Edit openEdit(int key) {
-    return values != null && values[key].change instanceof Change.Edit edit ? edit : null;
+    return Objects.requireNonNull(values)[key].change;
   }
 
   /** The bytes of the values that have been put. Drafts count and limit theirs by themselves. */

@@ -19,6 +19,17 @@ public record BlockLayout(int blockBytes, int thresholdBytes) {
     return valueBytes > thresholdBytes;
   }
 
+  /** A fresh write as it is to be stored: only a large edited string stays in blocks. */
+  public Sibling applyTo(Sibling fresh) {
+    if (!fresh.hasBlocks()) {
+      return fresh;
+    } else if (!isLarge(fresh.valueBytes())) {
+      return fresh.holding(fresh.value());
+    }
+    BlockString blocks = fresh.blocks();
+    return blocks.blockBytes() == blockBytes ? fresh : fresh.holding(blocksOf(blocks));
+  }
+
   /** The same bytes in blocks of this size; a copy only if an edited string has another size. */
   public BlockString blocksOf(BlockString value) {
     return value.blockBytes() == blockBytes ? value : BlockString.of(value.toBytes(), blockBytes);

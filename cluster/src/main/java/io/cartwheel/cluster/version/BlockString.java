@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.version;
 
 import com.dynatrace.hash4j.hashing.Hashing;
+import java.lang.ref.WeakReference;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.stream.IntStream;
@@ -31,6 +32,9 @@ public final class BlockString {
 
   private final int editedBlocks;
   private final int length;
+
+  /** The latest result of {@link #toBytes}, so that concurrent readers share one copy. */
+  private volatile @Nullable WeakReference<byte[]> flattened;
 
   private static final class Base {
     final byte[] bytes;
@@ -136,10 +140,19 @@ public final class BlockString {
     return read(Objects.checkIndex(index, blockCount()) * blockBytes(), lengthOf(index));
   }
 
-  /** The whole string, which must not be changed. This copies it, unless it is one array. */
+  /** The whole string, which must not be changed. This may copy it, unless it is one array. */
   public byte[] toBytes() {
     byte[] only = root == null ? base.bytes : root.bytes;
-    return only.length == length ? only : read(0, length);
+    if (only.length == length) {
+      return only;
+    }
+    WeakReference<byte[]> earlier = flattened;
+    byte[] all = earlier == null ? null : earlier.get();
+    if (all == null) {
+      all = read(0, length);
+      flattened = new WeakReference<>(all);
+    }
+    return all;
   }
 
   /** Copies a range into an array, and leaves that as it is where the string has implied zeros. */

@@ -85,16 +85,18 @@ public final class DotAllocator {
 
   private StoredRow stamp(StoredRow.@Nullable Mint held, Row seen, NewValue value, long time) {
     StoredRow.Mint mint = next(held, seen.context());
-    Dot dot = new Dot(mint.actor(), mint.counter());
     Sibling fresh =
         new Sibling(
-            dot,
+            mint.actor(),
+            mint.counter(),
             time,
             value.expiryMillis(),
             value.type(),
-            value.value() == null ? Sibling.Form.TOMBSTONE : Sibling.Form.VALUE,
-            value.value(),
-            value.request(),
+            value.isTombstone() ? Sibling.Form.TOMBSTONE : Sibling.Form.VALUE,
+            value.blocks() != null ? value.blocks() : value.value(),
+            0,
+            value.request().process(),
+            value.request().sequence(),
             value.readModifyWrite());
     return new StoredRow(seen.with(fresh), mint);
   }
@@ -139,14 +141,33 @@ public final class DotAllocator {
   /**
    * What a write puts under its dot.
    *
-   * @param value the bytes, or null for a tombstone
+   * @param value the bytes; null for a tombstone, and if there are blocks
    * @param type as in {@link Sibling}
    * @param expiryMillis as in {@link Sibling}
+   * @param blocks the value, if it is an edited string
    */
   public record NewValue(
       byte @Nullable [] value,
       byte type,
       long expiryMillis,
       RequestId request,
-      boolean readModifyWrite) {}
+      boolean readModifyWrite,
+      @Nullable BlockString blocks) {
+    public NewValue(
+        byte @Nullable [] value,
+        byte type,
+        long expiryMillis,
+        RequestId request,
+        boolean readModifyWrite) {
+      this(value, type, expiryMillis, request, readModifyWrite, null);
+    }
+
+    public boolean isTombstone() {
+      return value == null && blocks == null;
+    }
+
+    public int valueBytes() {
+      return blocks != null ? blocks.length() : value != null ? value.length : 0;
+    }
+  }
 }

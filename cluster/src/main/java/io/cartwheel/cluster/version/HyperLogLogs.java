@@ -135,6 +135,7 @@ public final class HyperLogLogs {
     return one.readModifyWrite()
         && one.type() == Sibling.STRING
         && one.form() == Sibling.Form.VALUE
+        && Arrays.equals(one.blocks().read(0, MAGIC.length), MAGIC)
         && hasHeader(one.value());
   }
 

@@ -21,7 +21,7 @@ public interface Notation {
   /** Digits, perhaps with a sign, a point and an exponent. */
   final class Decimal implements Notation {
     /** Limits text and exponent, and with them a tally; there is room for every double. */
-    private static final int MAX_DIGITS = 400;
+    static final int MAX_DIGITS = 400;
 
     /** So many digits always fit a {@code long}. */
     static final int LONG_DIGITS = 18;

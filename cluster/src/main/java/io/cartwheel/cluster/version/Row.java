@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.RandomAccess;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -356,6 +357,19 @@ public final class Row {
   /** As {@link #versionsOnly} if the row has a single value, and that is longer than this. */
   public Row omittingValueOver(long bytes) {
     return count() == 1 && sibling(0).valueBytes() > bytes ? versionsOnly() : this;
+  }
+
+  /** The row with other copies of its siblings; this very object if all stay. */
+  // Identity is meant: a copy may equal its original, and hold its value in another way.
+  @SuppressWarnings("ReferenceEquality")
+  public Row withEach(UnaryOperator<Sibling> copy) {
+    Sibling[] copies = new Sibling[count()];
+    boolean isSame = true;
+    for (int i = 0; i < copies.length; i++) {
+      copies[i] = copy.apply(sibling(i));
+      isSame &= copies[i] == sibling(i);
+    }
+    return isSame ? this : of(context, copies, copies.length).knowing(elements);
   }
 
   /** The same versions without their values, as {@link Sibling#versionOnly}. */

@@ -221,7 +221,7 @@ public final class Sibling {
   }
 
   /**
-   * The value's bytes; only for {@link Form#VALUE}. Each call copies a value that {@link
+   * The value's bytes; only for {@link Form#VALUE}. This copies a value that {@link
    * #hasBlocks}, so use {@link #valueBytes} for its length and {@link #blocks} for a part.
    */
   @SuppressWarnings("NullAway")
@@ -242,6 +242,11 @@ public final class Sibling {
   /** The same write with its value held as these blocks; also if this copy has omitted it. */
   public Sibling holding(BlockString blocks) {
     return new Sibling(this, Form.VALUE, blocks, tally(), importMark, derivation());
+  }
+
+  /** The same for a value in one array. */
+  public Sibling holding(byte[] bytes) {
+    return new Sibling(this, Form.VALUE, bytes, tally(), importMark, derivation());
   }
 
   /** Whether both have the same bytes here, or none. */

@@ -20,7 +20,7 @@ public final class StringCounters {
    * @param seen the context that it overwrites
    */
   public static Sibling counted(Sibling fresh, @Nullable Sibling shown, VersionVector seen) {
-    if (fresh.type() != Sibling.STRING) {
+    if (fresh.type() != Sibling.STRING || isTooLong(fresh) || (shown != null && isTooLong(shown))) {
       return fresh;
     }
     Count before = shown == null ? null : Count.of(shown, shown.value());
@@ -65,7 +65,13 @@ public final class StringCounters {
   private static boolean isNumber(Sibling sibling) {
     return sibling.form() == Sibling.Form.VALUE
         && sibling.type() == Sibling.STRING
+        && !isTooLong(sibling)
         && Notation.DECIMAL.parse(sibling.value()) != null;
+  }
+
+  /** Saves copying a large string only to find that it is no number. */
+  private static boolean isTooLong(Sibling sibling) {
+    return sibling.valueBytes() > Notation.Decimal.MAX_DIGITS;
   }
 
   /** It is never stored. Its dot is made of both, so that who watches it notices every change. */

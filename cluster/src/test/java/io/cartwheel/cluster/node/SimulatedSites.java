@@ -303,7 +303,7 @@ final class SimulatedSites implements AutoCloseable {
             return new Decision(
                 List.of(
                     read.exists()
-                        ? Change.Put.expiring(read.single(), nowMillis + inMillis)
+                        ? Change.expiring(read.single(), nowMillis + inMillis)
                         : Change.NONE),
                 number);
           }

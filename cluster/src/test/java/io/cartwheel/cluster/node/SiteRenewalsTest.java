@@ -40,7 +40,7 @@ class SiteRenewalsTest extends TwoSites {
           public Decision decide(List<Reading> current, long nowMillis) {
             return new Decision(
                 List.of(
-                    Update.Change.Put.expiring(
+                    Update.Change.expiring(
                         current.get(0).single(),
                         inMillis == 0 ? Sibling.NO_EXPIRY : nowMillis + inMillis)),
                 new byte[0]);

@@ -10,6 +10,7 @@ import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.SharedSettings;
 import io.cartwheel.cluster.transport.handshake.PeerSecurity;
+import io.cartwheel.cluster.version.BlockLayout;
 import io.cartwheel.resp.command.OutputLimits;
 import io.cartwheel.resp.push.EventFilter;
 import io.cartwheel.server.support.Address;
@@ -280,7 +281,8 @@ public final class Settings {
             (Long) Setting.value(values, "version-cache-size"),
             waitingBytes,
             bytes("transaction.max-memory"),
-            new Pack.Limits(number("packed.max-elements"), number("packed.max-size"))),
+            new Pack.Limits(number("packed.max-elements"), number("packed.max-size")),
+            BlockLayout.DEFAULT),
         new NodeSettings.Repair(
             (Long) Setting.value(values, "hints.max-bytes"),
             (Long) Setting.value(values, "hints.max-age"),

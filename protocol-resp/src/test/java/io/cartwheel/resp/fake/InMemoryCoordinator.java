@@ -355,6 +355,12 @@ public final class InMemoryCoordinator implements Coordinator {
               clock);
       return put.isIncrement() ? DotAllocator.counted(stamped, reading(key)) : stamped;
     }
+    if (change instanceof Update.Change.Edit edit) {
+      DotAllocator.NewValue value =
+          new DotAllocator.NewValue(null, Sibling.STRING, edit.expiryMillis(), id, rmw, edit.value());
+      StoredRow stamped = dots.stamp(held, past, value, clock);
+      return edit.isIncrement() ? DotAllocator.counted(stamped, reading(key)) : stamped;
+    }
     if (change instanceof Update.Change.Delete) {
       return held.isAbsent() && past.isEmpty()
           ? held

@@ -2,6 +2,7 @@ package io.cartwheel.cluster.coordinate.operation;
 
 import io.cartwheel.cluster.environment.Backoff;
 import io.cartwheel.cluster.environment.ByteBudget;
+import io.cartwheel.cluster.version.BlockLayout;
 
 /**
  * The settings of a coordinator. Times are in milliseconds.
@@ -18,6 +19,7 @@ import io.cartwheel.cluster.environment.ByteBudget;
  * @param maxRowAgeMillis what was read from peers longer ago than this is not stored: it may hold a
  *     value that has since been deleted, and whose tombstone has been reaped
  * @param limits of the queues and maps
+ * @param blocks how edited strings are stored
  */
 public record CoordinatorSettings(
     long requestTimeoutMillis,
@@ -27,7 +29,8 @@ public record CoordinatorSettings(
     long rowLimitBytes,
     long clockToleranceMillis,
     long maxRowAgeMillis,
-    Limits limits) {
+    Limits limits,
+    BlockLayout blocks) {
 
   public static final long NANOS_PER_MILLI = 1_000_000;
 
@@ -63,6 +66,20 @@ public record CoordinatorSettings(
               + " ms must be below half of the request timeout "
               + requestTimeoutMillis);
     }
+  }
+
+  /** With the default blocks. */
+  public CoordinatorSettings(
+      long requestTimeoutMillis,
+      long attemptTimeoutMillis,
+      long replicaTimeoutMillis,
+      int siblingLimit,
+      long rowLimitBytes,
+      long clockToleranceMillis,
+      long maxRowAgeMillis,
+      Limits limits) {
+    this(requestTimeoutMillis, attemptTimeoutMillis, replicaTimeoutMillis, siblingLimit, rowLimitBytes,
+        clockToleranceMillis, maxRowAgeMillis, limits, BlockLayout.DEFAULT);
   }
 
   /**

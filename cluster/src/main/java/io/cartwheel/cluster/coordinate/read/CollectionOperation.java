@@ -81,7 +81,8 @@ public abstract class CollectionOperation<T extends PendingRequest> extends Oper
             shard.ring().clusterVersion(),
             shard.ring().sites().ownNumber(),
             shard.ring().sharedVersion(),
-            shard.ring().completeness());
+            shard.ring().completeness(),
+ shard.settings().blocks());
   }
 
   /**

@@ -1,6 +1,6 @@
 package io.cartwheel.resp.command.bitmap;
 
-import io.cartwheel.cluster.request.EditedString;
+import io.cartwheel.cluster.version.BlockString;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.resp.command.strings.StringEdit;
@@ -23,9 +23,9 @@ public record FieldsUpdate(List<FieldOperation> operations, boolean bare, long n
   public static final Opcode OPCODE = new Opcode(30, FieldsUpdate::read);
 
   @Override
-  public Edited edit(EditedString before) {
+  public Edited edit(BlockString before) {
     int needed = neededBytes();
-    EditedString after = needed > before.length() ? before.with(needed, new byte[0]) : before;
+    BlockString after = needed > before.length() ? before.with(needed, new byte[0]) : before;
     List<Reply> replies = new ArrayList<>(operations.size());
     for (FieldOperation operation : operations) {
       int from = (int) (operation.offset() >>> 3);

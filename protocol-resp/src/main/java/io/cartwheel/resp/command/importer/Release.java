@@ -65,7 +65,7 @@ final class Release {
     }
     boolean isHeld = HeldExpiry.isHeld(value.expiryMillis());
     if (isHeld) {
-      keys.apply(0, Update.Change.Put.expiring(value, HeldExpiry.real(value.expiryMillis())));
+      keys.apply(0, Update.Change.expiring(value, HeldExpiry.real(value.expiryMillis())));
     }
     return new UpdateResult.Done(isHeld || fields > 0 ? Reply.ONE : Reply.ZERO);
   }

@@ -1,6 +1,6 @@
 package io.cartwheel.resp.command.strings;
 
-import io.cartwheel.cluster.request.EditedString;
+import io.cartwheel.cluster.version.BlockString;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.update.Opcode;
@@ -19,11 +19,11 @@ public record AppendUpdate(byte[] suffix, long newExpiryMillis, long maxSizeByte
   public static final Opcode OPCODE = new Opcode(5, AppendUpdate::read);
 
   @Override
-  public Edited edit(EditedString before) {
+  public Edited edit(BlockString before) {
     if ((long) before.length() + suffix.length > maxSizeBytes) {
       return new Edited(null, Arguments.TOO_LARGE);
     }
-    EditedString after = before.with(before.length(), suffix);
+    BlockString after = before.with(before.length(), suffix);
     return new Edited(after, Reply.integer(after.length()));
   }
 

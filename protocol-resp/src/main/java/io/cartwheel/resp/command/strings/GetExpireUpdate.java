@@ -34,9 +34,11 @@ public record GetExpireUpdate(long expiryMillis) implements KeyUpdate {
       return Outcome.reply(wrongType);
     }
     Reply value = new Reply.Bulk(current.value());
-    return expiryMillis == Sibling.NO_EXPIRY && current.expiryMillis() == expiryMillis
-        ? Outcome.reply(value)
-        : new Outcome(StringValue.increment(current.value(), expiryMillis, nowMillis), value);
+    if (expiryMillis == Sibling.NO_EXPIRY && current.expiryMillis() == expiryMillis) {
+      return Outcome.reply(value);
+    }
+    boolean hasPassed = StringValue.hasPassed(expiryMillis, nowMillis);
+    return new Outcome(hasPassed ? Change.DELETE : Change.expiring(current, expiryMillis), value);
   }
 
   @Override

@@ -1,6 +1,6 @@
 package io.cartwheel.resp.command.strings;
 
-import io.cartwheel.cluster.request.EditedString;
+import io.cartwheel.cluster.version.BlockString;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.update.Opcode;
@@ -21,14 +21,14 @@ public record SetRangeUpdate(long offset, byte[] part, long newExpiryMillis, lon
   public static final Opcode OPCODE = new Opcode(6, SetRangeUpdate::read);
 
   @Override
-  public Edited edit(EditedString before) {
+  public Edited edit(BlockString before) {
     if (part.length == 0) {
       return new Edited(null, Reply.integer(before.length()));
     }
     if (offset > maxSizeBytes - part.length) {
       return new Edited(null, Arguments.TOO_LARGE);
     }
-    EditedString after = before.with((int) offset, part);
+    BlockString after = before.with((int) offset, part);
     return new Edited(after, Reply.integer(after.length()));
   }
 

@@ -1,10 +1,10 @@
 package io.cartwheel.resp.command.strings;
 
-import io.cartwheel.cluster.request.EditedString;
 import io.cartwheel.cluster.request.SystemDatabase.Change;
 import io.cartwheel.cluster.request.Trait;
 import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.request.WorkingSet;
+import io.cartwheel.cluster.version.BlockString;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.acl.UserChanges.Outcome;
 import io.cartwheel.resp.command.update.KeyUpdate;
@@ -19,37 +19,15 @@ public interface StringEdit extends KeyUpdate {
   /**
    * @param value null if the string stays as it is
    */
-  record Edited(@Nullable EditedString value, Reply reply) {}
+  record Edited(@Nullable BlockString value, Reply reply) {}
 
   /**
    * @param before empty for a key that does not exist
    */
-  Edited edit(EditedString before);
+  Edited edit(BlockString before);
 
   /** Of a key that does not exist yet. */
   long newExpiryMillis();
-
-  @Override
-  default Traits traits() {
-    return Traits.READ_MODIFY_WRITE.with(Trait.ONLY_EDITS_STRING);
-  }
-
-  @Override
-  default UpdateResult execute(WorkingSet keys) {
-    Change.Edit earlier = keys.openEdit(0);
-    if (earlier == null) {
-      return KeyUpdate.super.execute(keys);
-    }
-    Edited edited = edit(earlier.value());
-    List<Event> events = keys.events();
-    if (edited.value != null) {
-      keys.apply(0, new Change.Edit(edited.value, earlier.expiryMillis()));
-      if (events != null) {
-        eventsOfPut().forEach(event -> events.add(event.of(0)));
-      }
-    }
-    return new UpdateResult.Done(edited.reply);
-  }
 
   @Override
   default Outcome decide(@Nullable Sibling current, long nowMillis) {
@@ -57,7 +35,7 @@ public interface StringEdit extends KeyUpdate {
     if (wrongType != null) {
       return Outcome.reply(wrongType);
     }
-    Edited edited = edit(EditedString.of(StringValue.bytes(current)));
+    Edited edited = edit(current == null ? BlockString.EMPTY : current.blocks());
     if (edited.value == null) {
       return Outcome.reply(edited.reply);
     }

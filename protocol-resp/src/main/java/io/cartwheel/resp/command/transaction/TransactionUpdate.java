@@ -52,8 +52,7 @@ public record TransactionUpdate(List<AtomicStep> steps, long maxBytes) implement
   public Traits traits() {
     return Traits.ofSteps(steps, step -> step.update().traits())
         .with(Access.READ_MODIFY_WRITE)
-        .with(Trait.MAY_ONLY_READ)
-        .without(Trait.ONLY_EDITS_STRING);
+        .with(Trait.MAY_ONLY_READ);
   }
 
   @Override

@@ -54,15 +54,12 @@ final class StringType extends ValueType {
   /** Of several values the latest is described: tools that survey all keys expect no error. */
   @Override
   public String encoding(Draft key, EncodingLimits limits) {
-    byte[] value =
-        key.reading().live().stream()
-            .max(Comparator.comparingLong(Sibling::time))
-            .orElseThrow()
-            .value();
-    if (value.length > MAX_EMBEDDED_BYTES) {
+    Sibling latest =
+        key.reading().live().stream().max(Comparator.comparingLong(Sibling::time)).orElseThrow();
+    if (latest.valueBytes() > MAX_EMBEDDED_BYTES) {
       return "raw";
     }
-    return RedisNumbers.parseLong(value).isPresent() ? "int" : "embstr";
+    return RedisNumbers.parseLong(latest.value()).isPresent() ? "int" : "embstr";
   }
 
   /** Refuses a key with siblings. */

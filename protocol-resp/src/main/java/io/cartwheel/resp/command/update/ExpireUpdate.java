@@ -51,7 +51,7 @@ public record ExpireUpdate(int flags, long expiryMillis) implements KeyUpdate {
     }
     return expiryMillis <= nowMillis
         ? new Outcome(Change.DELETE, Reply.ONE)
-        : new Outcome(Change.Put.expiring(current, expiryMillis), Reply.ONE);
+        : new Outcome(Change.expiring(current, expiryMillis), Reply.ONE);
   }
 
   private boolean holds(long before) {

@@ -29,7 +29,7 @@ public record NoLoopUpdate(CommandUpdate update, Tracker writer) implements Upda
   /** In a batch or a shared edit, the written value would carry another request's id. */
   @Override
   public Traits traits() {
-    return update.traits().with(Trait.UNBATCHED).without(Trait.ONLY_EDITS_STRING);
+    return update.traits().with(Trait.UNBATCHED);
   }
 
   @Override

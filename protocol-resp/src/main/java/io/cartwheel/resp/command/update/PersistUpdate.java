@@ -15,7 +15,7 @@ public record PersistUpdate() implements KeyUpdate {
   public Outcome decide(@Nullable Sibling current, long nowMillis) {
     return current == null || current.expiryMillis() == Sibling.NO_EXPIRY
         ? Outcome.reply(Reply.ZERO)
-        : new Outcome(Change.Put.expiring(current, Sibling.NO_EXPIRY), Reply.ONE);
+        : new Outcome(Change.expiring(current, Sibling.NO_EXPIRY), Reply.ONE);
   }
 
   @Override

@@ -63,7 +63,7 @@ final class ResultCodec implements Update.Codec<UpdateResult> {
     } else if (result instanceof Read read) {
       long bytes = FIELD_BYTES * (1L + read.reading().context().size());
       for (Sibling sibling : read.reading().liveAndHidden()) {
-        bytes += FIELD_BYTES + (sibling.form() == Sibling.Form.VALUE ? sibling.value().length : 0L);
+        bytes += FIELD_BYTES + (long) sibling.valueBytes();
       }
       return bytes;
     }

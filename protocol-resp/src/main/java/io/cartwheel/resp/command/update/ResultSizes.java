@@ -8,24 +8,26 @@ import java.util.Set;
 
 /** Adds up the memory that the results of a transaction's steps hold. For one thread at a time. */
 public final class ResultSizes {
-  /** Reads of an unchanged key share one array, which counts once if it is longer than this. */
+  /** Reads of an unchanged key share one value, which counts once if it is longer than this. */
   private static final int SHORT_VALUE_BYTES = 128;
 
-  private final Set<byte[]> values = Collections.newSetFromMap(new IdentityHashMap<>(2));
+  private final Set<Object> values = Collections.newSetFromMap(new IdentityHashMap<>(2));
   private long bytes;
 
   public void add(CommandUpdate update, UpdateResult result) {
     bytes += update.results().sizeOf(result);
     if (result instanceof UpdateResult.Read read) {
       for (Sibling sibling : read.reading().live()) {
-        bytes -= isLong(sibling) && !values.add(sibling.value()) ? sibling.value().length : 0;
+        boolean isShared =
+            isLong(sibling) && !values.add(sibling.hasBlocks() ? sibling.blocks() : sibling.value());
+        bytes -= isShared ? sibling.valueBytes() : 0;
       }
     }
   }
 
   /** Whether a sibling has a value that is worth not keeping, or counting, twice. */
   public static boolean isLong(Sibling sibling) {
-    return sibling.form() == Sibling.Form.VALUE && sibling.value().length > SHORT_VALUE_BYTES;
+    return sibling.form() == Sibling.Form.VALUE && sibling.valueBytes() > SHORT_VALUE_BYTES;
   }
 
   /** About the memory that a reply holds. */

@@ -72,15 +72,11 @@ final class WriteVersioner {
   private final Row[] known;
   private final boolean[] touched;
 
-  /** The edits of the last writes, which get one version together; null if there are none. */
-  private @Nullable Edits edits;
-
+  private boolean hasEdited;
   private long copiedBytes;
 
   /** As {@link Trait#DELETES_UNSEEN}, of the write that is being executed. */
   private boolean deletesUnseen;
-
-  private record Edits(Update.Change.Edit all, Write last, long nowMillis) {}
 
   WriteVersioner(Ports ports, List<Known> keys) {
     this.dots = ports.dots;
@@ -104,7 +100,13 @@ final class WriteVersioner {
 
   /** The rows to be stored. */
   List<StoredRow> rows() {
-    stampEdits();
+    // Only now, so that the queued edits of a small string share one copy of it.
+    for (int k = 0; hasEdited && k < stored.length; k++) {
+      if (touched[k]) {
+        Row row = stored[k].row().withEach(ports.settings.blocks()::applyTo);
+        stored[k] = new StoredRow(row, stored[k].mint());
+      }
+    }
     return Arrays.asList(stored);
   }
 
@@ -127,12 +129,7 @@ final class WriteVersioner {
    */
   @Nullable AttemptResult execute(PendingWrite pending, @Nullable AttemptResult noSpace) {
     Write write = pending.write();
-    boolean isEdit =
-        stored.length == 1 && pending.requester().update().traits().has(Trait.ONLY_EDITS_STRING);
-    if (!isEdit) {
-      stampEdits();
-    }
-    long nowMillis = edits == null ? clock.expiry().nowMillis() : edits.nowMillis;
+    long nowMillis = clock.expiry().nowMillis();
     Reading[] readings = new Reading[stored.length];
     boolean found = false;
     for (int k = 0; k < stored.length; k++) {
@@ -144,9 +141,6 @@ final class WriteVersioner {
     }
     WorkingSet changes =
         WorkingSet.ofValues(Arrays.asList(readings), nowMillis, ports.events.areWanted());
-    if (edits != null) {
-      changes.apply(0, edits.all);
-    }
     try {
       pending.requester().execute(changes);
     } catch (StepTooLarge tooMuch) {
@@ -170,14 +164,6 @@ final class WriteVersioner {
     if (!pending.requester().reserveReply()) {
       return AttemptResult.BUSY;
     }
-    Update.Change.Edit edit = isEdit ? changes.openEdit(0) : null;
-    if (edit != null) {
-      edits = edits != null && edit == edits.all ? edits : new Edits(edit, write, nowMillis);
-      pending.onExecuted(true);
-      pending.publishAtEnd(ports.events, changes.events());
-      return null;
-    }
-    stampEdits();
     return stored.length == 1 ? stampAll(pending, changes) : stampAllOrNone(pending, changes);
   }
 
@@ -221,18 +207,10 @@ final class WriteVersioner {
     return deletesUnseen ? Long.MAX_VALUE : keys.get(k).completeTime;
   }
 
-  /** A read-modify-write overwrites all that is known, so no sibling can be in its way. */
-  private void stampEdits() {
-    if (edits != null) {
-      stampKey(edits.last, edits.all.toPut(), 0, edits.nowMillis);
-      touched[0] = true;
-      edits = null;
-    }
-  }
-
   private static boolean storesValue(WorkingSet changes) {
     return IntStream.range(0, changes.size())
-        .anyMatch(k -> changes.change(k) instanceof Update.Change.Put);
+        .mapToObj(changes::change)
+        .anyMatch(one -> one instanceof Update.Change.Put || one instanceof Update.Change.Edit);
   }
 
   /** What an earlier attempt left must get to its owners, whatever the client is told. */
@@ -326,7 +304,7 @@ final class WriteVersioner {
   /** Returns 0, or as {@link #siblingsInTheWay} if it has changed nothing. */
   private int stampKey(Write write, Update.Change change, int k, long nowMillis) {
     DotAllocator.NewValue value = newValue(write, change, k);
-    if (value.value() == null && isDeleted(write, k)) {
+    if (value.isTombstone() && isDeleted(write, k)) {
       // There is nothing to stamp, but perhaps only this node knows what deleted it.
       return 0;
     }
@@ -338,7 +316,7 @@ final class WriteVersioner {
     }
     boolean knowsOnlyOwn = known[k] == stored[k].row();
     stored[k] = stamp(write, past, value, k, nowMillis);
-    if (value.readModifyWrite() && change instanceof Update.Change.Put put && put.isIncrement()) {
+    if (value.readModifyWrite() && change.isIncrement()) {
       Reading read = Reading.of(known[k], keys.get(k).newest, nowMillis);
       stored[k] = DotAllocator.counted(stored[k], read);
       stored[k] =
@@ -358,14 +336,14 @@ final class WriteVersioner {
    */
   private int siblingsInTheWay(Row beside, DotAllocator.NewValue value, int k, long nowMillis) {
     int siblings = beside.count();
-    if (value.value() != null && beside.liveCount(nowMillis) + 1 > ports.settings.siblingLimit()) {
+    if (!value.isTombstone() && beside.liveCount(nowMillis) + 1 > ports.settings.siblingLimit()) {
       return known[k].liveCount(nowMillis);
     }
     if (siblings + 1 > ports.settings.siblingLimit() * DEAD_FACTOR
         && siblings + 1 > known[k].count()) {
       return known[k].count();
     }
-    int bytes = value.value() == null ? 0 : value.value().length;
+    int bytes = value.valueBytes();
     return siblings > 0 && bytes > 0 && beside.sizeBytes() + bytes > ports.settings.rowLimitBytes()
         ? known[k].count()
         : 0;
@@ -404,6 +382,10 @@ final class WriteVersioner {
               : put.value();
       return new DotAllocator.NewValue(
           value, put.type(), put.expiryMillis(), write.request(), computed);
+    } else if (change instanceof Update.Change.Edit edit) {
+      hasEdited = true;
+      return new DotAllocator.NewValue(
+          null, Sibling.STRING, edit.expiryMillis(), write.request(), computed, edit.value());
     }
     return new DotAllocator.NewValue(
         null, Sibling.STRING, Sibling.NO_EXPIRY, write.request(), computed);
