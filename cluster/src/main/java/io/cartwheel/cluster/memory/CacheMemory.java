@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.memory;
 
 import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.environment.Footprint;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -51,10 +52,12 @@ public final class CacheMemory {
   private final long totalBytes;
   private final long rowGrowthBytes;
   private final LongSupplier budgetBytes;
+  private final Footprint footprint;
   private volatile List<Cache> caches = List.of();
   private volatile List<Shrinker> shrinkers = List.of();
 
-  CacheMemory(long totalBytes, long rowGrowthBytes, LongSupplier budgetBytes) {
+  CacheMemory(long totalBytes, long rowGrowthBytes, LongSupplier budgetBytes, Footprint footprint) {
+    this.footprint = footprint;
     this.totalBytes = totalBytes;
     this.rowGrowthBytes = rowGrowthBytes;
     this.budgetBytes = budgetBytes;
@@ -84,7 +87,13 @@ public final class CacheMemory {
     return limitBytes() / Math.max(1, shrinkers.size());
   }
 
-  private long limitBytes() {
+  /** What an array of this length takes on the heap. */
+  public long footprintOf(long arrayBytes) {
+    return footprint.ofArray().applyAsLong(arrayBytes);
+  }
+
+  /** What the rows and indexes of all shards may take together now. */
+  public long limitBytes() {
     long headroomBytes = totalBytes / HEADROOM_SHARE;
     long requestBytes = headroomBytes + Math.max(headroomBytes, budgetBytes.getAsLong());
     return Math.max(totalBytes / MIN_SHARE, totalBytes - fixedBytes() - requestBytes);
@@ -104,8 +113,13 @@ public final class CacheMemory {
   public void reclaim() {
     if (sum(Kind.ROWS, CacheStats::sizeBytes) + sum(Kind.INDEXES, CacheStats::sizeBytes)
         > limitBytes()) {
-      shrinkers.forEach(Shrinker::schedule);
+      shrinkAll();
     }
+  }
+
+  /** Has each shard shrink its caches to their own limits. */
+  public void shrinkAll() {
+    shrinkers.forEach(Shrinker::schedule);
   }
 
   long sum(Kind kind, ToLongFunction<CacheStats> figure) {

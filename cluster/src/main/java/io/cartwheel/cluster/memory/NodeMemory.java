@@ -33,7 +33,7 @@ public final class NodeMemory {
   public NodeMemory(long totalBytes, long rowGrowthBytes, Footprint footprint) {
     this.footprint = footprint;
     this.totalBytes = totalBytes;
-    this.caches = new CacheMemory(totalBytes, rowGrowthBytes, this::usedBytes);
+    this.caches = new CacheMemory(totalBytes, rowGrowthBytes, this::usedBytes, footprint);
   }
 
   /** Only their own ceilings limit the budgets and caches. */

@@ -92,7 +92,7 @@ final class LocalData {
   }
 
   private long rowReads() {
-    long reads = 0;
+    long reads = replica.largeRowHits();
     for (int i = 0; i < shards.size(); i++) {
       CacheStats cache = replica.rows(i).lookup().cache().records();
       reads += cache.hits() + cache.misses();
@@ -155,6 +155,7 @@ final class LocalData {
                 budgets.loaded(),
                 NodeBudgets.ofElements(limits, ports.memory()),
                 limits.packing(),
+ limits.blocks(),
                 ports.memory().caches())),
         disk,
         all,

@@ -25,6 +25,7 @@ import io.cartwheel.cluster.replica.rows.StoredIds;
 import io.cartwheel.cluster.replica.rows.StoredIndexes;
 import io.cartwheel.cluster.replica.rows.VersionReader;
 import io.cartwheel.cluster.replica.rows.Walker;
+import io.cartwheel.cluster.replica.rows.cache.LargeRowCache;
 import io.cartwheel.cluster.replica.rows.cache.RowCache;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.replica.rows.disk.Syncer;
@@ -51,6 +52,7 @@ public final class ReplicaService {
 
   private final List<ShardRows> shards = new ArrayList<>();
   private final List<ShardService> liveKeys = new ArrayList<>();
+  private final LargeRowCache largeRows;
   private final Syncer syncer;
   private final HashRoots roots;
   private final StartScan scan;
@@ -114,10 +116,12 @@ public final class ReplicaService {
         new ContextLimit(
             settings.vectorLimit(), clock, of.get(0).ring()::isConverged, disk.metrics());
     ByteBudget elementBudget = settings.limitsPerShard().fetched();
+    this.largeRows = settings.limitsPerShard().newLargeRowCache(of.size());
+    settings.limitsPerShard().caches().register(CacheMemory.Kind.ROWS, largeRows);
     for (Shard shard : of) {
       EventLoop loop = shard.loop();
       RowStore rows =
-          new RowStore(loop, disk, settings.keyspaces(), contextLimit, settings.limitsPerShard());
+          new RowStore(loop, disk, settings.keyspaces(), contextLimit, settings.limitsPerShard(), largeRows);
       Walker walker = new Walker(loop, disk, shard.admission(), of.size());
       walker.hold();
       RowSurvey survey =
@@ -162,7 +166,7 @@ public final class ReplicaService {
               settings.partitions(),
               limits.indexBytes(),
               limits.caches());
-      shareMemory(limits.caches(), loop, rows.lookup().cache(), elements);
+      shareMemory(limits, loop, rows.lookup().cache(), elements);
 
       elements.attach();
       VersionReader versions = new VersionReader(rows, disk, loop);
@@ -205,14 +209,30 @@ public final class ReplicaService {
     of.forEach(shard -> liveKeys.add(keys.part(shard, random.split())));
   }
 
-  /** Rows get what the indexes leave of the shard's part. */
-  private static void shareMemory(
-      CacheMemory caches, EventLoop loop, RowCache rows, ElementShard elements) {
+  /** Records get what the indexes and the large rows leave of the shard's part. */
+  private void shareMemory(RowLimits limits, EventLoop loop, RowCache rows, ElementShard elements) {
+    CacheMemory caches = limits.caches();
     caches.register(CacheMemory.Kind.ROWS, rows.records());
     caches.register(CacheMemory.Kind.VERSIONS, rows.versionStats());
     caches.register(CacheMemory.Kind.INDEXES, elements.cacheStats());
-    rows.records().limitTo(() -> caches.shardLimitBytes() - elements.cacheStats().sizeBytes());
-    caches.addShard(loop, () -> elements.shrink() || rows.records().shrink());
+    rows.records()
+        .limitTo(
+            () -> {
+              long bytes = caches.shardLimitBytes() - elements.cacheStats().sizeBytes();
+              long largeBytes = largeRows.sizeBytes() / shards.size();
+              return largeBytes == 0 ? bytes : Math.min(bytes, limits.wholeRowBytes()) - largeBytes;
+            });
+    caches.addShard(
+        loop,
+        () -> {
+          largeRows.shrink();
+          return elements.shrink() || rows.records().shrink();
+        });
+  }
+
+  /** How often the rows of large values were found in memory. */
+  public long largeRowHits() {
+    return largeRows.hits();
   }
 
   public Summaries summaries() {

@@ -472,6 +472,16 @@ public final class Row {
     return false;
   }
 
+  /** Whether any sibling {@link Sibling#hasBlocks}. */
+  public boolean hasBlocks() {
+    for (int i = 0; i < count(); i++) {
+      if (sibling(i).hasBlocks()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Whether any sibling has a {@link Tally}. */
   public boolean hasTally() {
     for (int i = 0; i < count(); i++) {

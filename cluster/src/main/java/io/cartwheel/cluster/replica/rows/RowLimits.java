@@ -4,7 +4,9 @@ import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.memory.CacheMemory;
 import io.cartwheel.cluster.memory.NodeMemory;
+import io.cartwheel.cluster.replica.rows.cache.LargeRowCache;
 import io.cartwheel.cluster.replica.rows.cache.RowCache;
+import io.cartwheel.cluster.version.BlockLayout;
 
 /**
  * What a {@code RowStore} keeps in memory.
@@ -21,6 +23,7 @@ import io.cartwheel.cluster.replica.rows.cache.RowCache;
  * @param fetched room for the elements that commands have read from the disk, and for snapshots;
  *     shared by all shards
  * @param packing which collections are stored as one record
+ * @param blocks which values are large
  * @param caches of all shards
  */
 public record RowLimits(
@@ -32,6 +35,7 @@ public record RowLimits(
     ByteBudget loaded,
     ByteBudget fetched,
     Pack.Limits packing,
+    BlockLayout blocks,
     CacheMemory caches) {
   /** One part in this many of the bytes for the cache is for {@link StoredIds}. */
   private static final int IDS_SHARE = 8;
@@ -50,6 +54,7 @@ public record RowLimits(
         loaded,
         ByteBudget.unlimited(),
         Pack.Limits.DEFAULTS,
+        BlockLayout.DEFAULT,
         NodeMemory.unlimited().caches());
   }
 
@@ -78,8 +83,21 @@ public record RowLimits(
     return cacheBytes / IDS_SHARE;
   }
 
-  RowCache newCache() {
-    return new RowCache(
-        cacheBytes - idBytes() - indexFilterBytes(), versionCacheBytes, growthBytes);
+  /** The ceiling for whole rows. */
+  public long wholeRowBytes() {
+    return RowCache.wholeRowBytes(rowCacheBytes()) + growthBytes;
+  }
+
+  private long rowCacheBytes() {
+    return cacheBytes - idBytes() - indexFilterBytes();
+  }
+
+  /** The cache of a node whose shards all have these limits. */
+  public LargeRowCache newLargeRowCache(int shards) {
+    return new LargeRowCache(blocks, wholeRowBytes() * shards, caches);
+  }
+
+  RowCache newCache(LargeRowCache large) {
+    return new RowCache(rowCacheBytes(), versionCacheBytes, growthBytes, large);
   }
 }

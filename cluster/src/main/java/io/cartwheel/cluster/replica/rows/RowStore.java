@@ -4,6 +4,7 @@ import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.PackSwap;
 import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.replica.rows.cache.LargeRowCache;
 import io.cartwheel.cluster.replica.rows.commit.GroupCommit;
 import io.cartwheel.cluster.replica.rows.commit.RowTable;
 import io.cartwheel.cluster.replica.rows.commit.SecondaryIndex;
@@ -70,6 +71,16 @@ public final class RowStore {
   private final RowLookup lookup;
   private final List<Listener> listeners = new ArrayList<>();
 
+  /** For a node's only shard. */
+  public RowStore(
+      EventLoop loop,
+      Disk disk,
+      Keyspaces keyspaces,
+      BiFunction<Keyspace, Row, Row> vectorLimit,
+      RowLimits limits) {
+    this(loop, disk, keyspaces, vectorLimit, limits, limits.newLargeRowCache(1));
+  }
+
   /**
    * @param vectorLimit cuts a context that has grown too long; applied to every row that is stored
    * @param limits of what it keeps in memory
@@ -79,11 +90,12 @@ public final class RowStore {
       Disk disk,
       Keyspaces keyspaces,
       BiFunction<Keyspace, Row, Row> vectorLimit,
-      RowLimits limits) {
+      RowLimits limits,
+      LargeRowCache large) {
     this.keyspaces = keyspaces;
     this.vectorLimit = vectorLimit;
     WriteBatch batch = disk.newBatch();
-    this.table = new RowTable(batch, limits.newCache());
+    this.table = new RowTable(batch, limits.newCache(large));
     this.commit = new GroupCommit(loop, disk, table, batch, limits.merges());
     this.lookup = new RowLookup(loop, disk, table, commit, limits);
     this.cold = lookup.cold;

@@ -20,6 +20,7 @@ class CachedWorkingSetTest {
 
   /** The default of {@code row-cache-size} with a heap of 512 MB. */
   private static final long CACHE_BYTES = (512L << 20) * 18 / 100;
+  private static final RowLimits LIMITS = new RowLimits(1, CACHE_BYTES);
 
   @Test
   void versionsOfHundredThousandCountersAndAsManyStrings_areAllCached() {
@@ -28,7 +29,7 @@ class CachedWorkingSetTest {
         DotAllocator.counted(
             shard.overwritten(StoredRow.ABSENT, "1"), Reading.of(StoredRow.ABSENT.row(), false, 0));
     StoredRow string = shard.overwritten(StoredRow.ABSENT, "x".repeat(100), 1);
-    RowCache cache = new RowLimits(1, CACHE_BYTES).newCache();
+    RowCache cache = LIMITS.newCache(LIMITS.newLargeRowCache(1));
     List<byte[]> records = List.of(RowCodec.encode(counter), RowCodec.encode(string));
 
     for (int i = 0; i < 2 * KEYS; i++) {
@@ -47,7 +48,7 @@ class CachedWorkingSetTest {
    */
   @Test
   void hundredThousandValuesOf250Bytes_areCachedWhole() {
-    RowCache cache = new RowLimits(1, CACHE_BYTES).newCache();
+    RowCache cache = LIMITS.newCache(LIMITS.newLargeRowCache(1));
     byte[] record = RowCodec.encode(new OneShard(1).overwritten(StoredRow.ABSENT, "x".repeat(250)));
 
     for (int i = 0; i < 2 * KEYS; i++) {

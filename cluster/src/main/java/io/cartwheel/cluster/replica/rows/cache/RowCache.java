@@ -3,17 +3,23 @@ package io.cartwheel.cluster.replica.rows.cache;
 import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.collection.PackCodec;
 import io.cartwheel.cluster.memory.CacheStats;
+import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.version.BlockLayout;
 import io.cartwheel.cluster.version.RowCodec;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Committed rows: those that were used last in a {@link RecordCache}, and all but the values of
- * others in a {@link VersionTable}. For one thread, except where noted.
+ * Committed rows: those that were used last in a {@link RecordCache} or in the node's {@link
+ * LargeRowCache}, and all but the values of others in a {@link VersionTable}. For one thread,
+ * except where noted.
+ *
+ * <p>A large row becomes an object when it is first read or edited. Values that are only ever
+ * overwritten would cost the garbage collector much, and nobody would gain.
  */
 public final class RowCache {
   /** One part in this many is for the versions of rows that were dropped. */
@@ -27,19 +33,36 @@ public final class RowCache {
    */
   private final VersionTable versions;
 
+  private final LargeRowCache large;
+
+  /** No record is of a later turn. */
+  private long latestTurn;
+
   /**
+   * For a node's only shard.
+   *
    * @param maxBytes that it may take; 0 to keep nothing
    * @param moreVersionBytes that it may take besides, for versions alone
    */
   public RowCache(long maxBytes, long moreVersionBytes) {
-    this(maxBytes, moreVersionBytes, 0);
+    this(
+        maxBytes,
+        moreVersionBytes,
+        0,
+        new LargeRowCache(
+            BlockLayout.DEFAULT, wholeRowBytes(maxBytes), NodeMemory.unlimited().caches()));
   }
 
-  /** The same with so many bytes more for whole rows. */
-  public RowCache(long maxBytes, long moreVersionBytes, long moreRecordBytes) {
+  /** For any shard, with so many bytes more for whole rows. */
+  public RowCache(long maxBytes, long moreVersionBytes, long moreRecordBytes, LargeRowCache large) {
     this.versions = new VersionTable(maxBytes / VERSIONS_SHARE + moreVersionBytes);
-    this.records =
-        new RecordCache(maxBytes - maxBytes / VERSIONS_SHARE + moreRecordBytes, this::keepVersions);
+    this.records = new RecordCache(wholeRowBytes(maxBytes) + moreRecordBytes, this::keepVersions);
+    this.large = large;
+  }
+
+  /** How much of a cache of this size is for whole rows. */
+  public static long wholeRowBytes(long maxBytes) {
+    return maxBytes - maxBytes / VERSIONS_SHARE;
   }
 
   /** The part for whole rows, for setting its size. */
@@ -67,7 +90,20 @@ public final class RowCache {
   }
 
   public @Nullable StoredRow get(EntryId id) {
-    return records.get(id, RowCodec::decode);
+    StoredRow object = large.get(id, Long.MAX_VALUE);
+    if (object != null) {
+      return object;
+    }
+    StoredRow row = records.get(id, RowCodec::decode);
+    if (row != null && isMovable(id, row)) {
+      putObject(id, latestTurn, row);
+    }
+    return row;
+  }
+
+  /** Whether a record is to become an object. One with an element context may be a pack. */
+  private boolean isMovable(EntryId id, StoredRow row) {
+    return isLarge(id, row) && row.row().elements().isEmpty();
   }
 
   /** What the reader makes of the bytes of a cached record; null if there is none. */
@@ -75,9 +111,10 @@ public final class RowCache {
     return records.get(id, reader);
   }
 
-  /** The row without its values; null if nothing is known of it. */
+  /** The row, perhaps without its values; null if nothing is known of it. */
   public @Nullable StoredRow versions(EntryId id) {
-    StoredRow row = records.get(id, RowCodec::decodeVersions);
+    StoredRow object = large.peek(id);
+    StoredRow row = object != null ? object : records.get(id, RowCodec::decodeVersions);
     return row != null ? row : dropped(id);
   }
 
@@ -93,29 +130,51 @@ public final class RowCache {
 
   /** As {@link RecordCache#tryLocalRead}; from any thread. */
   public @Nullable StoredRow tryLocalRead(EntryId id, long shown) {
-    byte[] row = records.tryLocalRead(id, shown);
-    return row == null ? null : RowCodec.decode(row);
+    byte[] record = records.tryLocalRead(id, shown);
+    if (record == null) {
+      return large.get(id, shown);
+    }
+    StoredRow row = RowCodec.decode(record);
+    // The shard's own loop makes an object of it, so that no further read copies it.
+    return isMovable(id, row) ? null : row;
   }
 
   /** The same with the elements, if the key is packed or has never had any; else null. */
   public @Nullable Pack tryLocalReadWhole(Key key, long shown) {
     byte[] record = records.tryLocalRead(key, shown);
-    if (record == null) {
-      return null;
-    }
-    if (PackCodec.isPack(record, 0, record.length)) {
+    if (record != null && PackCodec.isPack(record, 0, record.length)) {
       return PackCodec.decode(record, 0, record.length);
     }
-    StoredRow head = RowCodec.decode(record);
-    return head.row().elements().isEmpty() ? new Pack(head, List.of()) : null;
+    StoredRow head = record == null ? large.get(key, shown) : RowCodec.decode(record);
+    return head != null && head.row().elements().isEmpty() ? new Pack(head, List.of()) : null;
   }
 
   /** As {@link RecordCache#put}, for a row that {@link RowCodec} has encoded. */
   public void put(EntryId id, long turn, byte[] from, int at, int length) {
+    latestTurn = Math.max(latestTurn, turn);
+    large.remove(id);
     records.put(id, turn, from, at, length);
     if (!records.takes(id, length)) {
       versions.put(RecordCache.mix(id.hash()), id, from, at, length);
     }
+  }
+
+  /** Whether a row that has been read is for {@link #putObject}. */
+  public boolean isLarge(EntryId id, StoredRow row) {
+    return large.isLarge(id, row.row());
+  }
+
+  /** The same for a row that has been written. */
+  public boolean keepsAsObject(EntryId id, StoredRow row) {
+    return isLarge(id, row) && (row.row().hasBlocks() || large.contains(id));
+  }
+
+  /** As {@link #put}, for a large row, which is not copied. */
+  public void putObject(EntryId id, long turn, StoredRow row) {
+    records.remove(id);
+    large.put(id, turn, row);
+    // At once, because any shard may evict the object.
+    versions.put(RecordCache.mix(id.hash()), id, row);
   }
 
   /** Nothing is known of it any more. */

@@ -180,6 +180,16 @@ final class VersionTable implements CacheStats {
     }
   }
 
+  /** The same for a key's own row that is no pack, without encoding its values. */
+  void put(long idHash, EntryId id, StoredRow row) {
+    remove(idHash, id);
+    if (takes(id)) {
+      StoredRow versions = new StoredRow(row.row().versionsOnly(), row.mint());
+      Bucket one = bucketAt(indexOf(idHash));
+      add(one, bucketAt(indexOf(idHash >>> Integer.SIZE)), hashOf(idHash, id), versions);
+    }
+  }
+
   /** Nothing is known of a row any more. */
   void remove(long idHash, EntryId id) {
     if (takes(id)) {
@@ -214,19 +224,24 @@ final class VersionTable implements CacheStats {
     if (isElement && !Element.isPlain(RowCodec.decode(bytes, rowAt, length).row())) {
       return;
     }
-    writer.clear();
     if (PackCodec.isPack(bytes, rowAt, length)) {
       // Heads give way, so the number of records tells better than free bytes how full a bucket is.
       addPack(other.count() < one.count() ? other : one, hash, bytes, rowAt, length);
       return;
     }
-    format.write(writer, RowCodec.decodeVersions(bytes, rowAt, length));
+    add(one, other, hash, RowCodec.decodeVersions(bytes, rowAt, length));
+  }
+
+  private void add(Bucket one, Bucket other, long hash, StoredRow versions) {
+    writer.clear();
+    format.write(writer, versions);
     if (writer.size() <= MAX_VERSION_BYTES) {
       (other.freeBytes() > one.freeBytes() ? other : one).add(hash, writer.buffer(), writer.size());
     }
   }
 
   private void addPack(Bucket bucket, long hash, byte[] bytes, int at, int length) {
+    writer.clear();
     writer.writeByte(PACK).writeLong(PackRecord.fingerprintOf(bytes, at, length));
     int room = Math.min(MAX_VERSION_BYTES, bucket.freeBytes() - ENTRY_BYTES - HASH_BYTES);
     if (room >= FINGERPRINT_BYTES + MIN_HEAD_BYTES) {

@@ -176,7 +176,9 @@ public final class RowTable {
    * it could be added to a pack, which would leave that entry stale.
    */
   public void keep(EntryId id, StoredRow row) {
-    if (!(row.isAbsent() && id instanceof ElementId)
+    if (committed.isLarge(id, row)) {
+      committed.putObject(id, turn - 1, row);
+    } else if (!(row.isAbsent() && id instanceof ElementId)
         && committed.takes(KeyedRow.sizeOf(id, row.row()))) {
       writer.clear();
       RowCodec.write(writer, row);
@@ -280,7 +282,11 @@ public final class RowTable {
     } else {
       isRowOld = true;
     }
-    committed.put(changed.id, turn, writer.buffer(), place.length, length);
+    if (changed.swap == null && committed.keepsAsObject(changed.id, changed.row)) {
+      committed.putObject(changed.id, turn, changed.row);
+    } else {
+      committed.put(changed.id, turn, writer.buffer(), place.length, length);
+    }
     if (writer.size() > USUAL_ROW_BYTES) {
       writer = new ByteWriter();
     }
