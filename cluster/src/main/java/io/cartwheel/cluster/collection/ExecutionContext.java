@@ -64,8 +64,24 @@ public final class ExecutionContext {
 
     /** With the default blocks. */
     public Coordinator(
-        DotAllocator dots, HybridClock clock, int place, long maxBytes, int clusterVersion, int site, int sharedVersion, Completeness completeness) {
-      this(dots, clock, place, maxBytes, clusterVersion, site, sharedVersion, completeness, BlockLayout.DEFAULT);
+        DotAllocator dots,
+        HybridClock clock,
+        int place,
+        long maxBytes,
+        int clusterVersion,
+        int site,
+        int sharedVersion,
+        Completeness completeness) {
+      this(
+          dots,
+          clock,
+          place,
+          maxBytes,
+          clusterVersion,
+          site,
+          sharedVersion,
+          completeness,
+          BlockLayout.DEFAULT);
     }
 
     boolean isLinked() {

@@ -92,6 +92,8 @@ public enum Feature {
   PURGE_HORIZONS(4),
   /** A coordinator reports the commands that a script has called, and the keys that they used. */
   SCRIPT_REPORTS(4),
+  /** Reads of only the length and some ranges of a large value, also as a step of MULTI. */
+  SLICE_READS(4),
   /** Packs are compared by their fingerprints, and replicated as whole records. */
   PACK_SWAP(4);
 

@@ -8,7 +8,6 @@ import io.cartwheel.cluster.version.MalformedException;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.RowCodec;
 import io.cartwheel.cluster.version.Sibling;
-import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
 

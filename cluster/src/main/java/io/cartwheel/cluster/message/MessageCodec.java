@@ -33,6 +33,7 @@ public final class MessageCodec {
   private static final List<Format<?>> FORMATS =
       Stream.of(
               RowFormats.ALL,
+              SliceFormats.ALL,
               CacheFormats.ALL,
               MergeFormats.ALL,
               NodeFormats.ALL,

@@ -4,7 +4,9 @@ import io.cartwheel.cluster.message.Message.Reply;
 import io.cartwheel.cluster.message.Message.Request;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.version.ByteRange;
 import io.cartwheel.cluster.version.Row;
+import io.cartwheel.cluster.version.SlicedRow;
 import java.util.List;
 
 /** A coordinator's reads of one key at a replica. */
@@ -33,6 +35,29 @@ public final class ReadMessages {
 
   /** The row as the sender holds it, empty if it has none. */
   public record RowRead(long id, boolean current, Row row) implements Reply {
+    @Override
+    public long batchedBytes() {
+      return HEADER_BYTES + row.sizeBytes();
+    }
+  }
+
+  /**
+   * Asks for an entry's row with only these ranges of its large values. It waits while the key is
+   * locked. The reply is a {@link RowRead} if no value is large.
+   */
+  public record ReadSlices(
+      long id, int partition, long epoch, EntryId entry, List<ByteRange> ranges)
+      implements Request {
+    private static final int RANGE_BYTES = 17;
+
+    @Override
+    public long batchedBytes() {
+      return HEADER_BYTES + KeyedRow.sizeOf(entry, Row.EMPTY) + (long) RANGE_BYTES * ranges.size();
+    }
+  }
+
+  /** The row as the sender holds it, with slices in place of its large values. */
+  public record SlicesRead(long id, boolean current, SlicedRow row) implements Reply {
     @Override
     public long batchedBytes() {
       return HEADER_BYTES + row.sizeBytes();

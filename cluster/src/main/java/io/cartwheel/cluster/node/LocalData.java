@@ -155,7 +155,7 @@ final class LocalData {
                 budgets.loaded(),
                 NodeBudgets.ofElements(limits, ports.memory()),
                 limits.packing(),
- limits.blocks(),
+                limits.blocks(),
                 ports.memory().caches())),
         disk,
         all,

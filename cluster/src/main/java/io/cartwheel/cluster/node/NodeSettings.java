@@ -322,7 +322,7 @@ public record NodeSettings(
       long waitingBytes,
       long transactionBytes,
       Pack.Limits packing,
- BlockLayout blocks) {
+      BlockLayout blocks) {
     private static final long DEFAULT_WAITING_BYTES = 256L << 20;
 
     public static final Limits DEFAULTS =
@@ -356,7 +356,7 @@ public record NodeSettings(
           waitingBytes,
           transactionBytes,
           Pack.Limits.DEFAULTS,
- BlockLayout.DEFAULT);
+          BlockLayout.DEFAULT);
     }
 
     public Limits withPacking(Pack.Limits other) {

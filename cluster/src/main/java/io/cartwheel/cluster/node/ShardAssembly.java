@@ -139,7 +139,7 @@ record ShardAssembly(
                 budgets.answers(),
                 budgets.replies(),
                 budgets.reads())),
- settings.limits().blocks());
+        settings.limits().blocks());
   }
 
   NodeBus notices(NodeMemory memory) {

@@ -121,7 +121,8 @@ public final class ReplicaService {
     for (Shard shard : of) {
       EventLoop loop = shard.loop();
       RowStore rows =
-          new RowStore(loop, disk, settings.keyspaces(), contextLimit, settings.limitsPerShard(), largeRows);
+          new RowStore(
+              loop, disk, settings.keyspaces(), contextLimit, settings.limitsPerShard(), largeRows);
       Walker walker = new Walker(loop, disk, shard.admission(), of.size());
       walker.hold();
       RowSurvey survey =

@@ -27,7 +27,9 @@ import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.RowBound;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.shard.ShardService;
+import io.cartwheel.cluster.version.BlockLayout;
 import io.cartwheel.cluster.version.Row;
+import io.cartwheel.cluster.version.SlicedRow;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.Durability;
 import java.util.ArrayList;
@@ -204,6 +206,8 @@ public final class ReplicaShard implements ShardService, LocalRows {
       onCheckRow(from, asked);
     } else if (message instanceof ReadRow asked) {
       onReadRow(from, asked);
+    } else if (message instanceof ReadMessages.ReadSlices asked) {
+      onReadSlices(from, asked);
     } else if (message instanceof MergeMessages.Sync asked) {
       onSync(from, asked);
     } else if (message instanceof PassedOver told) {
@@ -247,6 +251,36 @@ public final class ReplicaShard implements ShardService, LocalRows {
     if (!accepted) {
       shard.send(from, new Overloaded(asked.id()));
     }
+  }
+
+  /** A coordinator asks for a row, but needs only a part of a large value. */
+  private void onReadSlices(NodeName from, ReadMessages.ReadSlices asked) {
+    EntryId id = asked.entry();
+    if (refuses(from, asked) || !belongs(id, asked, from)) {
+      return;
+    }
+    Consumer<StoredRow> reader =
+        stored -> {
+          SlicedRow row = SlicedRow.of(stored.row(), asked.ranges(), blocks());
+          rows.whenCommitted(id, () -> shard.send(from, sliced(asked, row)));
+        };
+    StoredRow known = asked.ranges().isEmpty() ? rows.lookup().latestVersions(id) : null;
+    if (known != null && SlicedRow.canBeMadeOf(known.row(), asked.ranges(), blocks())) {
+      reader.accept(known);
+    } else if (!rows.tryRead(id, reader)) {
+      shard.send(from, new Overloaded(asked.id()));
+    }
+  }
+
+  private BlockLayout blocks() {
+    return rows.lookup().cache().layout();
+  }
+
+  private Message sliced(ReadMessages.ReadSlices asked, SlicedRow row) {
+    boolean isCurrent = inSync.isCurrent(asked.partition());
+    return row.values().isEmpty()
+        ? new RowRead(asked.id(), isCurrent, row.row())
+        : new ReadMessages.SlicesRead(asked.id(), isCurrent, row);
   }
 
   /** A coordinator that holds a row asks whether ours is the same. */

@@ -8,6 +8,7 @@ import io.cartwheel.cluster.ring.KeyCount;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.cluster.ring.StorageKey;
+import io.cartwheel.cluster.version.ByteRange;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.VersionVector;
 import java.util.List;
@@ -103,8 +104,14 @@ public interface Coordinator {
 
   /**
    * @param r how many replicas to ask, 0 for the keyspace's r; the caller has checked 1..N
+   * @param ranges null for whole values. Otherwise the reading may omit values, and has only their
+   *     lengths and {@linkplain Reading#slicesOf these parts}
    */
-  record GetRequest(EntryId entry, int r) {}
+  record GetRequest(EntryId entry, int r, @Nullable List<ByteRange> ranges) {
+    public GetRequest(EntryId entry, int r) {
+      this(entry, r, null);
+    }
+  }
 
   /**
    * @param entries to write, without duplicates; of one slot for {@link Write.Kind#CONTEXT}

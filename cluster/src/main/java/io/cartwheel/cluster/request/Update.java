@@ -114,7 +114,7 @@ public interface Update<R> {
         return new Put(put.value, put.type, expiryMillis, put.isIncrement);
       } else if (change instanceof Edit edit && RelativeExpiry.isRelative(edit.expiryMillis)) {
         return new Edit(
- edit.value, RelativeExpiry.resolve(edit.expiryMillis, nowMillis), edit.isIncrement);
+            edit.value, RelativeExpiry.resolve(edit.expiryMillis, nowMillis), edit.isIncrement);
       }
       return change;
     }
@@ -159,13 +159,15 @@ public interface Update<R> {
     }
 
     /** As in {@link Put}. */
-    default boolean isIncrement() {
-      return false;
+    static boolean isIncrement(Change change) {
+      return change instanceof Put put
+          ? put.isIncrement
+          : (change instanceof Edit edit && edit.isIncrement);
     }
 
     /** The one change that does the first and then the next, which was decided from its result. */
     static Change both(Change first, Change next) {
-      boolean keepsCount = first instanceof None || first.isIncrement();
+      boolean keepsCount = first instanceof None || isIncrement(first);
       if (!keepsCount && next instanceof Put last) {
         return new Put(last.value, last.type, last.expiryMillis);
       } else if (!keepsCount && next instanceof Edit last) {

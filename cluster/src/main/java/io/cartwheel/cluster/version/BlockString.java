@@ -246,7 +246,8 @@ public final class BlockString {
     if (older.blockBytes() != blockBytes()) {
       throw new IllegalArgumentException("blocks of " + older.blockBytes() + ", " + blockBytes());
     }
-    int common = length == older.length ? blockCount() : Math.min(length, older.length) / blockBytes();
+    int common =
+        length == older.length ? blockCount() : Math.min(length, older.length) / blockBytes();
     int levels = Math.max(height, older.height);
     while (common > span(levels)) {
       levels++;
@@ -351,7 +352,8 @@ public final class BlockString {
     if (!(other instanceof BlockString that) || length != that.length) {
       return false;
     }
-    return blockBytes() == that.blockBytes() && (root != null || that.root != null)
+    boolean isEdited = root != null || that.root != null;
+    return (isEdited && blockBytes() == that.blockBytes())
         ? changedSince(that).length == 0
         : Arrays.equals(toBytes(), that.toBytes());
   }

@@ -17,9 +17,15 @@ import org.jspecify.annotations.Nullable;
  * @param hidden the live values that the merge rule hides
  * @param instantMillis the time at which a read of replicas has found this; 0 for any other
  *     reading, or if nothing in it expires
+ * @param slices null unless values have been omitted for a read of ranges; then those of the one
+ *     live value, if there is one
  */
 public record Reading(
-    VersionVector context, List<Sibling> live, List<Sibling> hidden, long instantMillis) {
+    VersionVector context,
+    List<Sibling> live,
+    List<Sibling> hidden,
+    long instantMillis,
+    @Nullable List<ValueSlice> slices) {
   public static final Reading NOTHING = new Reading(VersionVector.EMPTY, List.of());
 
   public Reading(VersionVector context, List<Sibling> live) {
@@ -27,12 +33,32 @@ public record Reading(
   }
 
   public Reading(VersionVector context, List<Sibling> live, List<Sibling> hidden) {
-    this(context, live, hidden, 0);
+    this(context, live, hidden, 0, null);
   }
 
   /** The same with an {@link #instantMillis}. */
   public Reading at(long millis) {
-    return new Reading(context, live, hidden, millis);
+    return new Reading(context, live, hidden, millis, slices);
+  }
+
+  /** The same with {@link #slices}. */
+  public Reading with(List<ValueSlice> ofValue) {
+    return new Reading(context, live, hidden, instantMillis, ofValue);
+  }
+
+  /** What the one live value holds in the ranges that the read has asked for. */
+  public List<ValueSlice> slicesOf(List<ByteRange> ranges) {
+    return slices != null ? slices : ValueSlice.of(live.get(0), ranges);
+  }
+
+  /** The same without its values, but for their lengths and these ranges of a single one. */
+  public Reading sliced(List<ByteRange> ranges) {
+    return new Reading(
+        context,
+        live.stream().map(Sibling::versionOnly).toList(),
+        List.of(),
+        instantMillis,
+        live.size() == 1 ? slicesOf(ranges) : List.of());
   }
 
   /** A new list of the values that are shown, followed by the hidden ones. */

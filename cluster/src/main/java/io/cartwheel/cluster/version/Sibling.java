@@ -221,8 +221,8 @@ public final class Sibling {
   }
 
   /**
-   * The value's bytes; only for {@link Form#VALUE}. This copies a value that {@link
-   * #hasBlocks}, so use {@link #valueBytes} for its length and {@link #blocks} for a part.
+   * The value's bytes; only for {@link Form#VALUE}. This copies a value that {@link #hasBlocks}, so
+   * use {@link #valueBytes} for its length and {@link #blocks} for a part.
    */
   @SuppressWarnings("NullAway")
   public byte[] value() {
@@ -254,7 +254,7 @@ public final class Sibling {
     if (value == null || other.value == null) {
       return value == null && other.value == null;
     }
-    return hasBlocks() || other.hasBlocks()
+    return (hasBlocks() || other.hasBlocks())
         ? blocks().equals(other.blocks())
         : Arrays.equals(value(), other.value());
   }

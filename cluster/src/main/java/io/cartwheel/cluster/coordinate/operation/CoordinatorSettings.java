@@ -78,8 +78,16 @@ public record CoordinatorSettings(
       long clockToleranceMillis,
       long maxRowAgeMillis,
       Limits limits) {
-    this(requestTimeoutMillis, attemptTimeoutMillis, replicaTimeoutMillis, siblingLimit, rowLimitBytes,
-        clockToleranceMillis, maxRowAgeMillis, limits, BlockLayout.DEFAULT);
+    this(
+        requestTimeoutMillis,
+        attemptTimeoutMillis,
+        replicaTimeoutMillis,
+        siblingLimit,
+        rowLimitBytes,
+        clockToleranceMillis,
+        maxRowAgeMillis,
+        limits,
+        BlockLayout.DEFAULT);
   }
 
   /**

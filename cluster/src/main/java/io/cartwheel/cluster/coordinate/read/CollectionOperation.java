@@ -82,7 +82,7 @@ public abstract class CollectionOperation<T extends PendingRequest> extends Oper
             shard.ring().sites().ownNumber(),
             shard.ring().sharedVersion(),
             shard.ring().completeness(),
- shard.settings().blocks());
+            shard.settings().blocks());
   }
 
   /**

@@ -3,7 +3,6 @@ package io.cartwheel.cluster.coordinate.read;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
-import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.ReadMessages;
 import io.cartwheel.cluster.ring.EntryId;
@@ -70,10 +69,9 @@ final class DigestRead extends Operation implements Calls.TimedAnswer {
   }
 
   /**
-   * Begins, if this is a usual case: one sibling at most, not so large that it may not be kept
-   * meanwhile, and enough current owners to ask.
+   * Begins, if this is a usual case: one sibling at most, and enough current owners to ask.
    *
-   * @param own what this node, a current owner, holds
+   * @param own what this node, a current owner, holds; its versions are enough
    * @param quorum of the owners that must hold the same, this node included
    * @return false if nothing has begun, and {@code done} will not be told
    */
@@ -88,7 +86,6 @@ final class DigestRead extends Operation implements Calls.TimedAnswer {
                 id, owners.partition(), owners.epoch(), entry, actor, counter);
     return own.count() <= 1
         && !ErasedValues.areIn(own, shard.hybrid().expiry())
-        && own.sizeBytes() <= ByteBudget.SMALL_BYTES
         && begin(shard, key, question, quorum, done);
   }
 

@@ -4,6 +4,7 @@ import io.cartwheel.cluster.coordinate.operation.AttemptResult;
 import io.cartwheel.cluster.coordinate.operation.Deadline;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.message.MergeMessages;
 import io.cartwheel.cluster.request.Coordinator.GetRequest;
 import io.cartwheel.cluster.request.Failure;
@@ -14,9 +15,11 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.Quorum;
+import io.cartwheel.cluster.version.ByteRange;
 import io.cartwheel.cluster.version.ErasedValues;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Row;
+import io.cartwheel.cluster.version.SlicedRow;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.Durability;
 import java.util.List;
@@ -38,6 +41,9 @@ public final class GetOperation {
   private final Consumer<Result<Reading>> done;
   private final Deadline deadline;
 
+  /** Null once whole values are needed. */
+  private @Nullable List<ByteRange> ranges;
+
   /** Hybrid time before anything of the row was read that may be stored somewhere. */
   private long readTime;
 
@@ -48,6 +54,7 @@ public final class GetOperation {
     this.shard = shard;
     this.entry = request.entry();
     this.r = request.r();
+    this.ranges = request.ranges();
     this.keyspace = shard.ring().keyspaces().of(entry);
     this.done = done;
     this.deadline = shard.time().deadline();
@@ -95,18 +102,39 @@ public final class GetOperation {
     }
     if (own != null && quorum.isOne()) {
       answer(own);
-    } else if (own == null
-        || !DigestRead.begin(shard, key, own, quorum, same -> onDigests(own, same))) {
+    } else if (own == null || !confirm(key, own, quorum)) {
       gather();
     }
   }
 
-  private void onDigests(Row own, boolean areSame) {
-    if (areSame) {
+  /** A large value may be evicted meanwhile, and no budget would count it. So it is not held. */
+  private boolean confirm(KeyReplicas key, Row own, Quorum quorum) {
+    Row held = own.omittingValueOver(ByteBudget.SMALL_BYTES);
+    return DigestRead.begin(shard, key, held, quorum, same -> onDigests(held, same));
+  }
+
+  private void onDigests(Row held, boolean areSame) {
+    Row own = !areSame ? null : suffices(held) ? held : findAgain(held);
+    if (own != null) {
       answer(own);
     } else {
       gather();
     }
+  }
+
+  private @Nullable Row findAgain(Row versions) {
+    StoredRow stored = shard.rows().ifResident(entry);
+    return (stored != null && stored.row().sameDots(versions) && stored.row().sibling(0).hasValue())
+        ? stored.row()
+        : null;
+  }
+
+  /** Whether a row of this node can answer the read; one of the length alone needs no bytes. */
+  private boolean suffices(Row own) {
+    return own.isWhole()
+        || (ranges != null
+            && own.count() == 1
+            && SlicedRow.canBeMadeOf(own, ranges, shard.settings().blocks()));
   }
 
   /** The row at this node, if that is a current owner and has it cached; else null. */
@@ -118,6 +146,10 @@ public final class GetOperation {
       return null;
     }
     StoredRow stored = shard.rows().ifResident(entry);
+    if (stored == null && ranges != null && shard.rows().isCommitted(entry)) {
+      StoredRow versions = shard.rows().latestVersions(entry);
+      stored = versions != null && suffices(versions.row()) ? versions : null;
+    }
     return stored == null || ErasedValues.areIn(stored.row(), shard.hybrid().expiry())
         ? null
         : stored.row();
@@ -128,7 +160,7 @@ public final class GetOperation {
     askedMillis = shard.hybrid().expiry().nowMillis();
     KeyReplicas key = KeyReplicas.of(shard.ring(), entry);
     QuorumRead.Plan plan = QuorumRead.Plan.forClient(key.policy().read(r), deadline);
-    new RowQuorumRead(shard, key, plan, true, this::onGathered).start();
+    new RowQuorumRead(shard, key, plan, true, this::onGathered).start(ranges);
   }
 
   private void onGathered(RowQuorumRead gather, QuorumRead.End end) {
@@ -154,11 +186,19 @@ public final class GetOperation {
           gather();
           return;
         }
+        SlicedRow sliced = gather.sliced();
+        List<NodeName> stale = stale(gather, nowMillis);
+        if (!sliced.values().isEmpty()
+            && (!stale.isEmpty() || sliced.needsWholeValues(nowMillis))) {
+          ranges = null;
+          gather();
+          return;
+        }
         if (!gather.answers().hasOwner()) {
           shard.events().onReadWithoutOwners(entry);
         }
-        answer(merged);
-        repair(gather, nowMillis);
+        answer(sliced);
+        repair(gather, stale, nowMillis);
       }
     }
   }
@@ -177,6 +217,17 @@ public final class GetOperation {
     finish(new Result<>(show(shard, keyspace, row, askedMillis), null));
   }
 
+  private void answer(SlicedRow sliced) {
+    if (sliced.values().isEmpty()) {
+      answer(sliced.row());
+      return;
+    }
+    Reading reading = show(shard, keyspace, sliced.withLengths(), askedMillis);
+    SlicedRow.Value only =
+        reading.live().size() == 1 ? sliced.valueOf(reading.live().get(0)) : null;
+    finish(new Result<>(only == null ? reading : reading.with(only.slices()), null));
+  }
+
   private static Reading show(RequestShard shard, Keyspace keyspace, Row row, long askedMillis) {
     boolean newest = keyspace.conflicts() == Keyspace.Conflicts.NEWEST;
     long nowMillis = row.mayExpire() ? shard.hybrid().expiry().nowMillis() : 0;
@@ -192,11 +243,14 @@ public final class GetOperation {
     done.accept(result);
   }
 
-  private void repair(RowQuorumRead gather, long nowMillis) {
+  private List<NodeName> stale(RowQuorumRead gather, long nowMillis) {
+    long youngestMillis = shard.hybrid().nowMillis() - shard.settings().requestTimeoutMillis();
+    return gather.answers().stale(nowMillis, youngestMillis);
+  }
+
+  private void repair(RowQuorumRead gather, List<NodeName> stale, long nowMillis) {
     ReadResolver quorum = gather.answers();
     Owners owners = gather.owners;
-    long youngestMillis = shard.hybrid().nowMillis() - shard.settings().requestTimeoutMillis();
-    List<NodeName> stale = quorum.stale(nowMillis, youngestMillis);
     if (stale.isEmpty()) {
       return;
     }

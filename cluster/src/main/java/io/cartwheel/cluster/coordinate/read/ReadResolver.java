@@ -8,6 +8,7 @@ import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.cluster.version.VersionVector;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -116,9 +117,16 @@ final class ReadResolver {
 
   /** The first live sibling whose value was omitted, or null. */
   @Nullable Sibling missing(long nowMillis) {
+    return missing(nowMillis, omitted -> false);
+  }
+
+  /** The same among those of which the reader has not got the slices that it wants. */
+  @Nullable Sibling missing(long nowMillis, Predicate<Sibling> isSliced) {
     for (int i = 0; i < merged.count(); i++) {
       Sibling sibling = merged.sibling(i);
-      if (sibling.form() == Sibling.Form.OMITTED && sibling.isLive(nowMillis)) {
+      if (sibling.form() == Sibling.Form.OMITTED
+          && sibling.isLive(nowMillis)
+          && !isSliced.test(sibling)) {
         return sibling;
       }
     }

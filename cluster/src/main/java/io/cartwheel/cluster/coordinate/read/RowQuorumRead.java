@@ -4,24 +4,36 @@ import io.cartwheel.cluster.coordinate.operation.AttemptResult;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.environment.ByteBudget;
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.ReadMessages;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.version.ByteRange;
 import io.cartwheel.cluster.version.ErasedValues;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
+import io.cartwheel.cluster.version.SlicedRow;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads one row: asks one replica for the whole row, and the others only for its versions. Values
- * that turn out to be missing are fetched from a replica that holds them.
+ * that turn out to be missing are fetched from a replica that holds them. A read of ranges gets
+ * slices in place of large values.
  */
 final class RowQuorumRead extends QuorumRead {
   private final EntryId entry;
   private final boolean wantsValues;
+
+  /** Null for whole values. */
+  private @Nullable List<ByteRange> ranges;
+
+  /** What the answers have brought in place of large values. */
+  private List<SlicedRow.Value> slices = List.of();
+
   private final BiConsumer<RowQuorumRead, End> done;
   private final ReadResolver answers;
   private boolean ownWasRead;
@@ -68,6 +80,17 @@ final class RowQuorumRead extends QuorumRead {
     step();
   }
 
+  /** As {@link #start}, for a read that needs only these ranges of large values. */
+  void start(@Nullable List<ByteRange> wanted) {
+    ranges = wanted;
+    start();
+  }
+
+  /** What all answers say together, with the slices that they have brought. */
+  SlicedRow sliced() {
+    return new SlicedRow(answers.merged(), slices);
+  }
+
   /** If the read has ended too early, answers that lack a wanted value are left out. */
   ReadResolver answers() {
     return answers;
@@ -100,17 +123,31 @@ final class RowQuorumRead extends QuorumRead {
   }
 
   private Message readRow(long id, boolean versionsOnly) {
-    return new ReadMessages.ReadRow(id, owners.partition(), owners.epoch(), entry, versionsOnly);
+    return (ranges == null || versionsOnly || !shard.ring().isActive(Feature.SLICE_READS))
+        ? new ReadMessages.ReadRow(id, owners.partition(), owners.epoch(), entry, versionsOnly)
+        : new ReadMessages.ReadSlices(id, owners.partition(), owners.epoch(), entry, ranges);
   }
 
   private void readOwn() {
     shard.rows().read(entry, stored -> onOwn(stored.row()));
   }
 
+  /** This node's row as a peer would send it. */
+  private Row asAnswer(Row own) {
+    return ranges == null ? own : take(SlicedRow.of(own, ranges, shard.settings().blocks()));
+  }
+
+  private Row take(SlicedRow answer) {
+    if (!answer.values().isEmpty()) {
+      slices = Stream.concat(answer.values().stream(), slices.stream()).toList();
+    }
+    return answer.row();
+  }
+
   private void onOwn(Row row) {
     if (!isEnded() && !ownWasRead) {
       ownWasRead = true;
-      answers.add(shard.self(), row, isCurrent() && isIntact(row));
+      answers.add(shard.self(), asAnswer(row), isCurrent() && isIntact(row));
       step();
       keepOrOmitValues();
     }
@@ -126,9 +163,17 @@ final class RowQuorumRead extends QuorumRead {
 
   @Override
   protected boolean takeAnswer(NodeName from, Message.Reply reply) {
-    if (!(reply instanceof ReadMessages.RowRead read)) {
+    if (reply instanceof ReadMessages.SlicesRead part) {
+      onAnswer(from, new ReadMessages.RowRead(part.id(), part.current(), take(part.row())));
+    } else if (reply instanceof ReadMessages.RowRead read) {
+      onAnswer(from, read);
+    } else {
       return false;
     }
+    return true;
+  }
+
+  private void onAnswer(NodeName from, ReadMessages.RowRead read) {
     shard.reports().onTold(owners.partition(), from, read.current());
     if (fetch != null && read.id() == fetch.call) {
       fetch = null;
@@ -139,7 +184,6 @@ final class RowQuorumRead extends QuorumRead {
     }
     step();
     keepOrOmitValues();
-    return true;
   }
 
   /**
@@ -150,19 +194,24 @@ final class RowQuorumRead extends QuorumRead {
     if (isEnded() || keptBytes > 0 || !wantsValues) {
       return;
     }
-    long bytes = answers.merged().sizeBytes();
+    long bytes = sliced().sizeBytes();
     if (bytes > ByteBudget.SMALL_BYTES) {
       if (shard.settings().limits().budgets().reads().take(bytes)) {
         keptBytes = bytes;
       } else {
         answers.omitValues();
+        slices = List.of();
       }
     }
   }
 
   /** A sibling whose wanted value no answer has brought, or null. */
   private @Nullable Sibling missing() {
-    return wantsValues ? answers.missing(shard.hybrid().expiry().nowMillis()) : null;
+    if (!wantsValues) {
+      return null;
+    }
+    long nowMillis = shard.hybrid().expiry().nowMillis();
+    return answers.missing(nowMillis, omitted -> sliced().valueOf(omitted) != null);
   }
 
   @Override
@@ -206,7 +255,7 @@ final class RowQuorumRead extends QuorumRead {
   private void onFetchedOwn(Row row) {
     if (!isEnded() && fetch != null && fetch.call == 0) {
       fetch = null;
-      answers.addFetched(shard.self(), row, isCurrent());
+      answers.addFetched(shard.self(), asAnswer(row), isCurrent());
       step();
     } else {
       onOwn(row);

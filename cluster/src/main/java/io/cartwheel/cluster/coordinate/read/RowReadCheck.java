@@ -4,6 +4,7 @@ import io.cartwheel.cluster.coordinate.operation.AttemptResult;
 import io.cartwheel.cluster.coordinate.operation.CoordinatorSettings;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.ring.Quorum;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
@@ -90,9 +91,9 @@ public final class RowReadCheck extends ReadCheck {
     KeyReplicas key = keys.get(k);
     boolean isInSync = key.owners().ownPlace() >= 0 && shard.freshness().isCurrent(key.partition());
     StoredRow own = isInSync && !quorum.isOne() ? shard.rows().latestVersions(key.entry()) : null;
-    if (own == null
-        || !DigestRead.begin(
-            shard, key, own.row(), quorum, same -> onDigests(k, quorum, own.row(), same))) {
+    Row row = own == null ? null : own.row().omittingValueOver(ByteBudget.SMALL_BYTES);
+    if (row == null
+        || !DigestRead.begin(shard, key, row, quorum, same -> onDigests(k, quorum, row, same))) {
       readRows(k, quorum);
     }
   }

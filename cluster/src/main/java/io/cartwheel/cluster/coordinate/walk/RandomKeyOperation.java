@@ -148,7 +148,7 @@ public final class RandomKeyOperation extends Operation implements Calls.Answer 
       return;
     }
     coordinator.get(
-        new GetRequest(new Key(database, key), 0),
+        new GetRequest(new Key(database, key), 0, List.of()),
         result -> shard.loop().execute(() -> onRead(key, result)));
   }
 

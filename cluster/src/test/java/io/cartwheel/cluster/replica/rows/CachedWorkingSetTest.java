@@ -20,6 +20,7 @@ class CachedWorkingSetTest {
 
   /** The default of {@code row-cache-size} with a heap of 512 MB. */
   private static final long CACHE_BYTES = (512L << 20) * 18 / 100;
+
   private static final RowLimits LIMITS = new RowLimits(1, CACHE_BYTES);
 
   @Test

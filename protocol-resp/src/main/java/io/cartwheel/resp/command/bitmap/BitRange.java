@@ -1,8 +1,10 @@
 package io.cartwheel.resp.command.bitmap;
 
+import io.cartwheel.cluster.version.ByteRange;
 import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.plan.ReplyException;
+import java.util.List;
 
 /**
  * The part of a string that BITCOUNT and BITPOS look at. Both ends are included; negative ones
@@ -41,6 +43,26 @@ record BitRange(long start, long end, int unitBits) {
       return 8;
     }
     throw new ReplyException(Arguments.SYNTAX_ERROR);
+  }
+
+  /** The bytes in which the part lies. */
+  ByteRange bytes() {
+    return new ByteRange(byteOf(start), byteOf(end));
+  }
+
+  /**
+   * The two bytes in which the first such bit of the part can lie. Its first byte is asked for
+   * apart, because that may have the bit before the part begins.
+   */
+  List<ByteRange> searchFor(int bit) {
+    long first = byteOf(start);
+    long second = first == -1 || first == Long.MAX_VALUE ? first : first + 1;
+    ByteRange.Want want = bit == 1 ? ByteRange.Want.FIRST_WITH_ONE : ByteRange.Want.FIRST_WITH_ZERO;
+    return List.of(new ByteRange(first, first), new ByteRange(second, byteOf(end), want));
+  }
+
+  private long byteOf(long given) {
+    return unitBits == 8 ? given : given >> 3;
   }
 
   /** The first bit of the part in a string of this length. */

@@ -11,7 +11,6 @@ import io.cartwheel.resp.command.bitmap.FieldOperation.Action;
 import io.cartwheel.resp.command.bitmap.FieldOperation.Overflow;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
-import io.cartwheel.resp.command.strings.StringValue;
 import io.cartwheel.resp.command.strings.StringViews;
 import io.cartwheel.resp.protocol.RedisNumbers;
 import io.cartwheel.resp.protocol.Reply;
@@ -33,7 +32,7 @@ final class BitfieldCommands {
         command("bitfield", -2, "bitmap", "3.2.0")
             .flags("write", "denyoom")
             .key("RW", "access", "update")
-            .complexity("O(N), N the length of the value")
+            .complexity("O(1) for each operation")
             .arguments(
                 "key [GET encoding offset | [OVERFLOW <WRAP | SAT | FAIL>]"
                     + " <SET encoding offset value | INCRBY encoding offset increment> ...]")
@@ -64,10 +63,14 @@ final class BitfieldCommands {
     }
     return new Plan.Read(
         call.key(),
-        StringViews.ofOne(
-            value -> {
-              byte[] bytes = StringValue.bytes(value);
-              return new Reply.Array(operations.stream().map(each -> each.apply(bytes)).toList());
+        StringViews.ofRanges(
+            operations.stream().map(FieldOperation::bytes).toList(),
+            (length, slices) -> {
+              List<Reply> fields = new ArrayList<>(slices.size());
+              for (int i = 0; i < slices.size(); i++) {
+                fields.add(operations.get(i).fromItsFirstByte().apply(slices.get(i).bytes()));
+              }
+              return new Reply.Array(fields);
             }));
   }
 

@@ -3,6 +3,8 @@ package io.cartwheel.resp.command.bitmap;
 import static io.cartwheel.resp.command.CommandSpec.command;
 
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.version.ByteRange;
+import io.cartwheel.cluster.version.ValueSlice;
 import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
@@ -19,7 +21,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
-import java.util.function.Function;
 
 /** All commands on bits; here SETBIT, GETBIT, BITCOUNT, BITPOS, BITOP. */
 public final class BitmapCommands {
@@ -45,7 +46,6 @@ public final class BitmapCommands {
         command("setbit", 4, "bitmap", "2.2.0")
             .flags("write", "denyoom")
             .key("RW", "access", "update")
-            .complexity("O(N), N the length of the value")
             .arguments("key offset value")
             .build("Sets one bit of a value and returns what it was.", BitmapCommands::setBit),
         command("getbit", 3, "bitmap", "2.2.0")
@@ -56,13 +56,13 @@ public final class BitmapCommands {
         command("bitcount", -2, "bitmap", "2.6.0")
             .flags("readonly")
             .key("RO", "access")
-            .complexity("O(N), N the length of the value")
+            .complexity("O(N), N the length of the range")
             .arguments("key [start end [BYTE | BIT]]")
             .build("Counts the bits of a value that are 1.", BitmapCommands::bitCount),
         command("bitpos", -3, "bitmap", "2.8.7")
             .flags("readonly")
             .key("RO", "access")
-            .complexity("O(N), N the length of the value")
+            .complexity("O(N), N the length of the range")
             .arguments("key bit [start [end [BYTE | BIT]]]")
             .build("Finds the first bit of a value that is 0 or 1.", BitmapCommands::bitPos),
         command("bitop", -4, "bitmap", "2.6.0")
@@ -94,16 +94,14 @@ public final class BitmapCommands {
 
   private static Plan getBit(Call call) throws ReplyException {
     long offset = BitOffset.of(call, call.arg(2), 1, false);
-    return new Plan.Read(
-        call.key(),
-        StringViews.ofOne(
-            value -> value == null ? Reply.ZERO : Reply.integer(Bits.get(value.value(), offset))));
+    return read(
+        call,
+        List.of(new ByteRange(offset >>> 3, offset >>> 3)),
+        (length, slices) -> Reply.integer(Bits.get(slices.get(0).bytes(), offset & 7)));
   }
 
-  private static Plan inquire(Call call, Reply ifMissing, Function<byte[], Reply> ofValue) {
-    return new Plan.Read(
-        call.key(),
-        StringViews.ofOne(value -> value == null ? ifMissing : ofValue.apply(value.value())));
+  private static Plan read(Call call, List<ByteRange> ranges, StringViews.SliceView view) {
+    return new Plan.Read(call.key(), StringViews.ofRanges(ranges, view));
   }
 
   private static Plan bitCount(Call call) throws ReplyException {
@@ -111,13 +109,17 @@ public final class BitmapCommands {
       throw new ReplyException(Arguments.SYNTAX_ERROR);
     }
     BitRange range = BitRange.of(call.argv(), 2, false);
-    return inquire(call, Reply.ZERO, value -> count(value, range));
+    return read(
+        call, List.of(range.bytes()), (length, slices) -> count(slices.get(0), length, range));
   }
 
-  private static Reply count(byte[] value, BitRange range) {
-    return range.start() < 0 && range.end() < range.start()
-        ? Reply.ZERO
-        : Reply.integer(Bits.count(value, range.fromBit(value.length), range.toBit(value.length)));
+  private static Reply count(ValueSlice slice, int length, BitRange range) {
+    if (length == StringViews.MISSING || (range.start() < 0 && range.end() < range.start())) {
+      return Reply.ZERO;
+    }
+    long first = 8L * slice.offset();
+    return Reply.integer(
+        Bits.count(slice.bytes(), range.fromBit(length) - first, range.toBit(length) - first));
   }
 
   private static Plan bitPos(Call call) throws ReplyException {
@@ -127,17 +129,28 @@ public final class BitmapCommands {
     }
     BitRange range = BitRange.of(call.argv(), 3, true);
     boolean endGiven = call.argc() > 4;
-    return inquire(call, Reply.integer(-bit), value -> position(value, (int) bit, range, endGiven));
+    return read(
+        call,
+        range.searchFor((int) bit),
+        (length, slices) ->
+            length == StringViews.MISSING
+                ? Reply.integer(-bit)
+                : position(
+                    slices, (int) bit, range.fromBit(length), range.toBit(length), endGiven));
   }
 
-  private static Reply position(byte[] value, int bit, BitRange range, boolean endGiven) {
-    long from = range.fromBit(value.length);
-    long to = range.toBit(value.length);
-    long found = Bits.find(value, bit, from, to);
+  private static Reply position(
+      List<ValueSlice> slices, int bit, long from, long to, boolean endGiven) {
+    for (ValueSlice slice : slices) {
+      long first = 8L * slice.offset();
+      long end = Math.min(to - first, 8L * slice.bytes().length);
+      long found = Bits.find(slice.bytes(), bit, Math.max(0, from - first), end);
+      if (found >= 0) {
+        return Reply.integer(first + found);
+      }
+    }
     // Without an end there are zeros behind the value, unless nothing of it is looked at.
-    return found < 0 && bit == 0 && !endGiven && from < to
-        ? Reply.integer(to)
-        : found < 0 ? MINUS_ONE : Reply.integer(found);
+    return bit == 0 && !endGiven && from < to ? Reply.integer(to) : MINUS_ONE;
   }
 
   private static Plan bitOp(Call call) throws ReplyException {

@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command.bitmap;
 
+import io.cartwheel.cluster.version.ByteRange;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.resp.command.update.Coded;
@@ -64,6 +65,11 @@ public record FieldOperation(
   /** The first bit behind the integer. */
   long end() {
     return offset + bits;
+  }
+
+  /** The bytes in which the integer lies. */
+  ByteRange bytes() {
+    return new ByteRange(offset >>> 3, (end() - 1) >>> 3);
   }
 
   /** The same on a string that begins with the byte which holds its highest bit. */

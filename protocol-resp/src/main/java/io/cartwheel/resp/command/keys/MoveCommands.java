@@ -104,7 +104,9 @@ final class MoveCommands {
     if (isToItself(call)) {
       Reply stays = replaces ? Reply.OK : Reply.ZERO;
       return new Plan.Read(
-          call.key(), (key, reading) -> reading.exists() ? stays : RenameUpdate.NO_SUCH_KEY);
+          call.key(),
+          (Plan.MetadataView)
+              (key, reading) -> reading.exists() ? stays : RenameUpdate.NO_SUCH_KEY);
     }
     return CopyElementsUpdate.plan(call.keys(), true, replaces);
   }

@@ -1,6 +1,7 @@
 package io.cartwheel.resp.command.plan;
 
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.version.ByteRange;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
@@ -37,7 +38,8 @@ public abstract class AtomicExecutor {
   }
 
   private Supplier<Reply> addRead(Plan.Read read) {
-    if (!read.view().readsValues()) {
+    List<ByteRange> ranges = read.view().ranges();
+    if (ranges != null && ranges.isEmpty()) {
       Supplier<Reading> reading = read(AtomicStep.Read.ofMetadata(indexOf(read.key())));
       if (read.view() instanceof Plan.TimedView timed) {
         LongSupplier instant = instant();
@@ -48,7 +50,7 @@ public abstract class AtomicExecutor {
       return this::unsupported;
     }
     Supplier<UpdateResult> result =
-        addStep(new AtomicStep.Read(indexOf(read.key()), true, reading -> show(read, reading)));
+        addStep(new AtomicStep.Read(indexOf(read.key()), ranges, reading -> show(read, reading)));
     return () ->
         result.get() instanceof UpdateResult.Read whole
             ? growth.show(whole.reading(), () -> show(read, whole.reading()))

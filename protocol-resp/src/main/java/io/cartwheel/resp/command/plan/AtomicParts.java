@@ -30,7 +30,7 @@ record AtomicParts(List<Key> keys, List<AtomicStep> steps) implements CommandUpd
                   write.keys().stream().mapToInt(indexOf).toArray(), write.update())
               : new AtomicStep.Read(
                   indexOf.applyAsInt(part.keys().get(0)),
-                  ((Plan.Read) part).view().readsValues(),
+                  ((Plan.Read) part).view().ranges(),
                   null));
     }
     return new AtomicParts(List.copyOf(indices.keySet()), steps);

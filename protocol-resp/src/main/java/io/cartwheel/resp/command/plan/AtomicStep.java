@@ -3,10 +3,12 @@ package io.cartwheel.resp.command.plan;
 import io.cartwheel.cluster.request.Trait;
 import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.request.WorkingSet;
+import io.cartwheel.cluster.version.ByteRange;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.command.update.ResultSizes;
+import io.cartwheel.resp.command.update.SliceQuery;
 import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.List;
@@ -26,23 +28,29 @@ public sealed interface AtomicStep {
   /**
    * Yields what a key holds.
    *
+   * @param ranges as {@link Plan.View#ranges}
    * @param view if set, {@link #update} yields the command's reply in place of a long value, which
    *     the transaction would otherwise keep until its end
    */
-  record Read(int key, boolean withValues, @Nullable Function<Reading, Reply> view)
+  record Read(int key, @Nullable List<ByteRange> ranges, @Nullable Function<Reading, Reply> view)
       implements AtomicStep {
     public Read(int key) {
-      this(key, true, null);
+      this(key, null, null);
     }
 
     /** Yields the key's versions, types and times. */
     static Read ofMetadata(int key) {
-      return new Read(key, false, null);
+      return new Read(key, List.of(), null);
     }
 
     @Override
     public UpdateResult execute(WorkingSet keys) {
       return new UpdateResult.Read(keys.reading(key));
+    }
+
+    /** The same step for a coordinator that can leave out what is not wanted of a value. */
+    public AtomicStep sliced() {
+      return ranges == null ? this : new Write(indices(), new SliceQuery(ranges));
     }
 
     @Override
@@ -52,6 +60,7 @@ public sealed interface AtomicStep {
 
     @Override
     public CommandUpdate update() {
+      boolean withValues = ranges == null || !ranges.isEmpty();
       return new CommandUpdate() {
         @Override
         public UpdateResult execute(WorkingSet keys) {

@@ -1,6 +1,7 @@
 package io.cartwheel.resp.command.plan;
 
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.version.ByteRange;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.VersionVector;
 import io.cartwheel.resp.command.update.CommandUpdate;
@@ -75,8 +76,9 @@ public sealed interface Plan {
   interface View {
     Reply of(Key key, Reading reading);
 
-    default boolean readsValues() {
-      return true;
+    /** The parts of a value that it looks at, besides the length; null for all. */
+    default @Nullable List<ByteRange> ranges() {
+      return null;
     }
   }
 
@@ -84,8 +86,8 @@ public sealed interface Plan {
   @FunctionalInterface
   interface MetadataView extends View {
     @Override
-    default boolean readsValues() {
-      return false;
+    default List<ByteRange> ranges() {
+      return List.of();
     }
   }
 

@@ -196,7 +196,8 @@ public final class PlanExecutor {
 
   private void read(Plan.Read read, Consumer<Reply> to) {
     coordinator.get(
-        new GetRequest(read.key(), read.r()), result -> to.accept(replyToRead(read, result)));
+        new GetRequest(read.key(), read.r(), read.view().ranges()),
+        result -> to.accept(replyToRead(read, result)));
   }
 
   private Reply replyToRead(Plan.Read read, Result<Reading> result) {

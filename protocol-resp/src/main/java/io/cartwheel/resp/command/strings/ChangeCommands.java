@@ -39,7 +39,7 @@ final class ChangeCommands {
         command("append", 3, "string", "2.0.0")
             .flags("write", "denyoom", "fast")
             .key("RW", "insert")
-            .complexity("O(N), N the length of the value")
+            .complexity("O(N), N the number of bytes added")
             .arguments("key value")
             .build(
                 "Adds bytes to the end of a value and returns its new length.",
@@ -47,7 +47,7 @@ final class ChangeCommands {
         command("setrange", 4, "string", "2.2.0")
             .flags("write", "denyoom")
             .key("RW", "update")
-            .complexity("O(N), N the length of the value")
+            .complexity("O(N), N the number of bytes written")
             .arguments("key offset value")
             .build(
                 "Overwrites a part of a value and returns its new length.",

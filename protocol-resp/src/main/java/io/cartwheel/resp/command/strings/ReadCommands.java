@@ -3,6 +3,7 @@ package io.cartwheel.resp.command.strings;
 import static io.cartwheel.resp.command.CommandSpec.command;
 
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.version.ByteRange;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
@@ -12,7 +13,6 @@ import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.Plan.Join;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.protocol.Reply;
-import java.util.Arrays;
 import java.util.List;
 
 /** GET, MGET, STRLEN, GETRANGE, SUBSTR. */
@@ -99,20 +99,11 @@ final class ReadCommands {
   private static Plan getRange(Call call) throws ReplyException {
     long start = Arguments.integer(call.arg(2));
     long end = Arguments.integer(call.arg(3));
+    boolean isEmpty = start < 0 && end < 0 && start > end;
     return new Plan.Read(
         call.key(),
-        StringViews.ofOne(value -> value == null ? EMPTY_BULK : part(value.value(), start, end)));
-  }
-
-  /** Negative indexes count from the end; both ends are included. */
-  private static Reply part(byte[] value, long start, long end) {
-    if (start < 0 && end < 0 && start > end) {
-      return EMPTY_BULK;
-    }
-    long from = Math.max(0, start < 0 ? value.length + start : start);
-    long to = Math.min(value.length - 1, Math.max(0, end < 0 ? value.length + end : end));
-    return from > to
-        ? EMPTY_BULK
-        : new Reply.Bulk(Arrays.copyOfRange(value, (int) from, (int) to + 1));
+        StringViews.ofRanges(
+            List.of(new ByteRange(start, end)),
+            (length, slices) -> isEmpty ? EMPTY_BULK : new Reply.Bulk(slices.get(0).bytes())));
   }
 }

@@ -1,17 +1,11 @@
 package io.cartwheel.resp.command.strings;
 
 import io.cartwheel.cluster.request.SystemDatabase.Change;
-import io.cartwheel.cluster.request.Trait;
-import io.cartwheel.cluster.request.Traits;
-import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.version.BlockString;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.acl.UserChanges.Outcome;
 import io.cartwheel.resp.command.update.KeyUpdate;
-import io.cartwheel.resp.command.update.UpdateResult;
-import io.cartwheel.resp.metrics.LatencyEvents.Event;
 import io.cartwheel.resp.protocol.Reply;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** An update that changes a part of a string, and so need not copy the rest. */

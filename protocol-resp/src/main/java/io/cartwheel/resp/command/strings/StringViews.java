@@ -1,9 +1,12 @@
 package io.cartwheel.resp.command.strings;
 
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.version.BlockString;
+import io.cartwheel.cluster.version.ByteRange;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.cluster.version.Token;
+import io.cartwheel.cluster.version.ValueSlice;
 import io.cartwheel.resp.command.argument.Tokens;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.update.KeyUpdate;
@@ -15,6 +18,18 @@ import org.jspecify.annotations.Nullable;
 
 /** What commands on strings show of a key. */
 public final class StringViews {
+  /** The length that a {@link SliceView} is given for a key that does not exist. */
+  public static final int MISSING = -1;
+
+  /** More ranges are not worth their messages, and the whole value is read instead. */
+  private static final int MAX_RANGES = 4_096;
+
+  /** Makes a reply of a string's length, and of a slice for each range that was asked for. */
+  @FunctionalInterface
+  public interface SliceView {
+    Reply of(int length, List<ValueSlice> slices);
+  }
+
   private StringViews() {}
 
   /** The value, or a token and all values if there are several. */
@@ -54,6 +69,27 @@ public final class StringViews {
       }
       Reply wrongType = StringValue.wrongType(reading.single());
       return wrongType == null ? view.apply(reading.single()) : wrongType;
+    };
+  }
+
+  /** As {@link #ofOne}, for a view that needs only these ranges of the value. */
+  public static Plan.View ofRanges(List<ByteRange> ranges, SliceView view) {
+    return new Plan.View() {
+      @Override
+      public Reply of(Key key, Reading reading) {
+        return ofOne(value -> show(value, reading)).of(key, reading);
+      }
+
+      private Reply show(@Nullable Sibling value, Reading reading) {
+        return value == null
+            ? view.of(MISSING, ranges.stream().map(range -> range.cut(BlockString.EMPTY)).toList())
+            : view.of(value.storedBytes(), reading.slicesOf(ranges));
+      }
+
+      @Override
+      public @Nullable List<ByteRange> ranges() {
+        return ranges.size() > MAX_RANGES ? null : ranges;
+      }
     };
   }
 }

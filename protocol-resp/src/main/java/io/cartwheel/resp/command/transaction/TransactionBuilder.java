@@ -190,7 +190,7 @@ public class TransactionBuilder extends AtomicExecutor {
     List<AtomicStep> sent = stepsForCoordinator();
     CommandUpdate update =
         NoLoopUpdate.of(
-            new TransactionUpdate(sent == null ? steps : sent, maxStepBytes()),
+            new TransactionUpdate(sent == null ? steps : sliced(sent), maxStepBytes()),
             call.client().tracker());
     // EVALSHA is short, but brings its script along.
     long bytes = scriptRunner == null ? requestBytes : Math.max(requestBytes, update.valueBytes());
@@ -228,6 +228,15 @@ public class TransactionBuilder extends AtomicExecutor {
         new TransactionRequest<>(
             keys, quorum(), body, valueNeed(), TransactionRequest.Permit.NONE, awaitsBlockedKeys());
     call.services().coordinator().transact(request, onLoop(done));
+  }
+
+  /** Reads of a length or a range then bring no more than that from the coordinator. */
+  private List<AtomicStep> sliced(List<AtomicStep> all) {
+    return Feature.SLICE_READS.isActiveAt(call.clusterVersion())
+        ? all.stream()
+            .map(one -> one instanceof AtomicStep.Read read ? read.sliced() : one)
+            .toList()
+        : all;
   }
 
   /** The steps as one update at a coordinator has them; null if they need a transaction. */

@@ -11,6 +11,7 @@ import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.Plan.Join;
 import io.cartwheel.resp.command.session.Transaction;
 import io.cartwheel.resp.command.update.Opcode;
+import io.cartwheel.resp.command.update.SliceQuery;
 import io.cartwheel.resp.command.update.VersionedQuery;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.List;
@@ -67,6 +68,7 @@ public final class TransactionCommands {
         WatchCondition.OPCODE,
         Comparison.OPCODE,
         VersionedQuery.OPCODE,
+        SliceQuery.OPCODE,
         InstantQuery.OPCODE);
   }
 
@@ -111,10 +113,11 @@ public final class TransactionCommands {
                 key ->
                     new Plan.Read(
                         key,
-                        (read, reading) -> {
-                          block.watched().onWatched(read, reading);
-                          return Reply.OK;
-                        }))
+                        (Plan.MetadataView)
+                            (read, reading) -> {
+                              block.watched().onWatched(read, reading);
+                              return Reply.OK;
+                            }))
             .toList();
     return new Plan.Each(reads, Join.OK, "watched");
   }

@@ -10,6 +10,7 @@ import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.resp.command.plan.AtomicStep;
 import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.command.update.Opcode;
+import io.cartwheel.resp.command.update.SliceQuery;
 import io.cartwheel.resp.command.update.UpdateResult;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -51,8 +52,23 @@ public record TransactionUpdate(List<AtomicStep> steps, long maxBytes) implement
   @Override
   public Traits traits() {
     return Traits.ofSteps(steps, step -> step.update().traits())
-        .with(Access.READ_MODIFY_WRITE)
+        .with(readsSlicesOfOneKey() ? Access.QUERY : Access.READ_MODIFY_WRITE)
         .with(Trait.MAY_ONLY_READ);
+  }
+
+  /**
+   * Such steps are atomic as one query. Above {@code eventual}, a write would instead bring the
+   * whole value to the client's node.
+   */
+  private boolean readsSlicesOfOneKey() {
+    for (AtomicStep step : steps) {
+      if (!(step instanceof AtomicStep.Write write
+          && (write.update() instanceof SliceQuery || write.update() instanceof InstantQuery)
+          && write.indices()[0] == 0)) {
+        return false;
+      }
+    }
+    return !steps.isEmpty() && steps.get(0).update() instanceof SliceQuery;
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.cluster.version.RowCodec;
 import io.cartwheel.cluster.version.Sibling;
+import io.cartwheel.cluster.version.ValueSlice;
 import io.cartwheel.resp.command.update.UpdateResult.Aborted;
 import io.cartwheel.resp.command.update.UpdateResult.Blocked;
 import io.cartwheel.resp.command.update.UpdateResult.Continued;
@@ -65,7 +66,8 @@ final class ResultCodec implements Update.Codec<UpdateResult> {
       for (Sibling sibling : read.reading().liveAndHidden()) {
         bytes += FIELD_BYTES + (long) sibling.valueBytes();
       }
-      return bytes;
+      List<ValueSlice> slices = read.reading().slices();
+      return bytes + (slices == null ? 0 : ValueSlice.sizeBytes(slices));
     }
     // The others are rare.
     return write(new ByteWriter(), result).size();
@@ -105,6 +107,11 @@ final class ResultCodec implements Update.Codec<UpdateResult> {
           .writeList(
               it.lines(), (to, line) -> to.writeString(line.line()).writeBoolean(line.isWarning()));
       return it.report() == null ? out : it.report().write(out);
+    } else if (result instanceof Read it && it.reading().slices() != null) {
+      // Only a SliceQuery yields this, so no older node gets the tag.
+      RowCodec.writeVector(out.writeByte('l'), it.reading().context());
+      return out.writeList(it.reading().live(), ResultCodec::writeWithLength)
+          .writeList(it.reading().slices(), ValueSlice::write);
     } else if (result instanceof Read it && !it.reading().hidden().isEmpty()) {
       // Only JSON documents hide values, so no node of cluster version 1 gets this tag.
       RowCodec.writeVector(out.writeByte('h'), it.reading().context());
@@ -142,6 +149,10 @@ final class ResultCodec implements Update.Codec<UpdateResult> {
               tag == 'E' ? ScriptReport.read(in) : null);
       case 'r' ->
           new Read(new Reading(RowCodec.readVector(in), in.readList(ResultCodec::readSibling)));
+      case 'l' ->
+          new Read(
+              new Reading(RowCodec.readVector(in), in.readList(ResultCodec::readWithLength))
+                  .with(in.readList(ValueSlice::read)));
       case 'h' ->
           new Read(
               new Reading(
@@ -165,6 +176,17 @@ final class ResultCodec implements Update.Codec<UpdateResult> {
     if (sibling.form() == Sibling.Form.VALUE) {
       out.writeBytes(sibling.value());
     }
+  }
+
+  private static void writeWithLength(ByteWriter out, Sibling sibling) {
+    writeSibling(out, sibling);
+    out.writeVarint(sibling.storedBytes());
+  }
+
+  private static Sibling readWithLength(ByteReader in) {
+    Sibling sibling = readSibling(in);
+    int length = in.readVarint(Integer.MAX_VALUE);
+    return sibling.form() == Sibling.Form.OMITTED ? sibling.omitting(length) : sibling;
   }
 
   private static Sibling readSibling(ByteReader in) {

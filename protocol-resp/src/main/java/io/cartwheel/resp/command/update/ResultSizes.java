@@ -19,7 +19,8 @@ public final class ResultSizes {
     if (result instanceof UpdateResult.Read read) {
       for (Sibling sibling : read.reading().live()) {
         boolean isShared =
-            isLong(sibling) && !values.add(sibling.hasBlocks() ? sibling.blocks() : sibling.value());
+            isLong(sibling)
+                && !values.add(sibling.hasBlocks() ? sibling.blocks() : sibling.value());
         bytes -= isShared ? sibling.valueBytes() : 0;
       }
     }

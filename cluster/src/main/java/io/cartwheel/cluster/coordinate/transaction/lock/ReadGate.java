@@ -57,6 +57,8 @@ public final class ReadGate implements ShardService {
       return check.entry();
     } else if (message instanceof ReadMessages.ReadRow read && !read.ignoresLocks()) {
       return read.entry();
+    } else if (message instanceof ReadMessages.ReadSlices read) {
+      return read.entry();
     } else if (message instanceof ReadMessages.CheckElements check && !check.ignoresLocks()) {
       return check.key();
     } else if (message instanceof ReadMessages.CheckPack check) {

@@ -125,10 +125,12 @@ final class CollectionExecutor extends CollectionOperation<PendingWrite> {
 
   private @Nullable AttemptResult refusalOfRows(PendingWrite write, List<List<Draft.Made>> made) {
     long bytes = 0;
+    long sharedBytes = 0;
     boolean takesSpace = false;
     for (List<Draft.Made> ofKey : made) {
       for (Draft.Made one : ofKey) {
         bytes += KeyedRow.sizeOf(one.id(), one.after().row());
+        sharedBytes += one.after().row().hasBlocks() ? one.after().row().sizeBytes() : 0;
         takesSpace |= one.after().row().hasValueBeside(one.before().row());
       }
     }
@@ -143,7 +145,7 @@ final class CollectionExecutor extends CollectionOperation<PendingWrite> {
     boolean replacesHead = made.size() == 1 && bytes > 0;
     stepBytes +=
         bytes - (replacesHead ? staged.headBytes(keys.indexOf(write.entries().get(0), 0)) : 0);
-    onCopied(bytes);
+    onCopied(bytes - sharedBytes);
     return null;
   }
 

@@ -316,7 +316,7 @@ final class WriteVersioner {
     }
     boolean knowsOnlyOwn = known[k] == stored[k].row();
     stored[k] = stamp(write, past, value, k, nowMillis);
-    if (value.readModifyWrite() && change.isIncrement()) {
+    if (value.readModifyWrite() && Update.Change.isIncrement(change)) {
       Reading read = Reading.of(known[k], keys.get(k).newest, nowMillis);
       stored[k] = DotAllocator.counted(stored[k], read);
       stored[k] =

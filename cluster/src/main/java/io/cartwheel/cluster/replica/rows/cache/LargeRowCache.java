@@ -68,6 +68,10 @@ public final class LargeRowCache implements CacheStats {
     this.memory = memory;
   }
 
+  BlockLayout layout() {
+    return layout;
+  }
+
   /** Whether such a row belongs here. Elements are read and written whole, and do not. */
   boolean isLarge(EntryId id, Row row) {
     for (int i = 0; id instanceof Key && i < row.count(); i++) {

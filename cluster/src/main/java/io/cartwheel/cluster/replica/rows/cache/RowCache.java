@@ -70,6 +70,11 @@ public final class RowCache {
     return records;
   }
 
+  /** Says which values are large. */
+  public BlockLayout layout() {
+    return large.layout();
+  }
+
   public CacheStats versionStats() {
     return versions;
   }

@@ -1,0 +1,67 @@
+package io.cartwheel.cluster.version;
+
+import java.util.List;
+
+/**
+ * A part of a value that a read asks for. Both ends are included, and negative ones count from the
+ * value's end. As in Redis, an end before the value's beginning stands for its first byte.
+ */
+public record ByteRange(long start, long end, Want want) {
+  /** What a search looks at in one step. */
+  private static final int SEARCH_BYTES = 512;
+
+  /** Which bytes of the range are wanted. */
+  public enum Want {
+    ALL,
+    /** Only the first one that has a bit set, if there is one. */
+    FIRST_WITH_ONE,
+    /** Only the first one that has a bit cleared, if there is one. */
+    FIRST_WITH_ZERO
+  }
+
+  /** A constant is written as its place here, which never changes. */
+  private static final List<Want> WANTS =
+      List.of(Want.ALL, Want.FIRST_WITH_ONE, Want.FIRST_WITH_ZERO);
+
+  public ByteRange(long start, long end) {
+    this(start, end, Want.ALL);
+  }
+
+  /** What a value holds there; no bytes if the range lies beyond its end. */
+  public ValueSlice cut(BlockString value) {
+    int length = value.length();
+    int from = (int) Math.min(length, indexOf(start, length));
+    int to = (int) Math.min(length - 1L, indexOf(end, length)) + 1;
+    if (want != Want.ALL) {
+      from = skip(value, want == Want.FIRST_WITH_ONE ? 0 : -1, from, to);
+      to = Math.min(to, from + 1);
+    }
+    int count = Math.max(0, to - from);
+    return new ValueSlice(from, count == length ? value.toBytes() : value.read(from, count));
+  }
+
+  private static long indexOf(long given, int length) {
+    return given < 0 ? Math.max(0, length + given) : given;
+  }
+
+  /** The index of the first byte that is not the filler; {@code to} if there is none. */
+  private static int skip(BlockString value, int filler, int from, int to) {
+    for (int at = from; at < to; at += SEARCH_BYTES) {
+      byte[] bytes = value.read(at, Math.min(SEARCH_BYTES, to - at));
+      for (int i = 0; i < bytes.length; i++) {
+        if (bytes[i] != filler) {
+          return at + i;
+        }
+      }
+    }
+    return to;
+  }
+
+  public static void write(ByteWriter out, ByteRange range) {
+    out.writeLong(range.start).writeLong(range.end).writeByte(WANTS.indexOf(range.want));
+  }
+
+  public static ByteRange read(ByteReader in) {
+    return new ByteRange(in.readLong(), in.readLong(), WANTS.get(in.readVarint(WANTS.size() - 1)));
+  }
+}

@@ -1,0 +1,41 @@
+package io.cartwheel.cluster.version;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What a value holds in a {@link ByteRange}.
+ *
+ * @param offset of the first byte in the value
+ * @param bytes must not be changed
+ */
+public record ValueSlice(int offset, byte[] bytes) {
+  /** More than its offset and its length take in a message. */
+  private static final int FIELD_BYTES = 10;
+
+  /** A slice of a sibling's value for each range. */
+  public static List<ValueSlice> of(Sibling whole, List<ByteRange> ranges) {
+    List<ValueSlice> slices = new ArrayList<>(ranges.size());
+    for (int i = 0; i < ranges.size(); i++) {
+      slices.add(ranges.get(i).cut(whole.blocks()));
+    }
+    return slices;
+  }
+
+  /** About what these take in a message, slightly overestimated. */
+  public static long sizeBytes(List<ValueSlice> slices) {
+    long bytes = FIELD_BYTES;
+    for (ValueSlice slice : slices) {
+      bytes += FIELD_BYTES + slice.bytes.length;
+    }
+    return bytes;
+  }
+
+  public static void write(ByteWriter out, ValueSlice slice) {
+    out.writeVarint(slice.offset).writeBytes(slice.bytes);
+  }
+
+  public static ValueSlice read(ByteReader in) {
+    return new ValueSlice(in.readVarint(Integer.MAX_VALUE), in.readBytes());
+  }
+}

@@ -1,0 +1,28 @@
+package io.cartwheel.resp.command.update;
+
+import io.cartwheel.cluster.request.Trait;
+import io.cartwheel.cluster.request.Traits;
+import io.cartwheel.cluster.request.WorkingSet;
+import io.cartwheel.cluster.version.ByteRange;
+import java.util.List;
+
+/** The step of a transaction that yields a key's versions, and only these ranges of its value. */
+public record SliceQuery(List<ByteRange> ranges) implements CommandUpdate {
+  public static final Opcode OPCODE =
+      new Opcode(152, in -> new SliceQuery(in.readList(ByteRange::read)));
+
+  @Override
+  public UpdateResult execute(WorkingSet keys) {
+    return new UpdateResult.Read(keys.reading(0).sliced(ranges));
+  }
+
+  @Override
+  public Traits traits() {
+    return Traits.QUERY.with(Trait.IGNORES_VALUES, ranges.isEmpty());
+  }
+
+  @Override
+  public byte[] encode() {
+    return OPCODE.begin(1 + 17 * ranges.size()).writeList(ranges, ByteRange::write).finish();
+  }
+}
