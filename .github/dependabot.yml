@@ -15,6 +15,7 @@ updates:
       - /conformance-tests/src/test/node
       - /conformance-tests/src/test/apps/node
       - /deploy/src/test/browser
+      - /deploy/site
     schedule:
       interval: weekly
     groups:

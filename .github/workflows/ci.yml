@@ -15,9 +15,9 @@ jobs:
       image: debian:12
       # The tests of power loss and of the packages mount file systems and make network namespaces.
       options: --privileged --init
-    timeout-minutes: 60
+    timeout-minutes: 90
     steps:
-      - run: apt-get update -q && apt-get install -y -q --no-install-recommends ca-certificates git maven
+      - run: apt-get update -q && apt-get install -y -q --no-install-recommends ca-certificates git
       - uses: actions/checkout@v4
         with:
           # The upgrade tests build earlier releases.
@@ -25,3 +25,8 @@ jobs:
           persist-credentials: false
       - uses: ./.github/actions/set-up
       - run: .ci/run
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: test-reports
+          path: "*/target/*-reports"

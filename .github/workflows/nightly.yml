@@ -6,27 +6,57 @@ on:
 permissions:
   contents: read
 jobs:
+  # Asks the script, so that a new group cannot be forgotten here.
+  list-groups:
+    runs-on: ubuntu-latest
+    timeout-minutes: 5
+    outputs:
+      groups: ${{ steps.list.outputs.groups }}
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - id: list
+        shell: bash
+        run: |
+          help="$(deploy/bin/test --help)"
+          groups="$(awk 'found { print $1 } /^groups:/ { found = 1 }' <<<"$help" | jq -Rnc '[inputs]')"
+          echo "groups=$groups" >>"$GITHUB_OUTPUT"
+
+  # One job for each group: together they take about as long as a hosted job may run.
   long-tier:
+    name: ${{ matrix.group }}
+    needs: list-groups
+    strategy:
+      fail-fast: false
+      matrix:
+        group: ${{ fromJSON(needs.list-groups.outputs.groups) }}
     runs-on: ubuntu-latest
     container:
       image: debian:12
       # The tests of power loss and of the packages mount file systems and make network namespaces.
       options: --privileged --init
-    timeout-minutes: 350
+    timeout-minutes: 240
     steps:
-      - run: apt-get update -q && apt-get install -y -q --no-install-recommends ca-certificates git maven
+      - run: apt-get update -q && apt-get install -y -q --no-install-recommends ca-certificates git
       - uses: actions/checkout@v4
         with:
           # The upgrade tests build earlier releases.
           fetch-depth: 0
           persist-credentials: false
       - uses: ./.github/actions/set-up
-      - run: deploy/bin/test --long --jobs 2
+      - if: matrix.group == 'jdk25'
+        uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 25
+      - run: deploy/bin/test --only "$GROUP"
+        env:
+          GROUP: ${{ matrix.group }}
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: test-logs
-          include-hidden-files: true
+          name: test-reports-${{ matrix.group }}
           path: |
-            .cartwheel/test-logs
             */target/*-reports
+            conformance-tests/target/screenshots

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Sourced by deploy/bin/test and bench after toolchain.sh: finds or installs what the tests need.
+# Sourced by deploy/bin/test, bench and site after toolchain.sh: finds or installs what the tests need.
 : "${home:?}" "${tools:?}"
 
 find_jdk() { # major
@@ -71,8 +71,11 @@ install_common_packages() {
   has shellcheck || missing+=(shellcheck)
   has npm || missing+=(npm)
   has git || missing+=(git)
-  # Without these the tests of wrong clocks, of other locales and of redis-py are skipped.
+  # The program, not the shell's builtin: tests suspend nodes with it.
+  type -P kill >/dev/null || missing+=(procps)
+  # Without these the tests of network namespaces, wrong clocks, other locales and redis-py are skipped.
   if can_apt; then
+    has ip || missing+=(iproute2)
     compgen -G '/usr/lib/*/faketime/libfaketimeMT.so.1' >/dev/null || missing+=(faketime)
     [ -f /usr/share/i18n/locales/tr_TR ] || missing+=(locales)
     /usr/bin/python3 -c 'import redis' 2>/dev/null || missing+=(python3-redis)

@@ -10,8 +10,10 @@ runs:
       with:
         micromamba-binary-path: /usr/local/bin/micromamba
         init-shell: none
-    - uses: actions/setup-java@v4
+    - uses: actions/cache@v4
       with:
-        distribution: temurin
-        java-version: 17
-        cache: maven
+        # Not ~: the runner sets HOME to /github/home, but Java takes the home directory from /etc/passwd.
+        path: /root/.m2/repository
+        # A cache is never updated, and the jobs need different plugins.
+        key: maven-${{ github.job }}-${{ hashFiles('pom.xml', '*/pom.xml') }}
+        restore-keys: maven-${{ github.job }}-
