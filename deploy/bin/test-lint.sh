@@ -16,7 +16,7 @@ lint_scripts() {
   if find_files -name '*.sh' -o ! -name '*.*' -exec awk '{ exit !/^#!.*[\/ ](ba|da)?sh( |$)/ }' {} \;; then
     shellcheck --external-sources --source-path=SCRIPTDIR "${files[@]}" || status=1
   fi
-  if find_files -path '*/src/test/*' \( -name '*.js' -o -name '*.[cm]js' \); then
+  if find_files \( -path '*/src/test/*' -o -path './deploy/site/*' \) \( -name '*.js' -o -name '*.[cm]js' \); then
     "$browser/node_modules/.bin/biome" lint --config-path="$browser" --error-on-warnings "${files[@]}" || status=1
   fi
   if find_files -name '*.py'; then
