@@ -65,6 +65,17 @@ class FileImportTest extends MigrationFixture {
   }
 
   @Test
+  void snapshotOfASlightlyNewerVersion_isImportedWithOneWarning() throws Exception {
+    String file = "VALKEY081\0\1k\1v\377" + "\0".repeat(Long.BYTES);
+    Files.writeString(directory.resolve("dump.rdb"), file, ISO_8859_1);
+
+    String log = cartwheel("import dump.rdb").expect(0).err();
+
+    assertEquals(1, log.lines().filter(line -> line.contains("RDB version 81")).count(), log);
+    assertEquals("$1 v", here("GET k"));
+  }
+
+  @Test
   void exportThatIsImportedAgain_givesEqualData() throws Exception {
     try (RealRedis source = redis(DEBIAN, directory)) {
       MigrationKit.fill(source, false);

@@ -137,7 +137,8 @@ final class CborDocument {
         if (info <= ONE_BYTE) {
           throw invalid("the simple value " + info);
         }
-        appendFloat(argument(info), 1 << (info - ONE_BYTE));
+        // Widened exactly, because an encoder narrows a double whenever that loses nothing.
+        out.append(finite(FloatFormat.ofWidth(1 << (info - ONE_BYTE)), argument(info)));
       }
     }
   }
@@ -161,10 +162,10 @@ final class CborDocument {
       if (isBfloat || (tag & LITTLE_ENDIAN_BIT) != 0) {
         bits = Long.reverseBytes(bits) >>> unusedBits;
       }
-      if (isBfloat) {
-        appendFloat(bits << Short.SIZE, Float.BYTES);
-      } else if (isFloat) {
-        appendFloat(bits, width);
+      if (isBfloat || isFloat) {
+        // Redis has rounded what the client wrote, and prints it at the array's own precision.
+        FloatFormat format = isBfloat ? FloatFormat.BFLOAT16 : FloatFormat.ofWidth(width);
+        out.append(format.shortest(finite(format, bits)));
       } else if ((tag & SIGNED_BIT) != 0) {
         out.append((bits << unusedBits) >> unusedBits);
       } else {
@@ -175,27 +176,12 @@ final class CborDocument {
     out.append(']');
   }
 
-  /** Widens it exactly, because an encoder narrows a double whenever that loses nothing. */
-  private void appendFloat(long bits, int width) throws RdbException {
-    double value =
-        switch (width) {
-          case Double.BYTES -> Double.longBitsToDouble(bits);
-          case Float.BYTES -> Float.intBitsToFloat((int) bits);
-          default -> halfPrecision((int) bits);
-        };
+  private double finite(FloatFormat format, long bits) throws RdbException {
+    double value = format.valueOf(bits);
     if (!Double.isFinite(value)) {
       throw invalid("a number that is not finite");
     }
-    out.append(value);
-  }
-
-  /** IEEE 754 binary16: a sign, 5 bits of exponent with a bias of 15, and 10 of fraction. */
-  private static double halfPrecision(int bits) {
-    int exponent = (bits >> 10) & 31;
-    double significand = (bits & 1_023) / 1_024.0 + (exponent > 0 ? 1 : 0);
-    double magnitude =
-        exponent == 31 ? Double.NaN : Math.scalb(significand, Math.max(1, exponent) - 15);
-    return (bits >> 15) == 0 ? magnitude : -magnitude;
+    return value;
   }
 
   private int lengthOfNext(int majorType, String otherwise) throws RdbException {

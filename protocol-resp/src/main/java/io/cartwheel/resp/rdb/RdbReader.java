@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RdbReader {
   private static final Pattern HEADER = Pattern.compile("REDIS(00[0-7]\\d)|VALKEY(\\d{3})");
+  private static final String LATER = "later than Redis 8.10's and Valkey 9.1's";
   private static final int HEADER_BYTES = 9;
   private static final int FIRST_VERSION_WITH_CHECKSUM = 5;
   private static final int METADATA_CLASS_BYTES = 4;
@@ -40,10 +42,18 @@ public final class RdbReader {
       throw new RdbException(0, "no RDB header");
     }
     this.version = Integer.parseInt(header.group(header.group(1) != null ? 1 : 2));
-    if (!RdbVersion.isKnown(version)) {
-      throw new RdbException(
-          0, "RDB version " + version + ", which is later than Redis 8.10's and Valkey 9.1's,");
+    if (!RdbVersion.isTolerated(version)) {
+      throw new RdbException(0, "RDB version " + version + ", which is far " + LATER + ",");
     }
+  }
+
+  /** What to tell the user about a version that is newer than the known ones. */
+  public Optional<String> versionWarning() {
+    return RdbVersion.isKnown(version)
+        ? Optional.empty()
+        : Optional.of(
+            "RDB version %s is %s; anything unknown in the snapshot stops the import"
+                .formatted(version, LATER));
   }
 
   /** Whether a file that begins with these bytes, at least six, claims to be an RDB file. */
@@ -102,7 +112,7 @@ public final class RdbReader {
         return new RdbRecord.Skipped("the global data of the module type " + ModuleData.skip(in));
       }
       case Opcodes.KEY_METADATA_OR_SLOT_IMPORT -> {
-        if (version == RdbVersion.VALKEY_9) {
+        if (RdbVersion.isValkey(version)) {
           return skipSlotImport();
         }
         skipKeyMetadata();

@@ -57,7 +57,7 @@ public enum RdbType {
   public static @Nullable RdbType of(int code, int version) {
     for (RdbType type : ALL) {
       if (type.code == code) {
-        boolean isValkey = version == RdbVersion.VALKEY_9;
+        boolean isValkey = RdbVersion.isValkey(version);
         return code <= STREAM_3.code || isValkey == (type == VALKEY_EXPIRING_HASH) ? type : null;
       }
     }
@@ -74,11 +74,13 @@ public enum RdbType {
     boolean isTemplate =
         code == Opcodes.HASH_TEMPLATES
             || (code >= FIRST_TEMPLATE_HASH && code <= LAST_TEMPLATE_HASH);
-    return isTemplate && version == RdbVersion.REDIS_8_10
+    return isTemplate && version >= RdbVersion.REDIS_8_10 && !RdbVersion.isValkey(version)
         ? "a hash template of Redis 8.10 (code "
             + code
             + "), which only a scan of the running server can import,"
-        : "the unknown type or opcode " + code;
+        : "the unknown type or opcode "
+            + code
+            + (RdbVersion.isKnown(version) ? "" : " of the newer RDB version " + version);
   }
 
   /** The version to announce for a value that {@link ValueWriter} has encoded like this. */

@@ -53,6 +53,9 @@ class CborDocumentTest {
           d855 44 0000c03f                   | [1.5]
           d856 48 9a9999999999b93f           | [0.1]
           da00010000 44 803f20c0             | [1.0,-2.5]
+          d854 48 cd344842ff7b0100           | [0.3,3.14,65500.0,6.0E-8]
+          d855 48 9a99993ec3f548c0           | [0.3,-3.14]
+          da00010000 46 9a3e49400080         | [0.3,3.14,-0.0]
           d856 40                            | []
           """)
   void items_becomeText(String hex, String json) throws IOException {

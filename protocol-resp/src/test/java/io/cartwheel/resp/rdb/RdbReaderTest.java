@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -124,7 +125,7 @@ class RdbReaderTest {
         failure(with(file, type + 2, 'S')));
     assertEquals("unexpected end at offset 200", failure(Arrays.copyOf(file, 200)));
     assertEquals("no RDB header at offset 0", failure(with(file, 0, '*')));
-    assertTrue(failure(with(file, 8, '6')).startsWith("RDB version 16, which is later"));
+    assertTrue(failure(with(file, 7, '3')).matches("RDB version 3., which is far later.*"));
   }
 
   /** Opcodes of clusters and of modules, which the recorded files lack. */
@@ -154,6 +155,42 @@ class RdbReaderTest {
   })
   void oldestAndNewestVersions_areRead(String header, String body, String key) throws IOException {
     assertEquals(Map.of("0/k", key), RdbText.of(file(header, body), MAX_BYTES));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"REDIS0016, 16", "REDIS0020, 20", "VALKEY081, 81", "VALKEY085, 85"})
+  void slightlyNewerVersion_isReadWithAWarningUntilSomethingIsUnknown(String header, int version)
+      throws IOException {
+    byte[] file = file(header, "00016b 0176 ff0000000000000000");
+
+    assertEquals(Map.of("0/k", "string v"), RdbText.of(file, MAX_BYTES));
+    assertTrue(warning(file).orElseThrow().startsWith("RDB version " + version + " is later"));
+    String failure = failure(file(header, "00016b 0176 40"));
+    assertTrue(failure.contains("opcode 64 of the newer RDB version " + version), failure);
+  }
+
+  @Test
+  void newerValkey_keepsValkeysMeaningOfDisputedCodes() throws IOException {
+    byte[] slotImport = file("VALKEY081", "f3 036a6f62 01 00 05 00016b0176 ff0000000000000000");
+
+    assertEquals(Map.of("0/k", "string v"), RdbText.of(slotImport, MAX_BYTES));
+    assertTrue(failure(file("VALKEY081", "18")).startsWith("the unknown type or opcode 24"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"REDIS0021", "VALKEY086"})
+  void farNewerVersion_isRefused(String header) {
+    assertTrue(failure(file(header, "ff0000000000000000")).contains("which is far later than"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"REDIS0015", "VALKEY080"})
+  void knownVersion_hasNoWarning(String header) throws IOException {
+    assertEquals(Optional.empty(), warning(file(header, "")));
+  }
+
+  private static Optional<String> warning(byte[] file) throws IOException {
+    return new RdbReader(new ByteArrayInputStream(file), MAX_BYTES).versionWarning();
   }
 
   @Test

@@ -124,6 +124,7 @@ record SavedFile(Path path, long snapshotBytes, long soundBytes, long sizeBytes)
       Path path, int maxValueBytes, Report report, RecordVisitor visitor) throws IOException {
     try (InputStream in = new ProgressInput(Files.newInputStream(path), report)) {
       RdbReader reader = new RdbReader(in, maxValueBytes);
+      reader.versionWarning().ifPresent(report::warn);
       for (RdbRecord record = reader.next(); record != null; record = reader.next()) {
         visitor.visit(record);
         report.advance(record instanceof RdbRecord.Key ? 1 : 0, 0);

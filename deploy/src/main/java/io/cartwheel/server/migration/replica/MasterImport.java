@@ -172,6 +172,7 @@ final class MasterImport {
     int keysAtOnce = throttle.batchKeys(THROTTLE_KEYS);
     try {
       RdbReader reader = new RdbReader(feed.spool.snapshot(), translator.maxValueBytes());
+      reader.versionWarning().ifPresent(report::warn);
       for (RdbRecord record = reader.next(); record != null; record = reader.next()) {
         if (record instanceof RdbRecord.Key key) {
           if (keys % keysAtOnce == 0) {
