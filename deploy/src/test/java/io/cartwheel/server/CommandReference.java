@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The command table as Markdown, with each command's differences from Redis 7.4. */
 final class CommandReference {
@@ -56,7 +57,7 @@ final class CommandReference {
     }
     StringBuilder page = new StringBuilder();
     byHeading.forEach((heading, table) -> page.append("\n## " + heading + "\n" + table));
-    return page + "\n## Not implemented\n\n" + missing();
+    return page + "\n## Not implemented\n" + missing();
   }
 
   private static String heading(String group) {
@@ -80,12 +81,30 @@ final class CommandReference {
     return since.matches("[01]\\..*") ? "Cartwheel only" : "from Redis " + since;
   }
 
-  private String missing() {
-    return ofRedis.stream()
-        .filter(name -> commands.find(name) == null)
-        .sorted()
-        .map(name -> "- " + MarkdownTable.code(upper(name)) + "\n")
-        .collect(Collectors.joining());
+  private MarkdownTable missing() {
+    MarkdownTable table = new MarkdownTable("Of", "Commands");
+    for (String[] serversAndNames : read("/newer-commands.txt")) {
+      String names =
+          Stream.of(serversAndNames[1].split(" "))
+              .filter(this::isMissing)
+              .map(name -> MarkdownTable.code(upper(name.replace('|', ' '))))
+              .collect(Collectors.joining(", "));
+      if (!names.isEmpty()) {
+        table.add(serversAndNames[0], names);
+      }
+    }
+    return table;
+  }
+
+  /** The subcommands of a missing command are left out. */
+  private boolean isMissing(String name) {
+    int bar = name.indexOf('|');
+    if (bar < 0) {
+      return commands.find(name) == null;
+    }
+    CommandSpec command = commands.find(name.substring(0, bar));
+    return command != null
+        && command.subcommands().stream().noneMatch(sub -> sub.name().equals(name));
   }
 
   private static String upper(String text) {

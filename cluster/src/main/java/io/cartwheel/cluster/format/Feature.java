@@ -84,6 +84,16 @@ public enum Feature {
   CLUSTER_TIME(4),
   /** The keyspace option that spares keys from flushes, also in a site's profile. */
   FLUSH_KEEP(4),
+  /** The operation that increments within bounds, and sets an expiry. */
+  INCREX(4),
+  /** An option of unions and intersections, whose words the coordinator parses. */
+  AGGREGATE_COUNT(4),
+  /** HSETEX's conditions on the key, likewise. */
+  HSETEX_NX_XX(4),
+  /** A scan of a sorted set's members only, likewise. */
+  ZSCAN_NOSCORES(4),
+  /** A stored library whose top level uses Lua's {@code server}, which every node must run. */
+  LUA_SERVER(4),
   /** The query that lists or stops a node's flushes. */
   FLUSH_CONTROL(4),
   /** Members tell each other how fit they are to exchange rows with other sites. */

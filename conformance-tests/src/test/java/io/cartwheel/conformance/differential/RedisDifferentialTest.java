@@ -17,6 +17,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The same commands at a real {@code redis-server} and at a cluster, each command at another of its
@@ -64,10 +65,12 @@ class RedisDifferentialTest {
     assertTrue(differences.isEmpty(), () -> String.join("\n", differences));
   }
 
-  @Test
-  void commandsOfLaterVersions_answerAsWasRecorded(TestCluster cluster) throws IOException {
+  @ParameterizedTest
+  @ValueSource(strings = {"redis", "redis-8.8.0", "valkey-9.1.0"})
+  void commandsOfLaterVersions_answerAsWasRecorded(String server, TestCluster cluster)
+      throws IOException {
     try (RawClient client = new RawClient(cluster.node(0).port())) {
-      for (String line : Script.lines("redis-transcript.txt")) {
+      for (String line : Script.lines(server + "-transcript.txt")) {
         String command = line.substring(0, line.indexOf(" => "));
         assertEquals(
             line, command + " => " + client.ask(Script.words(command.replace("@", "later:"))));

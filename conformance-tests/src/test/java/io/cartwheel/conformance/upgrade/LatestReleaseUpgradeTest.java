@@ -64,6 +64,7 @@ class LatestReleaseUpgradeTest {
       fillAndBackUp(cluster);
 
       rolling.upgrade(0);
+      assertTrue(increxAtLimit(cluster).startsWith("-ERR INCREX needs cluster version 4"));
       String byOldTool = backups.create(oldJars);
       rolling.upgrade(1);
       clients.assertCacheEvicts(cluster.node(0));
@@ -74,6 +75,7 @@ class LatestReleaseUpgradeTest {
       rolling.finalizeUpgrade();
 
       verify(cluster);
+      assertTrue(increxAtLimit(cluster).startsWith("*2 :0 :0"));
       clients.assertCacheEvicts(cluster.node(0));
       backups.assertRestored(BackupTool.LIB, byOldTool, backups.create(BackupTool.LIB));
       rolling.assertRollbackIsRefused(cluster.node(0));
@@ -121,6 +123,11 @@ class LatestReleaseUpgradeTest {
       assertHomeMoves(east, west);
       backups.assertRestored(BackupTool.LIB, backups.create(BackupTool.LIB));
     }
+  }
+
+  /** Stores nothing, so the backups are not affected. */
+  private static String increxAtLimit(TestCluster cluster) {
+    return cluster.node(0).ask("INCREX", "bounded", "UBOUND", "0");
   }
 
   private void fillAndBackUp(TestCluster cluster) throws Exception {

@@ -16,10 +16,10 @@ final class ForeignNames {
               @array @bloom @cms @cuckoo @search @tdigest @timeseries @topk
               arcount ardel ardelrange arget argetrange argrep arinfo arinsert arlastitems arlen
               armget armset arnext arop arring arscan arseek arset
-              bgrewriteaof client|capa client|import-source clusterscan
+              bgrewriteaof client|import-source clusterscan
               cluster|cancelslotmigrations cluster|flushslot cluster|getslotmigrations
               cluster|migrateslots cluster|migration cluster|slot-stats cluster|syncslots
-              commandlog host: hotkeys increx migrate module pfdebug pfselftest post psync
+              commandlog host: hotkeys migrate module pfdebug pfselftest post psync
               script|debug script|show stralgo trimslots
               vadd vcard vdim vemb vgetattr vinfo vismember vlinks vrandmember vrange vrem vsetattr vsim
               xcfgset xidmprecord xnack

@@ -49,7 +49,7 @@ class UserTest {
     "on nopass allkeys allchannels allcommands, on nopass ~* &* +@all",
     "alldbs +get (alldbs +set), off resetchannels -@all +get (resetchannels -@all +set)",
     "+@all -@array -host: -JSON.SET, off resetchannels +@all -@array -host: -json.set",
-    "+stralgo|lcs +client|capa, off resetchannels -@all +stralgo|lcs +client|capa",
+    "+stralgo|lcs +script|show, off resetchannels -@all +stralgo|lcs +script|show",
     "%R~a %w~a %W~b, off ~a %W~b resetchannels -@all",
     "+config|get +CONFIG -config|set, off resetchannels -@all +config -config|set",
     "+get -get +@all +set -migrate, off resetchannels +@all +set -migrate",

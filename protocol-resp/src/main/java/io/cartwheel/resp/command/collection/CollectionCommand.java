@@ -56,6 +56,7 @@ public record CollectionCommand(Action.Parser parser, boolean isQuery) implement
   @Override
   public Plan plan(Call call) throws ReplyException {
     Action parsed = parser.parse(call.argv());
+    parser.requireFeatures(call);
     Action action = call.isInScript() ? parsed.inScript() : parsed;
     for (byte[] word : call.argv()) {
       Arguments.value(call, word);

@@ -81,6 +81,8 @@ public final class ElementScan {
           throw new ReplyException(ONLY_IN_HSCAN);
         }
         showsValues = false;
+      } else if (Args.is(option, "NOSCORES") && type.kind == ElementKind.SCORE) {
+        showsValues = false;
       } else {
         throw new ReplyException(Arguments.SYNTAX_ERROR);
       }
@@ -99,6 +101,16 @@ public final class ElementScan {
               ? reply(0, List.of())
               : new ElementScan(type, argv).page(step.key(0), cursor);
     };
+  }
+
+  /** Whether NOSCORES is among the options, and not the value of one. */
+  public static boolean omitsScores(byte[][] argv) {
+    for (int at = 3; at < argv.length; at += 2) {
+      if (Args.is(argv[at], "NOSCORES")) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /**

@@ -36,6 +36,8 @@ final class ClientCommands {
           "CLIENT <subcommand> [<arg> [value] [opt] ...]. Subcommands are:",
           "CACHING (YES|NO)",
           "    Track the keys of the next command in mode OPTIN, or not in mode OPTOUT.",
+          "CAPA <capability> [<capability> ...]",
+          "    Accepted, and of no effect: no client is redirected to a primary.",
           "GETREDIR",
           "    Return the ID of the connection that is told of changes.",
           "GETNAME",
@@ -110,6 +112,9 @@ final class ClientCommands {
 
   private static List<CommandSpec> subcommands() {
     return List.of(
+        plain("capa", -3, "8.0.0", "capability [capability ...]")
+            .flags("noscript", "loading", "stale", "allow_busy")
+            .build("Has no effect: every node is a primary.", local(call -> Reply.OK)),
         plain("getname", 2, "2.6.9", "")
             .build("Returns the name of the connection.", local(ClientCommands::name)),
         plain("help", 2, "5.0.0", "")

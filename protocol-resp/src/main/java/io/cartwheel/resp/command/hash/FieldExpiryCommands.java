@@ -4,10 +4,12 @@ import static io.cartwheel.resp.command.CommandSpec.command;
 
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.Elements;
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.version.HeldExpiry;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.argument.Expiry;
+import io.cartwheel.resp.command.collection.Action;
 import io.cartwheel.resp.command.collection.CollectionCommand;
 import io.cartwheel.resp.command.collection.Step;
 import io.cartwheel.resp.command.plan.ReplyException;
@@ -77,15 +79,21 @@ final class FieldExpiryCommands {
                 .key("RW", "update")
                 .complexity(FOR_EACH)
                 .arguments(
-                    "key [FNX | FXX] ["
+                    "key [NX | XX] [FNX | FXX] ["
                         + TIMES
                         + " | KEEPTTL] FIELDS numfields field value [field value ...]"),
             "Sets fields, all or none, and when they expire.",
-            argv ->
-                step -> {
-                  FieldOptions options = FieldOptions.ofAccess(argv, true, step.nowMillis());
-                  return new FieldExpiryCommands(step).set(options);
-                }));
+            setParser()));
+  }
+
+  private static Action.Parser setParser() {
+    Action.Parser parser =
+        argv ->
+            step -> {
+              FieldOptions options = FieldOptions.ofAccess(argv, true, step.nowMillis());
+              return new FieldExpiryCommands(step).set(options);
+            };
+    return parser.gating(Feature.HSETEX_NX_XX, FieldOptions::hasKeyCondition);
   }
 
   private static CommandSpec setting(String name, Expiry.Unit unit, String time) {
@@ -155,6 +163,9 @@ final class FieldExpiryCommands {
   }
 
   private Reply set(FieldOptions options) {
+    if (!options.allowsKey(fields.size() > 0)) {
+      return Reply.ZERO;
+    }
     List<Element> wanted = Hashes.pairs(options.words());
     fields.expect(wanted.stream().map(Element::name).toList());
     if (!wanted.stream().allMatch(field -> options.allowsSetting(fields.get(field.name())))) {

@@ -50,6 +50,12 @@ final class FieldOptions {
     FXX
   }
 
+  /** Valkey's condition of HSETEX: the key does not exist, or does. */
+  private enum KeyExistence {
+    NX,
+    XX
+  }
+
   private final byte[][] argv;
   private final long nowMillis;
   private int at = 2;
@@ -59,6 +65,7 @@ final class FieldOptions {
   private boolean hasKeyword;
   private @Nullable Condition condition;
   private @Nullable Existence existence;
+  private @Nullable KeyExistence keyExistence;
 
   private FieldOptions(byte[][] argv, long nowMillis) {
     this.argv = argv;
@@ -94,6 +101,19 @@ final class FieldOptions {
     return options;
   }
 
+  /** Whether an HSETEX has NX or XX among its options, and not as a field or a value. */
+  static boolean hasKeyCondition(byte[][] argv) {
+    for (int at = 2; at < argv.length; at++) {
+      if (Args.is(argv[at], "FIELDS") && at + 1 < argv.length) {
+        long count = RedisNumbers.parseLong(argv[at + 1]).orElse(0);
+        at += 1 + 2 * (int) Math.max(0, Math.min(count, argv.length));
+      } else if (Args.is(argv[at], "NX") || Args.is(argv[at], "XX")) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Those that FIELDS counts. */
   List<byte[]> words() {
     return words;
@@ -115,7 +135,12 @@ final class FieldOptions {
         || condition.holds(HeldExpiry.real(field.expiryMillis()), expiryMillis.orElseThrow());
   }
 
-  /** Whether the condition of HSETEX holds. */
+  /** Whether HSETEX's condition on the key holds. */
+  boolean allowsKey(boolean exists) {
+    return keyExistence == null || (keyExistence == KeyExistence.XX) == exists;
+  }
+
+  /** Whether HSETEX's condition on the fields holds for this one. */
   boolean allowsSetting(@Nullable Element field) {
     return existence == null || (existence == Existence.FXX) == (field != null);
   }
@@ -144,6 +169,7 @@ final class FieldOptions {
       byte[] word = argv[at++];
       Expiry.Unit unit = Args.constant(Expiry.Unit.values(), word);
       Existence named = hasValues ? Args.constant(Existence.values(), word) : null;
+      KeyExistence ofKey = hasValues ? Args.constant(KeyExistence.values(), word) : null;
       if (unit != null || Args.is(word, keyword)) {
         require(
             expiryMillis.isEmpty() && !hasKeyword,
@@ -156,6 +182,9 @@ final class FieldOptions {
       } else if (named != null) {
         require(existence == null, "Only one of FXX or FNX arguments can be specified");
         existence = named;
+      } else if (ofKey != null) {
+        require(keyExistence == null || keyExistence == ofKey, "syntax error");
+        keyExistence = ofKey;
       } else {
         requireFirstFields(word);
         if (at == argv.length) {

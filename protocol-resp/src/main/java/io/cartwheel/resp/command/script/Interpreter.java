@@ -59,7 +59,8 @@ final class Interpreter {
     RedisLibrary redis =
         new RedisLibrary(new InnerCommands(engine, call, keys, effects, recorder), effects);
     Sandbox sandbox = new Sandbox(meter, call.caller().seed(), Libraries.STRING_METATABLE);
-    ReadOnlyTable globals = Libraries.globals().with("redis", redis.table());
+    ReadOnlyTable api = redis.table();
+    ReadOnlyTable globals = Libraries.globals().with("redis", api).with(RedisLibrary.ALIAS, api);
     meter.onSlowCall();
     try {
       LuaValue result =
@@ -89,7 +90,7 @@ final class Interpreter {
       Sandbox sandbox, Chunk library, ReadOnlyTable globals, Effects effects) {
     // What the top level logs was written by FUNCTION LOAD.
     Registration registration = new Registration(new Effects());
-    registration.run(sandbox, library);
+    registration.run(sandbox, library, true);
     LuaValue callback = registration.takeCallback(call.source().function(), effects);
     return sandbox.run(callback, Varargs.of(keys(sandbox), arguments(sandbox)), globals);
   }

@@ -61,7 +61,7 @@ final class LibraryChanges {
     boolean replaces = call.argc() > 3;
     return onScriptThread(
         done -> {
-          Library library = LibraryLoader.load(engine, call.arg(call.argc() - 1));
+          Library library = LibraryLoader.load(engine, call.arg(call.argc() - 1), call);
           FunctionStore.Edit edit =
               libraries -> {
                 if (!replaces && isInTheWay(libraries, library, isRepeatable)) {
@@ -84,7 +84,7 @@ final class LibraryChanges {
     boolean isRepeatable = call.databases().isClusterPort();
     return onScriptThread(
         done -> {
-          Collection<Library> restored = librariesOf(call.arg(2));
+          Collection<Library> restored = librariesOf(call);
           FunctionStore.Edit edit =
               libraries -> {
                 if (policy == Policy.FLUSH) {
@@ -101,7 +101,8 @@ final class LibraryChanges {
         });
   }
 
-  private Collection<Library> librariesOf(byte[] payload) throws ReplyException {
+  private Collection<Library> librariesOf(Call call) throws ReplyException {
+    byte[] payload = call.arg(2);
     if (!DumpPayload.isSealed(payload)) {
       throw refusal("DUMP payload version or checksum are wrong");
     }
@@ -114,7 +115,7 @@ final class LibraryChanges {
     Map<String, Library> libraries = new LinkedHashMap<>();
     long bytes = 0;
     for (byte[] code : codes) {
-      Library library = LibraryLoader.load(engine, code);
+      Library library = LibraryLoader.load(engine, code, call);
       if (libraries.put(library.name(), library) != null) {
         throw refusal("Library '" + library.name() + "' already exists");
       }

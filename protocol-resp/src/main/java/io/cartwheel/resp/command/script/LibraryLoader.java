@@ -1,6 +1,9 @@
 package io.cartwheel.resp.command.script;
 
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.resp.command.Args;
+import io.cartwheel.resp.command.Call;
+import io.cartwheel.resp.command.FeatureGate;
 import io.cartwheel.resp.command.Library;
 import io.cartwheel.resp.command.ScriptCache;
 import io.cartwheel.resp.command.plan.ReplyException;
@@ -42,16 +45,22 @@ final class LibraryLoader {
   private LibraryLoader() {}
 
   /** On a script thread. */
-  static Library load(Engine engine, byte[] code) throws ReplyException {
+  static Library load(Engine engine, byte[] code, Call call) throws ReplyException {
     String name = nameOf(code);
     String sha = ScriptCache.sha1(code);
     Chunk chunk = engine.compileLibrary(sha, code);
     Effects effects = new Effects();
     Registration registration = new Registration(effects);
+    boolean hasAlias = Feature.LUA_SERVER.isActiveAt(call.clusterVersion());
     try {
-      registration.run(new Sandbox(new Meter(BOUNDS), 0, Libraries.STRING_METATABLE), chunk);
+      Sandbox sandbox = new Sandbox(new Meter(BOUNDS), 0, Libraries.STRING_METATABLE);
+      registration.run(sandbox, chunk, hasAlias);
     } catch (ScriptError error) {
-      throw refusal("Error registering functions: " + LuaToReply.textOf(error));
+      String text = LuaToReply.textOf(error);
+      if (text.contains("global variable '" + RedisLibrary.ALIAS + "'")) {
+        FeatureGate.require(Feature.LUA_SERVER, call);
+      }
+      throw refusal("Error registering functions: " + text);
     } catch (Halt halt) {
       throw new ReplyException(new Reply.Error(String.valueOf(halt.getMessage())));
     } finally {

@@ -22,6 +22,8 @@ import java.util.stream.Stream;
 
 /** The table {@code redis} of one run. */
 final class RedisLibrary {
+  /** Valkey's name for the same table. */
+  static final String ALIAS = "server";
 
   private static final int LOG_NOTICE = 2;
   private static final int LOG_WARNING = 3;

@@ -50,15 +50,19 @@ final class Registration {
   }
 
   /**
+   * @param hasAlias whether {@code redis} is also called {@code server}
    * @throws ScriptError that the top level has raised
    */
-  void run(Sandbox sandbox, Chunk library) {
+  void run(Sandbox sandbox, Chunk library, boolean hasAlias) {
     ReadOnlyTable redis =
         new ReadOnlyTable(RedisLibrary.CONSTANTS)
             .function("register_function", this::register)
             .function("log", in -> RedisLibrary.log(in, effects));
-    sandbox.run(
-        library, Libraries.strict(new ReadOnlyTable().with("redis", Libraries.strict(redis))));
+    ReadOnlyTable globals = new ReadOnlyTable().with("redis", Libraries.strict(redis));
+    if (hasAlias) {
+      globals.with(RedisLibrary.ALIAS, redis);
+    }
+    sandbox.run(library, Libraries.strict(globals));
     isOpen = false;
   }
 

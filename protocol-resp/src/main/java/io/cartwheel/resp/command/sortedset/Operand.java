@@ -33,6 +33,11 @@ record Operand(Elements members, boolean hasScores, double weight) {
     return new Operand(members, hasScores, factor);
   }
 
+  /** The same members, each of which counts as 1. */
+  Operand withoutScores() {
+    return new Operand(members, false, weight);
+  }
+
   long size() {
     return members.size();
   }

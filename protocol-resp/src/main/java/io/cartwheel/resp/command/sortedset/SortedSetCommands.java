@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command.sortedset;
 
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.collection.CollectionCommand;
 import io.cartwheel.resp.command.collection.ElementScan;
@@ -19,7 +20,7 @@ public final class SortedSetCommands {
   private static final String ALL = "O(N log N) for N members of all keys";
   private static final String KEYS = "numkeys key [key ...]";
   private static final String WEIGHTS =
-      " [WEIGHTS weight [weight ...]] [AGGREGATE <SUM | MIN | MAX>]";
+      " [WEIGHTS weight [weight ...]] [AGGREGATE <SUM | MIN | MAX | COUNT>]";
 
   private SortedSetCommands() {}
 
@@ -111,9 +112,10 @@ public final class SortedSetCommands {
             reading("zscan", -3, "2.8.0")
                 .tips("nondeterministic_output")
                 .complexity(RANGE)
-                .arguments("key cursor [MATCH pattern] [COUNT count]"),
+                .arguments("key cursor [MATCH pattern] [COUNT count] [NOSCORES]"),
             "Walks through members and scores, page by page.",
-            ElementScan.parser(Lookups.SCAN)));
+            ElementScan.parser(Lookups.SCAN)
+                .gating(Feature.ZSCAN_NOSCORES, ElementScan::omitsScores)));
   }
 
   private static List<CommandSpec> ranges() {

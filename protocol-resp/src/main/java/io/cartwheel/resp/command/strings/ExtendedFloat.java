@@ -39,8 +39,14 @@ public final class ExtendedFloat {
 
   static final ExtendedFloat ZERO = new ExtendedFloat(BigInteger.ZERO, 0);
 
-  /** Either infinity: nobody asks for the sign. */
-  private static final ExtendedFloat INFINITY = new ExtendedFloat(BigInteger.ZERO, 0);
+  /** The largest finite one. */
+  static final ExtendedFloat MAX =
+      new ExtendedFloat(
+          BigInteger.ONE.shiftLeft(MANTISSA_BITS).subtract(BigInteger.ONE),
+          MAX_EXPONENT - MANTISSA_BITS);
+
+  /** The power of two beyond {@link #MAX}, so that it compares and negates like any number. */
+  private static final ExtendedFloat INFINITY = new ExtendedFloat(BigInteger.ONE, MAX_EXPONENT);
 
   private final BigInteger mantissa;
 
@@ -66,7 +72,11 @@ public final class ExtendedFloat {
       int scale = exponent(hexadecimal) - 4 * fractionDigits(hexadecimal);
       return scaled(digits(hexadecimal, 16), 2, scale);
     }
-    return INFINITE.matcher(text).matches() ? INFINITY : null;
+    return INFINITE.matcher(text).matches() ? infinity(text.startsWith("-") ? -1 : 1) : null;
+  }
+
+  private static ExtendedFloat infinity(int sign) {
+    return sign < 0 ? INFINITY.negated() : INFINITY;
   }
 
   private static BigInteger digits(Matcher m, int radix) {
@@ -124,21 +134,34 @@ public final class ExtendedFloat {
 
   private static ExtendedFloat of(BigInteger magnitude, int exponent, int sign) {
     return magnitude.bitLength() + exponent > MAX_EXPONENT
-        ? INFINITY
+        ? infinity(sign)
         : new ExtendedFloat(sign < 0 ? magnitude.negate() : magnitude, exponent);
   }
 
   public boolean isFinite() {
-    return this != INFINITY;
+    return mantissa.abs().bitLength() + exponent <= MAX_EXPONENT;
   }
 
+  ExtendedFloat negated() {
+    return new ExtendedFloat(mantissa.negate(), exponent);
+  }
+
+  boolean isAbove(ExtendedFloat other) {
+    int lower = Math.min(exponent, other.exponent);
+    return inUnitsOf(lower).compareTo(other.inUnitsOf(lower)) > 0;
+  }
+
+  private BigInteger inUnitsOf(int lowerExponent) {
+    return mantissa.shiftLeft(exponent - lowerExponent);
+  }
+
+  /** The sum; if an operand is infinite, an infinity of unspecified sign. */
   public ExtendedFloat plus(ExtendedFloat other) {
     if (!isFinite() || !other.isFinite()) {
       return INFINITY;
     }
     int lower = Math.min(exponent, other.exponent);
-    BigInteger sum =
-        mantissa.shiftLeft(exponent - lower).add(other.mantissa.shiftLeft(other.exponent - lower));
+    BigInteger sum = inUnitsOf(lower).add(other.inUnitsOf(lower));
     return sum.signum() == 0 ? ZERO : rounded(sum, BigInteger.ONE, lower);
   }
 

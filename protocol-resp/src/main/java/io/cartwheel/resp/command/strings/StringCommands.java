@@ -15,6 +15,7 @@ public final class StringCommands {
     all.addAll(SetCommands.specs());
     all.add(MsetexCommand.spec());
     all.addAll(ChangeCommands.specs());
+    all.add(IncrexCommand.spec());
     all.addAll(LcsCommand.specs());
     all.addAll(ComparingCommands.specs());
     return all;
@@ -33,6 +34,7 @@ public final class StringCommands {
         AppendUpdate.OPCODE,
         SetRangeUpdate.OPCODE,
         IncrementUpdate.OPCODE,
-        IncrementFloatUpdate.OPCODE);
+        IncrementFloatUpdate.OPCODE,
+        BoundedIncrementUpdate.OPCODE);
   }
 }

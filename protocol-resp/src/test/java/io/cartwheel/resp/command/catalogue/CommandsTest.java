@@ -26,7 +26,16 @@ class CommandsTest {
   /** From later versions of Redis, or from Valkey. */
   private static final Set<String> NEWER =
       Set.of(
-          "delex", "delifeq", "digest", "hgetdel", "hgetex", "hsetex", "msetex", "xackdel",
+          "client|capa",
+          "increx",
+          "delex",
+          "delifeq",
+          "digest",
+          "hgetdel",
+          "hgetex",
+          "hsetex",
+          "msetex",
+          "xackdel",
           "xdelex");
 
   /** PFCOUNT stores nothing here, and the flags of BITFIELD do not vary. */

@@ -27,6 +27,8 @@ import io.cartwheel.resp.command.keys.CopyUpdate;
 import io.cartwheel.resp.command.keys.RenameUpdate;
 import io.cartwheel.resp.command.script.PooledThreads;
 import io.cartwheel.resp.command.strings.AppendUpdate;
+import io.cartwheel.resp.command.strings.BoundedIncrement;
+import io.cartwheel.resp.command.strings.BoundedIncrementUpdate;
 import io.cartwheel.resp.command.strings.DeleteIfUpdate;
 import io.cartwheel.resp.command.strings.GetDeleteUpdate;
 import io.cartwheel.resp.command.strings.GetExpireUpdate;
@@ -76,6 +78,12 @@ class UpdatesTest {
         new SetRangeUpdate(3, VALUE, Sibling.NO_EXPIRY, 100),
         new IncrementUpdate(Long.MIN_VALUE, 5000),
         new IncrementFloatUpdate("1.5".getBytes(ISO_8859_1), 5000),
+        new BoundedIncrementUpdate(
+            new BoundedIncrement.OfIntegers(7, -1, 12), BoundedIncrementUpdate.SATURATES, 5000),
+        new BoundedIncrementUpdate(
+            new BoundedIncrement.OfFloats(new byte[] {'2'}, new byte[0], new byte[] {'9'}, true),
+            BoundedIncrementUpdate.SETS_EXPIRY,
+            5000),
         new ExpireUpdate(ExpireUpdate.IF_LATER, -5),
         new PersistUpdate(),
         new SetAllUpdate(List.of(new SetAllUpdate.Item(VALUE, 5000)), true),
@@ -175,7 +183,8 @@ class UpdatesTest {
         "{1=SetUpdate, 2=DeleteUpdate, 3=GetDeleteUpdate, 4=GetExpireUpdate, 5=AppendUpdate,"
             + " 6=SetRangeUpdate, 7=IncrementUpdate, 8=IncrementFloatUpdate, 9=ExpireUpdate,"
             + " 10=PersistUpdate, 11=SetAllUpdate, 12=CopyUpdate, 13=RenameUpdate,"
-            + " 14=RestoreUpdate, 30=FieldsUpdate, 31=CombineBitsUpdate,"
+            + " 14=RestoreUpdate, 15=BoundedIncrementUpdate,"
+            + " 30=FieldsUpdate, 31=CombineBitsUpdate,"
             + " 32=ObserveUpdate, 33=MergeUpdate, 34=SetIfUpdate, 35=DeleteIfUpdate,"
             + " 54=SetEachUpdate}",
         codes.toString());

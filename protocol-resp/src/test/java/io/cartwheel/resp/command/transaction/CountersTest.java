@@ -38,6 +38,8 @@ class CountersTest {
           """
           | INCR k | INCR k | GET k | 2
           INCRBY k 5 | INCR k, INCR k | DECRBY k 3, DECR k | INCR k | 4
+          INCREX k | INCREX k BYINT 9 UBOUND 3 SATURATE | INCREX k UBOUND 3 EX 9 ENX | GET k | 4
+          | INCREX k BYFLOAT 0.5 | INCREX k BYFLOAT 0.25 PERSIST | GET k | 0.75
           SET k 100 | INCR k | INCR k | APPEND k x, GET k | 102x
           SET k 1e2 | INCRBYFLOAT k 0.1 | INCRBYFLOAT k 0.2 | GET k | 100.3
           | INCRBYFLOAT k 9.5 | INCRBYFLOAT k 0.5 | INCR k | 11
