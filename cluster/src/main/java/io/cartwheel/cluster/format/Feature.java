@@ -105,7 +105,13 @@ public enum Feature {
   /** Reads of only the length and some ranges of a large value, also as a step of MULTI. */
   SLICE_READS(4),
   /** Packs are compared by their fingerprints, and replicated as whole records. */
-  PACK_SWAP(4);
+  PACK_SWAP(4),
+
+  /** An edit of a large string is replicated as a patch. */
+  STRING_PATCHES(4),
+
+  /** An edited large string is stored as a header and blocks. */
+  SPLIT_STRINGS(4);
 
   private final int version;
 

@@ -4,11 +4,21 @@ import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.PackSwap;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.version.Row;
+import io.cartwheel.cluster.version.StringPatch;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/** What an entry holds: a whole row, or part of one. */
-public record KeyedRow(EntryId entry, Row row) {
+/**
+ * What an entry holds: a whole row, or part of one.
+ *
+ * @param patch stands for the row's one value, which is omitted; only in a {@code Merge}
+ */
+public record KeyedRow(EntryId entry, Row row, @Nullable StringPatch patch) {
+  public KeyedRow(EntryId entry, Row row) {
+    this(entry, row, null);
+  }
+
   /**
    * The rows whose merge has the effect of a swap. The head's floor stands for dropped elements.
    */
@@ -24,7 +34,7 @@ public record KeyedRow(EntryId entry, Row row) {
 
   /** About how many bytes it takes in a message, or slightly more. */
   public long sizeBytes() {
-    return sizeOf(entry, row);
+    return sizeOf(entry, row) + (patch == null ? 0 : patch.sizeBytes());
   }
 
   /**

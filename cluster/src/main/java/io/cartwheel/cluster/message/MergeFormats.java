@@ -4,9 +4,15 @@ import io.cartwheel.cluster.collection.PackSwap;
 import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.MergeMessages.Merge;
 import io.cartwheel.cluster.message.MergeMessages.MergedAll;
+import io.cartwheel.cluster.message.MergeMessages.PatchRefused;
+import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.MalformedException;
+import io.cartwheel.cluster.version.Row;
+import io.cartwheel.cluster.version.RowCodec;
+import io.cartwheel.cluster.version.StringPatch;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -20,20 +26,34 @@ final class MergeFormats {
   /** A swap stands in place of the rows. */
   private static final int SWAP = 4;
 
+  /** Each row is followed by whether it has a patch, and by that. */
+  private static final int PATCHES = 8;
+
+  private static final Format<PatchRefused> PATCH_REFUSED =
+      new Format<>(
+              127,
+              PatchRefused.class,
+              (out, m) -> out.writeLong(m.id()),
+              in -> new PatchRefused(in.readLong()))
+          .since(Feature.STRING_PATCHES);
+
   private static final List<Class<?>> REPLIES =
       List.of(
           MergeMessages.Merged.class,
+          PatchRefused.class,
           Message.StaleEpoch.class,
           Message.NotServing.class,
           Message.Overloaded.class);
 
   private static final List<Format<?>> REPLY_FORMATS =
-      Stream.concat(RowFormats.ALL.stream(), NodeFormats.ALL.stream())
+      Stream.of(RowFormats.ALL, NodeFormats.ALL, List.of(PATCH_REFUSED))
+          .<Format<?>>flatMap(List::stream)
           .filter(format -> REPLIES.contains(format.type()))
           .toList();
 
   static final List<Format<?>> ALL =
       List.of(
+          PATCH_REFUSED,
           mergeAll(41, false).since(Feature.MERGE_ALL),
           mergeAll(125, true).since(Feature.PACK_SWAP),
           new Format<>(
@@ -61,13 +81,15 @@ final class MergeFormats {
 
   private MergeFormats() {}
 
-  private static Format<MergeAll> mergeAll(int tag, boolean hasSwaps) {
+  private static Format<MergeAll> mergeAll(int tag, boolean isVersion4) {
     BiConsumer<ByteWriter, Merge> writePart =
         (out, part) ->
             writeBody(
-                out.writeVarint(flagsOf(part, hasSwaps)).writeVarint(part.id()), part, hasSwaps);
+                out.writeVarint(flagsOf(part, isVersion4)).writeVarint(part.id()),
+                part,
+                isVersion4);
     Function<ByteReader, Merge> readPart =
-        in -> readBody(in, readFlags(in, hasSwaps), in.readVarint(MergeAll.MAX_PARTS - 1));
+        in -> readBody(in, readFlags(in, isVersion4), in.readVarint(MergeAll.MAX_PARTS - 1));
     return new Format<>(
         tag,
         MergeAll.class,
@@ -75,21 +97,24 @@ final class MergeFormats {
         in -> readMergeAll(in, readPart));
   }
 
-  private static int flagsOf(Merge part, boolean hasSwaps) {
+  private static int flagsOf(Merge part, boolean isVersion4) {
     return (part.passesOver() ? PASSES_OVER : 0)
         | (part.toDisk() ? TO_DISK : 0)
-        | (hasSwaps && part.swap() != null ? SWAP : 0);
+        | (isVersion4 && part.swap() != null ? SWAP : 0)
+        | (isVersion4 && part.hasPatches() ? PATCHES : 0);
   }
 
-  private static int readFlags(ByteReader in, boolean hasSwaps) {
-    return in.readVarint(PASSES_OVER | TO_DISK | (hasSwaps ? SWAP : 0));
+  private static int readFlags(ByteReader in, boolean isVersion4) {
+    return in.readVarint(PASSES_OVER | TO_DISK | (isVersion4 ? SWAP | PATCHES : 0));
   }
 
-  private static void writeBody(ByteWriter out, Merge part, boolean hasSwaps) {
+  private static void writeBody(ByteWriter out, Merge part, boolean isVersion4) {
     out.writeVarint(part.partition()).writeVarint(part.epoch());
     PackSwap swap = part.swap();
-    if (hasSwaps && swap != null) {
+    if (isVersion4 && swap != null) {
       swap.write(Fields.entry(out, swap.key()));
+    } else if (isVersion4 && part.hasPatches()) {
+      out.writeList(part.rows(), MergeFormats::writePatched);
     } else {
       Fields.rows(out, part.rows());
     }
@@ -120,13 +145,38 @@ final class MergeFormats {
         id,
         partition,
         epoch,
-        swap != null ? KeyedRow.of(swap) : Fields.rows(in),
+        swap != null ? KeyedRow.of(swap) : readRows(in, flags),
         in.readLong(),
         (flags & PASSES_OVER) != 0,
         Fields.nullableName(in),
         (flags & TO_DISK) != 0,
         in.readList(RowFormats::readForwarded),
         swap);
+  }
+
+  private static void writePatched(ByteWriter out, KeyedRow row) {
+    RowCodec.write(Fields.entry(out, row.entry()), row.row());
+    StringPatch patch = row.patch();
+    out.writeBoolean(patch != null);
+    if (patch != null) {
+      patch.write(out);
+    }
+  }
+
+  private static List<KeyedRow> readRows(ByteReader in, int flags) {
+    return (flags & PATCHES) != 0 ? in.readList(MergeFormats::readPatched) : Fields.rows(in);
+  }
+
+  private static KeyedRow readPatched(ByteReader in) {
+    EntryId entry = Fields.entry(in);
+    Row row = RowCodec.read(in);
+    if (!in.readBoolean()) {
+      return new KeyedRow(entry, row);
+    }
+    if (!(entry instanceof Key) || row.count() != 1 || row.isWhole()) {
+      throw new MalformedException("a patch for " + row);
+    }
+    return new KeyedRow(entry, row, StringPatch.read(in));
   }
 
   private static void writeOther(ByteWriter out, Message.Reply reply) {

@@ -85,6 +85,15 @@ public final class MergeMessages {
           otherId, partition, epoch, rows, readTime, passesOver, hintFor, toDisk, replies, swap);
     }
 
+    public boolean hasPatches() {
+      for (int i = 0; i < rows.size(); i++) {
+        if (rows.get(i).patch() != null) {
+          return true;
+        }
+      }
+      return false;
+    }
+
     /** Of the first row. */
     public EntryId entry() {
       return rows.get(0).entry();
@@ -131,6 +140,14 @@ public final class MergeMessages {
     @Override
     public long batchedBytes() {
       return HEADER_BYTES + held.sizeBytes();
+    }
+  }
+
+  /** A patch did not apply, and nothing of the merge is stored. The sender sends whole rows. */
+  public record PatchRefused(long id) implements Reply {
+    @Override
+    public long batchedBytes() {
+      return HEADER_BYTES;
     }
   }
 

@@ -107,6 +107,7 @@ public sealed interface Message
           ReadMessages.ElementsCompared,
           MergeMessages.Merged,
           MergeMessages.MergedAll,
+          MergeMessages.PatchRefused,
           MergeMessages.Synced,
           ForwardMessages.Forwarded,
           ScanMessages.Scanned,

@@ -2,6 +2,7 @@ package io.cartwheel.cluster.replica;
 
 import io.cartwheel.cluster.collection.PackSwap;
 import io.cartwheel.cluster.message.KeyedRow;
+import io.cartwheel.cluster.message.MergeMessages;
 import io.cartwheel.cluster.message.MergeMessages.Merge;
 import io.cartwheel.cluster.message.MergeMessages.Merged;
 import io.cartwheel.cluster.message.Message;
@@ -18,15 +19,20 @@ import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.cluster.version.StoredRow;
+import io.cartwheel.cluster.version.StringPatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Merges the rows that peers send into those of one shard, and answers once they are stored. On the
  * shard's loop only.
  */
 final class PeerMerges {
+  private static final Logger log = LoggerFactory.getLogger(PeerMerges.class);
+
   private final Shard shard;
   private final Ring ring;
   private final Disk disk;
@@ -86,7 +92,10 @@ final class PeerMerges {
     return !hints.hasCapacity()
         && asked.rows().stream()
             .anyMatch(
-                one -> one.row().hasValueBeside(Row.EMPTY) || !hints.table().isHeld(one.entry()));
+                one ->
+                    one.patch() != null
+                        || one.row().hasValueBeside(Row.EMPTY)
+                        || !hints.table().isHeld(one.entry()));
   }
 
   private boolean hasForeignRow(Merge asked) {
@@ -106,6 +115,8 @@ final class PeerMerges {
     private boolean lacksSpace;
     private boolean heldMore;
     private boolean isSwapped;
+    private boolean isPatchRefused;
+    private boolean isOverloaded;
     private Row held = Row.EMPTY;
 
     Merging(NodeName from, Merge asked, Consumer<Message.Reply> reply) {
@@ -135,26 +146,59 @@ final class PeerMerges {
     /** What is overwritten need not be read, but what is here already must not be written again. */
     @Override
     public boolean needsValues(StoredRow versions) {
-      return !asked.row().isAheadOf(versions.row());
+      StringPatch patch = asked.rows().get(0).patch();
+      return !asked.row().isAheadOf(versions.row())
+          || (patch != null && patch.baseIn(versions.row()) != null);
     }
 
     @Override
     public StoredRow apply(StoredRow ours) {
-      StoredRow merged = merge(asked.row(), ours);
+      StoredRow merged = merge(rebuilt(asked.rows().get(0), ours.row()), ours);
       if (heldMore) {
         // The answer must not be delayed or refused because of the size of what it tells besides.
         boolean isLarge = KeyedRow.sizeOf(asked.entry(), ours.row()) > RowComparison.LARGE_BYTES;
         held = isLarge ? ours.row().versionsOnly() : ours.row();
       }
-      return accept() ? merged : ours;
+      return accept(List.of(merged)) ? merged : ours;
     }
 
     private List<StoredRow> mergeAll(List<StoredRow> ours) {
       List<StoredRow> merged = new ArrayList<>(ours.size());
       for (int i = 0; i < ours.size(); i++) {
-        merged.add(merge(asked.rows().get(i).row(), ours.get(i)));
+        merged.add(merge(rebuilt(asked.rows().get(i), ours.get(i).row()), ours.get(i)));
       }
-      return accept() ? merged : ours;
+      return accept(merged) ? merged : ours;
+    }
+
+    /** The sender's row with as much of its value as the merge needs; empty if that is lacking. */
+    private Row rebuilt(KeyedRow theirs, Row ours) {
+      StringPatch patch = theirs.patch();
+      // A doubled or overtaken patch brings no value.
+      if (patch == null || ours.merge(theirs.row()).isWhole()) {
+        return theirs.row();
+      }
+      if (updates.isStalled()) {
+        // The stall began while the base was read. The budget has counted only the patch, and the
+        // whole string would stay in memory until the commit.
+        isOverloaded = true;
+        return Row.EMPTY;
+      }
+      Sibling base = patch.baseIn(ours);
+      Row whole = base == null ? null : patch.apply(theirs.row(), base);
+      if (whole != null) {
+        disk.metrics().appliedPatches.inc();
+        return whole;
+      }
+      if (base == null) {
+        disk.metrics().missedPatches.inc();
+      } else {
+        disk.metrics().corruptPatches.inc();
+        log.error(
+            "a patch from {} gives a wrong checksum, so the string is sent again whole; check the memory of both machines",
+            from);
+      }
+      isPatchRefused = true;
+      return Row.EMPTY;
     }
 
     private StoredRow merge(Row theirs, StoredRow ours) {
@@ -170,15 +214,16 @@ final class PeerMerges {
     }
 
     /** Whether the merged rows are to be stored; if so, adds the hints that go with them. */
-    private boolean accept() {
-      NodeName target = lacksSpace ? null : asked.hintFor();
+    private boolean accept(List<StoredRow> merged) {
+      boolean isAccepted = !lacksSpace && !isPatchRefused && !isOverloaded;
+      NodeName target = isAccepted ? asked.hintFor() : null;
       for (int i = 0; target != null && i < asked.rows().size(); i++) {
         KeyedRow row = asked.rows().get(i);
         if (ring.ownersOf(row.entry()).isKeeper(target)) {
-          hints.add(target, row.entry(), row.row());
+          hints.add(target, row.entry(), row.patch() == null ? row.row() : merged.get(i).row());
         }
       }
-      return !lacksSpace;
+      return isAccepted;
     }
 
     /** The step has been committed. */
@@ -187,6 +232,11 @@ final class PeerMerges {
       if (lacksSpace) {
         disk.metrics().noSpace.inc();
         reply.accept(new Overloaded(asked.id()));
+      } else if (isOverloaded) {
+        disk.metrics().overloads.inc();
+        reply.accept(new Overloaded(asked.id()));
+      } else if (isPatchRefused) {
+        reply.accept(new MergeMessages.PatchRefused(asked.id()));
       } else if (hints.isDeparting(asked.entry())) {
         hints.whenTaken(asked.rows().stream().map(KeyedRow::entry).toList(), this::acknowledge);
       } else {

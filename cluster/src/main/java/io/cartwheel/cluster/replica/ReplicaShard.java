@@ -322,7 +322,8 @@ public final class ReplicaShard implements ShardService, LocalRows {
     }
     for (int i = 0; i < asked.rows().size(); i++) {
       KeyedRow row = asked.rows().get(i);
-      if (!belongs(row.entry(), asked, from) || !isWhole(row.row(), from)) {
+      if (!belongs(row.entry(), asked, from)
+          || (row.patch() == null && !isWhole(row.row(), from))) {
         return;
       }
     }

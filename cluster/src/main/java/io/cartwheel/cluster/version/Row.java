@@ -372,6 +372,11 @@ public final class Row {
     return isSame ? this : of(context, copies, copies.length).knowing(elements);
   }
 
+  /** A row with one sibling, as {@link Sibling#holding}. */
+  public Row holding(BlockString value) {
+    return new Row(context, sibling(0).holding(value), NO_MORE, elements);
+  }
+
   /** The same versions without their values, as {@link Sibling#versionOnly}. */
   public Row versionsOnly() {
     Sibling[] bare = new Sibling[count()];

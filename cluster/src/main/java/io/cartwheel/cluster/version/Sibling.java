@@ -239,6 +239,13 @@ public final class Sibling {
     return value instanceof BlockString blocks ? blocks : BlockString.of(value());
   }
 
+  /** The same in blocks of this size; a copy only if an edited string has another size. */
+  public BlockString blocksOf(int blockBytes) {
+    return hasBlocks() && blocks().blockBytes() == blockBytes
+        ? blocks()
+        : BlockString.of(value(), blockBytes);
+  }
+
   /** The same write with its value held as these blocks; also if this copy has omitted it. */
   public Sibling holding(BlockString blocks) {
     return new Sibling(this, Form.VALUE, blocks, tally(), importMark, derivation());

@@ -25,6 +25,7 @@ import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.cluster.version.StoredRow;
+import io.cartwheel.cluster.version.StringPatch;
 import io.cartwheel.cluster.version.VersionVector;
 import java.lang.reflect.Array;
 import java.lang.reflect.InvocationTargetException;
@@ -217,6 +218,9 @@ final class RandomMessages {
       return row.isEmpty() || random.nextBoolean()
           ? row
           : row.knowing(new ElementContext(written, written.shortened(1, 9)));
+    } else if (type == StringPatch.class) {
+      // Only some layouts of a merge have one; StringPatchTest covers those.
+      return null;
     } else if (type == PackSwap.class) {
       return random.nextBoolean() ? null : PackSwap.between(key(), pack(), pack());
     } else if (type == Frontier.class) {

@@ -311,6 +311,8 @@ public final class HintTable {
 
   /** What a hint counts for in the budget. */
   static int sizeOf(EntryId id, Row row) {
-    return (int) Math.min(Integer.MAX_VALUE, ENTRY_BYTES + KeyedRow.sizeOf(id, row));
+    // A write that was sent as a patch may have let go of its value.
+    long omitted = row.isWhole() ? 0 : row.sibling(0).storedBytes();
+    return (int) Math.min(Integer.MAX_VALUE, ENTRY_BYTES + KeyedRow.sizeOf(id, row) + omitted);
   }
 }

@@ -8,6 +8,7 @@ import io.cartwheel.cluster.replica.rows.load.ColdRows;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
+import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.Durability;
 import java.util.ArrayList;
@@ -79,7 +80,7 @@ public final class PeerUpdates {
   /**
    * Like {@link RowStore#update} for the entries of a peer's rows; returns false if it is refused.
    *
-   * @param merge gets a row without its values only if the peer's is ahead of it
+   * @param merge gets a row without its values only if the peer's is ahead of it, and is no patch
    */
   public boolean tryMerge(
       List<KeyedRow> theirs, UnaryOperator<List<StoredRow>> merge, Runnable stored) {
@@ -133,7 +134,7 @@ public final class PeerUpdates {
       expected = i == expected ? rows.expect(ids, i) : expected;
       EntryId id = ids.get(i);
       StoredRow row = rows.lookup().findToOverwrite(id);
-      if (row == null || !(row.row().isWhole() || theirs.get(i).row().isAheadOf(row.row()))) {
+      if (row == null || !(row.row().isWhole() || overwrites(theirs.get(i), row.row()))) {
         row = cold.isAwaited(id) ? null : rows.lookup().warm(id);
       }
       if (row == null) {
@@ -144,14 +145,23 @@ public final class PeerUpdates {
     return ours;
   }
 
+  private static boolean overwrites(KeyedRow theirs, Row ours) {
+    return theirs.patch() == null && theirs.row().isAheadOf(ours);
+  }
+
   /** How durable a peer's row of this key has to be before the peer is answered. */
   public Durability durabilityOf(EntryId id) {
     boolean isSynced = rows.keyspaces.of(id).fsync() == Keyspace.Fsync.ALWAYS;
     return isSynced ? Durability.SYNCED : Durability.BUFFERED;
   }
 
+  /** As {@link RowStore#isStalled}. */
+  public boolean isStalled() {
+    return rows.isStalled();
+  }
+
   private boolean isFull() {
-    return rows.isStalled() || rows.stagedBytes() >= budget.maxBytes();
+    return isStalled() || rows.stagedBytes() >= budget.maxBytes();
   }
 
   private boolean reserve(long bytes) {

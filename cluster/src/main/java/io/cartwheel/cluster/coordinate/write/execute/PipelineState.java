@@ -5,6 +5,7 @@ import io.cartwheel.cluster.coordinate.operation.KeyQueues;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.write.PendingWrite;
 import io.cartwheel.cluster.coordinate.write.replicate.ReplicationRound;
+import io.cartwheel.cluster.coordinate.write.replicate.WholeTransfers;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,7 @@ final class PipelineState {
   private record Waiter(long bytes, long sinceMachineNanos, Runnable resume, Runnable sendBack) {}
 
   final KeyQueues<PendingWrite> queues;
+  final WholeTransfers transfers = new WholeTransfers();
   private final RequestShard shard;
   private final ArrayDeque<Waiter> waiters = new ArrayDeque<>();
   private long rewriteBytes;

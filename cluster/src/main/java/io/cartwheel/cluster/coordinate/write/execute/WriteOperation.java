@@ -99,7 +99,8 @@ final class WriteOperation {
    * @return to be run when they are stored here
    */
   Runnable replicate(List<PendingWrite> executed, Mutation rows) {
-    ReplicatedWrites writes = new ReplicatedWrites(shard, pipeline.round(), executed, rows);
+    ReplicatedWrites writes =
+        new ReplicatedWrites(shard, pipeline.round(), pipeline.transfers, executed, rows);
     hasRewrittenLargeString = rows.hasLargeString() && purpose() != ReadCheck.Purpose.BLIND_WRITE;
     replicated = writes;
     writes.start(KeyReplicas.durability(keys));

@@ -4,6 +4,7 @@ import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.PackSwap;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.environment.ByteBudget;
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.message.MergeMessages.Merge;
 import io.cartwheel.cluster.ring.EntryId;
@@ -14,6 +15,7 @@ import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.QuorumPolicy;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.version.Row;
+import io.cartwheel.cluster.version.StringPatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -36,6 +38,7 @@ public final class Mutation {
     /** When they were stamped. */
     final Owners owners;
 
+    /** Those with a patch keep their values too, until {@link Mutation#dropPatchedValues}. */
     List<KeyedRow> rows = new ArrayList<>(1);
 
     /** The same rows as a whole record; or null. */
@@ -56,6 +59,7 @@ public final class Mutation {
   private List<ReplicaSet> sets = List.of();
   private boolean hasNewValue;
   private boolean hasLargeString;
+  private boolean hasPatches;
   private boolean isSyncedOnlyHere;
   private long sizeBytes;
 
@@ -70,13 +74,16 @@ public final class Mutation {
   /** Adds the row of a key, or of one of its elements. */
   public void add(KeyReplicas key, EntryId entry, Row before, Row after) {
     hasNewValue |= after.hasValueBeside(before);
-    long bytes = KeyedRow.sizeOf(entry, after);
-    sizeBytes += bytes;
+    sizeBytes += KeyedRow.sizeOf(entry, after);
     isSyncedOnlyHere |= key.keyspace().fsync() == Keyspace.Fsync.ONE;
-    hasLargeString |= bytes > ByteBudget.SMALL_BYTES && entry instanceof Key;
+    StringPatch patch =
+        ring.isActive(Feature.STRING_PATCHES) ? StringPatch.between(before, after) : null;
+    KeyedRow row = new KeyedRow(entry, after, patch);
+    hasPatches |= patch != null;
+    hasLargeString |= asSent(row).sizeBytes() > ByteBudget.SMALL_BYTES && entry instanceof Key;
     ReplicaSet set = setOf(key);
     set.policy = set.policy.and(key.policy());
-    set.rows.add(new KeyedRow(entry, after));
+    set.rows.add(row);
   }
 
   /** Adds the write of a pack, which must be all that the step has changed. */
@@ -121,16 +128,42 @@ public final class Mutation {
     return hasNewValue;
   }
 
-  /**
-   * Whether a key's own row is among them and large: any write of that key sends all of it again.
-   */
+  /** Whether a key's own row is among them, is large, and is sent whole. */
   public boolean hasLargeString() {
     return hasLargeString;
   }
 
-  /** About how many bytes they take. */
+  /** About how many bytes they take when they are sent whole. */
   long sizeBytes() {
     return sizeBytes;
+  }
+
+  boolean hasPatches() {
+    return hasPatches;
+  }
+
+  /** A row as it travels while its patch, if it has one, is expected to apply. */
+  static KeyedRow asSent(KeyedRow row) {
+    return row.patch() == null
+        ? row
+        : new KeyedRow(row.entry(), row.row().versionsOnly(), row.patch());
+  }
+
+  /**
+   * Keeps only the patches of edited strings, so that a write which lingers holds no large value.
+   *
+   * @return about how many bytes the rows take now
+   */
+  long dropPatchedValues() {
+    if (!hasPatches) {
+      return sizeBytes;
+    }
+    long bytes = 0;
+    for (ReplicaSet set : sets) {
+      set.rows = set.rows.stream().map(Mutation::asSent).toList();
+      bytes += set.rows.stream().mapToLong(KeyedRow::sizeBytes).sum();
+    }
+    return bytes;
   }
 
   /**

@@ -41,7 +41,10 @@ public final class ReplicatedWrites implements Replication.Listener, Replication
   private final long begunMachineNanos;
   private final long begunNanos;
   private boolean isStoredHere;
-  private boolean lingers;
+
+  /** The memory that it has taken to wait for the last owners; 0 unless it does. */
+  private long lingeringBytes;
+
   private boolean isFinished;
 
   /** The writes whose replies travel with the rows; all from one peer. */
@@ -51,7 +54,11 @@ public final class ReplicatedWrites implements Replication.Listener, Replication
   private @Nullable Runnable onAnswered;
 
   public ReplicatedWrites(
-      RequestShard shard, ReplicationRound round, List<PendingWrite> writes, Mutation mutation) {
+      RequestShard shard,
+      ReplicationRound round,
+      WholeTransfers transfers,
+      List<PendingWrite> writes,
+      Mutation mutation) {
     this.shard = shard;
     this.round = round;
     this.writes = writes;
@@ -60,7 +67,7 @@ public final class ReplicatedWrites implements Replication.Listener, Replication
     this.begunNanos = shard.time().nanosAt(begunMachineNanos);
     this.replications = new Replication[mutation.sets().size()];
     for (int i = 0; i < replications.length; i++) {
-      replications[i] = new Replication(shard, mutation, mutation.sets().get(i), this);
+      replications[i] = new Replication(shard, mutation, mutation.sets().get(i), transfers, this);
     }
   }
 
@@ -236,8 +243,11 @@ public final class ReplicatedWrites implements Replication.Listener, Replication
 
   /** Acknowledged writes wait for their last owners only while there is memory for that. */
   private boolean mayLinger() {
-    lingers = lingers || shard.tryLinger(OVERHEAD_BYTES + mutation.sizeBytes());
-    return lingers;
+    if (lingeringBytes == 0) {
+      long bytes = OVERHEAD_BYTES + mutation.dropPatchedValues();
+      lingeringBytes = shard.tryLinger(bytes) ? bytes : 0;
+    }
+    return lingeringBytes > 0;
   }
 
   private void awaitDeadline(long nowNanos) {
@@ -315,8 +325,8 @@ public final class ReplicatedWrites implements Replication.Listener, Replication
   private void finish() {
     isFinished = true;
     round.onStepFinished();
-    if (lingers) {
-      shard.onLingered(OVERHEAD_BYTES + mutation.sizeBytes());
+    if (lingeringBytes > 0) {
+      shard.onLingered(lingeringBytes);
     }
     for (Replication replication : replications) {
       replication.end();

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * The {@link QuorumWrite} of one replica set of a step, at the coordinator that has staged its
  * rows.
  */
-final class Replication extends QuorumWrite implements MergeOutbox.Part {
+final class Replication extends QuorumWrite implements MergeOutbox.Part, LargeStringSender.Write {
   /** The writes that wait for the rows to be stored. */
   interface Listener {
     /** As {@link MergeOutbox#envelopeFor}. */
@@ -40,6 +40,9 @@ final class Replication extends QuorumWrite implements MergeOutbox.Part {
   private final Mutation.ReplicaSet set;
   private final Listener writes;
 
+  /** Null if the rows are too short to have a large string. */
+  private final @Nullable LargeStringSender strings;
+
   /** Owners for which this node keeps a hint. */
   private List<NodeName> hinted = List.of();
 
@@ -48,11 +51,20 @@ final class Replication extends QuorumWrite implements MergeOutbox.Part {
 
   private boolean ended;
 
-  Replication(RequestShard shard, Mutation mutation, Mutation.ReplicaSet set, Listener writes) {
+  Replication(
+      RequestShard shard,
+      Mutation mutation,
+      Mutation.ReplicaSet set,
+      WholeTransfers transfers,
+      Listener writes) {
     super(shard, set.owners, set.copies);
     this.mutation = mutation;
     this.set = set;
     this.writes = writes;
+    this.strings =
+        mutation.hasPatches() || shard.settings().blocks().isLarge(mutation.sizeBytes())
+            ? new LargeStringSender(shard, transfers, this, mutation.readTime())
+            : null;
   }
 
   /**
@@ -100,7 +112,7 @@ final class Replication extends QuorumWrite implements MergeOutbox.Part {
   }
 
   void sendHeldBack(List<ForwardMessages.Forwarded> replies) {
-    send(Objects.requireNonNull(forwarder), null, replies);
+    send(Objects.requireNonNull(forwarder), replies);
   }
 
   @Override
@@ -166,6 +178,9 @@ final class Replication extends QuorumWrite implements MergeOutbox.Part {
     // The turn's other writes may keep this object alive, and no budget covers the rows any more.
     set.rows = List.of();
     set.swap = null;
+    if (strings != null) {
+      strings.end();
+    }
   }
 
   @Override
@@ -189,13 +204,36 @@ final class Replication extends QuorumWrite implements MergeOutbox.Part {
   protected void send(NodeName to, NodeName owner) {
     // If this node stands in, it has the rows, and hints for all owners.
     if (!to.equals(shard.self())) {
-      send(to, to.equals(owner) ? null : owner, List.of());
+      send(to, List.of());
     }
   }
 
-  private void send(
-      NodeName to, @Nullable NodeName hintFor, List<ForwardMessages.Forwarded> replies) {
-    List<KeyedRow> rows = mutation.rowsFor(set, to, hintFor);
+  private void send(NodeName to, List<ForwardMessages.Forwarded> replies) {
+    if (strings == null) {
+      post(to, rowsFor(to), replies, mutation.readTime());
+    } else if (!strings.send(to, replies)) {
+      endPiggybackingTo(to);
+    }
+  }
+
+  @Override
+  public boolean awaits(NodeName node) {
+    return !ended && !acks.hasStored(node) && (owners.include(node) || hintFor(node) != null);
+  }
+
+  /** The owner that a node stands in for; null for none. */
+  private @Nullable NodeName hintFor(NodeName node) {
+    return owners.include(node) ? null : acks.ownerBehind(node);
+  }
+
+  @Override
+  public List<KeyedRow> rowsFor(NodeName node) {
+    return mutation.rowsFor(set, node, hintFor(node));
+  }
+
+  @Override
+  public void post(
+      NodeName to, List<KeyedRow> rows, List<ForwardMessages.Forwarded> replies, long readTime) {
     boolean passesOver = owners.ownPlace() != 0;
     MergeOutbox.Envelope envelope =
         writes.envelopeFor(to, MergeMessages.Merge.batchedBytes(rows, replies, set.swap));
@@ -205,9 +243,9 @@ final class Replication extends QuorumWrite implements MergeOutbox.Part {
             owners.partition(),
             owners.epoch(),
             rows,
-            mutation.readTime(),
+            readTime,
             passesOver,
-            hintFor,
+            hintFor(to),
             false,
             replies,
             set.swap),
@@ -227,6 +265,12 @@ final class Replication extends QuorumWrite implements MergeOutbox.Part {
       return;
     }
     boolean hadReplies = endPiggybackingTo(from);
+    if (strings != null && reply instanceof MergeMessages.PatchRefused) {
+      strings.onPatchRefused(from);
+      writes.onProgress();
+      return;
+    }
+    onSettled(from);
     if (reply instanceof MergeMessages.Merged merged) {
       onMerged(from, merged);
       if (hadReplies) {
@@ -236,6 +280,12 @@ final class Replication extends QuorumWrite implements MergeOutbox.Part {
       onStandInFailed(from);
     }
     writes.onProgress();
+  }
+
+  private void onSettled(NodeName node) {
+    if (strings != null) {
+      strings.onSettled(node);
+    }
   }
 
   private void onMerged(NodeName from, MergeMessages.Merged merged) {
@@ -282,6 +332,7 @@ final class Replication extends QuorumWrite implements MergeOutbox.Part {
   public void onUnsent(NodeName to) {
     if (!ended) {
       endPiggybackingTo(to);
+      onSettled(to);
       onStandInFailed(to);
       sendAgainIn(to, shard.settings().retryPauseNanos());
     }
@@ -293,6 +344,7 @@ final class Replication extends QuorumWrite implements MergeOutbox.Part {
       return;
     }
     endPiggybackingTo(peer);
+    onSettled(peer);
     if (!owners.include(peer)) {
       onStandInFailed(peer);
     } else if (acks.standInFor(peer) == null) {

@@ -87,6 +87,14 @@ public final class StorageMetrics {
               "storage.packs.unchecked",
               "such writes that were merged row by row, because the record was busy or only on disk"),
           counter(
+              "storage.patches.applied", "peers' edits of large strings that arrived as patches"),
+          counter(
+              "storage.patches.missed",
+              "patches whose base this replica lacked, so that the whole string was sent"),
+          counter(
+              "storage.patches.corrupt",
+              "patches whose result had a wrong checksum, so that the whole string was sent"),
+          counter(
               "storage.context.cut",
               "entries cut from the contexts of rows to keep to version.vector-limit"),
           counter(
@@ -116,6 +124,9 @@ public final class StorageMetrics {
   public final Counter swappedPacks;
   public final Counter differingPacks;
   public final Counter uncheckedPacks;
+  public final Counter appliedPatches;
+  public final Counter missedPatches;
+  public final Counter corruptPatches;
   public final Counter cutEntries;
   public final Counter cutYoungEntries;
 
@@ -142,6 +153,9 @@ public final class StorageMetrics {
     swappedPacks = registry.counter("storage.packs.swapped");
     differingPacks = registry.counter("storage.packs.differing");
     uncheckedPacks = registry.counter("storage.packs.unchecked");
+    appliedPatches = registry.counter("storage.patches.applied");
+    missedPatches = registry.counter("storage.patches.missed");
+    corruptPatches = registry.counter("storage.patches.corrupt");
     cutEntries = registry.counter("storage.context.cut");
     cutYoungEntries = registry.counter("storage.context.cut.young");
   }
