@@ -10,4 +10,7 @@ public interface ReadLimiter {
 
   /** Returns the source's record. It may make an I/O thread wait, and call the source again. */
   byte @Nullable [] read(Supplier<byte @Nullable []> source);
+
+  /** Precedes the assembly of a value whose length is known. It may make an I/O thread wait. */
+  default void admit(long bytes) {}
 }

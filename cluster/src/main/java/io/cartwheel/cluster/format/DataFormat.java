@@ -17,6 +17,9 @@ public enum DataFormat {
   /** A stored row, and a row inside a message or a commit record. */
   ROW(1),
   PACKED_COLLECTION(2),
+
+  /** Written only once {@link Feature#SPLIT_STRINGS} is active. */
+  SPLIT_STRING(3),
   HINT(1),
   /** The context token that clients hold. */
   TOKEN(1),

@@ -8,6 +8,7 @@ import io.cartwheel.cluster.replica.rows.disk.KeyIterator;
 import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.version.Row;
+import io.cartwheel.cluster.version.StoredRow;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +55,8 @@ record RowPage(List<KeyedRow> rows, StorageKey until) {
         skipped++;
         continue;
       }
-      Row row = keys.row().row();
+      StoredRow stored = keys.row();
+      Row row = stored.row();
       if (occupied != null && !HashTree.includes(row)) {
         skipped++;
         if (++deadInARow % ROWS_PER_SEEK == 0) {
@@ -66,7 +68,7 @@ record RowPage(List<KeyedRow> rows, StorageKey until) {
       KeyedRow versions = new KeyedRow(keys.key(), row.versionsOnly());
       rows.add(versions);
       bytes += versions.sizeBytes();
-      readBytes += row.sizeBytes();
+      readBytes += stored.isSplit() ? row.sibling(0).storedBytes() : row.sizeBytes();
     }
     return new RowPage(rows, asked.to());
   }

@@ -3,6 +3,7 @@ package io.cartwheel.cluster.replica;
 import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
+import io.cartwheel.cluster.replica.rows.disk.UnpackingIterator;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.StorageKey;
@@ -10,7 +11,6 @@ import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.Durability;
-import io.cartwheel.storage.StorageIterator;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -68,7 +68,7 @@ public final class WatchedRange {
 
   /** On an I/O thread. */
   static Listing list(
-      StorageIterator range, StorageKey to, int maxBytes, Predicate<EntryId> counts) {
+      UnpackingIterator range, StorageKey to, int maxBytes, Predicate<EntryId> counts) {
     List<Listed> listed = new ArrayList<>();
     ByteWriter scratch = new ByteWriter();
     long heldBytes = 0;
@@ -78,14 +78,11 @@ public final class WatchedRange {
       if (heldBytes >= maxBytes || walkableBytes <= 0) {
         return new Listing(listed, new StorageKey(key));
       }
-      byte[] value = range.value();
-      walkableBytes -= key.length + value.length;
+      walkableBytes -= key.length + range.value().length;
       EntryId id = Disk.entryAt(key);
       if (counts.test(id)) {
-        StoredRow stored = Disk.decode(value);
-        Row versions = stored.row().versionsOnly();
-        long fingerprint = StreamPage.fingerprint(id, versions, scratch);
-        listed.add(new Listed(id, new StoredRow(versions, stored.mint()), fingerprint));
+        StoredRow versions = range.row().versionsOnly();
+        listed.add(new Listed(id, versions, StreamPage.fingerprint(id, versions.row(), scratch)));
         heldBytes += Math.max(StreamPage.LEAST_ROW_BYTES, key.length);
       }
     }

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.version;
 
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -8,8 +9,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param row what replicas exchange
  * @param mint the actor under which this node mints for this row, or null if it has not done so yet
+ * @param blockBytes the size of the blocks into which the value is split on the disk; 0 if the row
+ *     is one record. The row store sets it when it stages a row, and needs it back with the row
+ *     that a change replaces
  */
-public record StoredRow(Row row, @Nullable Mint mint) {
+public record StoredRow(Row row, @Nullable Mint mint, int blockBytes) {
   public static final StoredRow ABSENT = new StoredRow(Row.EMPTY, null);
 
   /**
@@ -20,6 +24,24 @@ public record StoredRow(Row row, @Nullable Mint mint) {
    * @param process random bits of the process that minted
    */
   public record Mint(long actor, long counter, long process) {}
+
+  public StoredRow(Row row, @Nullable Mint mint) {
+    this(row, mint, 0);
+  }
+
+  public boolean isSplit() {
+    return blockBytes > 0;
+  }
+
+  /** How many records it has on the disk besides its own. */
+  public int blockCount() {
+    return isSplit() ? (row.sibling(0).storedBytes() - 1) / blockBytes + 1 : 0;
+  }
+
+  /** As {@link Row#versionsOnly}. */
+  public StoredRow versionsOnly() {
+    return new StoredRow(row.versionsOnly(), mint, blockBytes);
+  }
 
   public boolean isAbsent() {
     return row.isEmpty() && mint == null;
@@ -34,5 +56,18 @@ public record StoredRow(Row row, @Nullable Mint mint) {
   public StoredRow merge(Row other) {
     Row merged = row.merge(other);
     return merged == row ? this : new StoredRow(merged, mint);
+  }
+
+  /** Compares the contents, however they are stored. */
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof StoredRow that
+        && row.equals(that.row)
+        && Objects.equals(mint, that.mint);
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(row, mint);
   }
 }

@@ -3,11 +3,13 @@ package io.cartwheel.cluster.kit;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.request.Update.Change;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.version.BlockString;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Sibling;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
@@ -18,6 +20,8 @@ import java.util.function.UnaryOperator;
  * SETPXAT time value   the same, until then, in milliseconds since 1970
  * SETNX value          if none of the keys exists
  * INCR, APPEND text    answer the new value
+ * SETRANGE at text     edits the blocks of all its keys, and keeps their expiries
+ * PEXPIREAT time       keeps the blocks
  * DEL                  if any of the keys exists
  * DELEX                in any case
  * GETDEL
@@ -98,6 +102,13 @@ public final class TestUpdates implements Update.Decoder {
                   current.get(0),
                   old -> Long.toString(old.isEmpty() ? 1 : Long.parseLong(old) + 1));
       case "APPEND" -> (current, now) -> changed(current.get(0), old -> old + words[1]);
+      case "SETRANGE" -> {
+        String[] operands = words[1].split(" ", 2);
+        yield (current, now) ->
+            each(current, only -> overwritten(only, Integer.parseInt(operands[0]), operands[1]));
+      }
+      case "PEXPIREAT" ->
+          (current, now) -> each(current, only -> Change.expiring(only, Long.parseLong(words[1])));
       case "DEL" ->
           (current, now) -> {
             long count = count(current);
@@ -153,6 +164,19 @@ public final class TestUpdates implements Update.Decoder {
     }
     String after = step.apply(value(reading));
     return all(List.of(reading), put(after), after);
+  }
+
+  private static TestUpdate.Decision each(List<Reading> current, Function<Sibling, Change> step) {
+    return current.stream().anyMatch(Reading::isConflict)
+        ? all(current, Change.NONE, CONFLICT)
+        : new TestUpdate.Decision(
+            current.stream().map(reading -> step.apply(reading.single())).toList(), bytes("OK"));
+  }
+
+  private static Change overwritten(Sibling old, int offset, String text) {
+    return old == null
+        ? new Change.Edit(BlockString.EMPTY.with(offset, bytes(text)), Sibling.NO_EXPIRY)
+        : new Change.Edit(old.blocks().with(offset, bytes(text)), old.expiryMillis());
   }
 
   /** The only value, empty where nothing is. */

@@ -358,8 +358,7 @@ final class SimulatedCluster implements AutoCloseable {
 
     /** What its disk holds of a key. */
     Row row(String key) {
-      byte[] rowKey = RowProbe.rowKey(TestUpdates.key(key));
-      return RowProbe.row(disk.get(RowProbe.ROWS, rowKey)).row();
+      return RowProbe.row(TestUpdates.key(key), place -> disk.get(RowProbe.ROWS, place)).row();
     }
 
     /** Of this process. */

@@ -6,11 +6,14 @@ import io.cartwheel.cluster.reap.DeadRows;
 import io.cartwheel.cluster.replica.hints.HintKey;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
+import io.cartwheel.cluster.replica.rows.disk.SplitRecords;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.StorageKey;
+import io.cartwheel.cluster.version.BlockString;
+import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.RowCodec;
 import io.cartwheel.cluster.version.StoredRow;
@@ -72,10 +75,37 @@ public final class RowProbe {
     byte[] own = records.apply(rowKey(Key.of(id)));
     return id instanceof ElementId && isPack(own)
         ? Disk.decodePack(own).find(id.element())
-        : row(records.apply(rowKey(id)));
+        : row(joined(rowKey(id), records.apply(rowKey(id)), records));
   }
 
   /** Whether a record, null for none, is a packed collection. */
+  /**
+   * A record as it would be if no string were split. This does not use the production's reader.
+   *
+   * @param records finds those of the rows table by their places
+   * @throws AssertionError if a block is missing or wrong
+   */
+  public static byte[] joined(byte[] place, byte[] record, UnaryOperator<byte[]> records) {
+    if (!SplitRecords.isHeader(record)) {
+      return record;
+    }
+    SplitRecords.Header header = SplitRecords.Header.decode(record);
+    StoredRow versions = header.versions();
+    ByteWriter bytes = new ByteWriter();
+    for (int i = 0; i < versions.blockCount(); i++) {
+      byte[] block = records.apply(SplitRecords.placeOfBlock(place, i));
+      if (block == null) {
+        throw new AssertionError(Disk.entryAt(place) + " has lost block " + i);
+      }
+      bytes.writeRaw(block);
+    }
+    BlockString value = BlockString.of(bytes.finish(), versions.blockBytes());
+    if (value.checksum() != header.checksum()) {
+      throw new AssertionError(Disk.entryAt(place) + " has a block of another version");
+    }
+    return RowCodec.encode(new StoredRow(versions.row().holding(value), versions.mint()));
+  }
+
   public static boolean isPack(byte[] record) {
     return record != null && PackCodec.isPack(record, 0, record.length);
   }

@@ -5,6 +5,7 @@ import io.cartwheel.cluster.collection.PackSwap;
 import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.replica.rows.cache.LargeRowCache;
+import io.cartwheel.cluster.replica.rows.commit.BlockWrites;
 import io.cartwheel.cluster.replica.rows.commit.GroupCommit;
 import io.cartwheel.cluster.replica.rows.commit.RowTable;
 import io.cartwheel.cluster.replica.rows.commit.SecondaryIndex;
@@ -22,6 +23,7 @@ import io.cartwheel.storage.WriteBatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -68,6 +70,7 @@ public final class RowStore {
 
   private final BiFunction<Keyspace, Row, Row> vectorLimit;
   private final RowTable table;
+  private final BlockWrites blocks = new BlockWrites();
   private final RowLookup lookup;
   private final List<Listener> listeners = new ArrayList<>();
 
@@ -97,6 +100,7 @@ public final class RowStore {
     WriteBatch batch = disk.newBatch();
     this.table = new RowTable(batch, limits.newCache(large));
     this.commit = new GroupCommit(loop, disk, table, batch, limits.merges());
+    commit.maintain(blocks);
     this.lookup = new RowLookup(loop, disk, table, commit, limits);
     this.cold = lookup.cold;
     this.merges = limits.merges();
@@ -137,6 +141,11 @@ public final class RowStore {
   public void consult(ElementIndexes collections) {
     indexes = collections;
     lookup.consult(collections);
+  }
+
+  /** As {@link BlockWrites#splitWhile}. */
+  public void splitStringsWhile(BooleanSupplier isAllowed) {
+    blocks.splitWhile(isAllowed);
   }
 
   /** Commits what the index has changed together with the rows. */
@@ -232,7 +241,7 @@ public final class RowStore {
   }
 
   long stagedBytes() {
-    return table.stagedBytes();
+    return table.stagedBytes() + blocks.dirtyBytes();
   }
 
   /**
@@ -327,11 +336,12 @@ public final class RowStore {
     if (limited.equals(earlier)) {
       return;
     }
-    table.stage(id, limited, indexes != null && indexes.onStaging(id, earlier, limited));
+    StoredRow laidOut = blocks.layOut(id, earlier, limited);
+    table.stage(id, laidOut, indexes != null && indexes.onStaging(id, earlier, laidOut));
     commit.onStaged(id, keyspace.fsync() != Keyspace.Fsync.NO);
-    cold.onStaged(id, limited);
+    cold.onStaged(id, laidOut);
     for (int i = 0; i < listeners.size(); i++) {
-      listeners.get(i).onStaged(id, earlier, limited);
+      listeners.get(i).onStaged(id, earlier, laidOut);
     }
   }
 

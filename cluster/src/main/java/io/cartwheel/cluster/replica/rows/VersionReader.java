@@ -101,8 +101,7 @@ public final class VersionReader implements RowStore.Listener {
   }
 
   private StoredRow load(Read read) {
-    StoredRow stored = disk.get(read.id);
-    return new StoredRow(stored.row().versionsOnly(), stored.mint());
+    return Disk.decodeVersions(disk.record(read.id));
   }
 
   private void deliver(List<Read> portion, List<StoredRow> loaded, List<Read> queued) {

@@ -5,6 +5,7 @@ import io.cartwheel.cluster.collection.PackCodec;
 import io.cartwheel.cluster.replica.rows.disk.BulkWriter;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
+import io.cartwheel.cluster.replica.rows.disk.SplitRecords;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
@@ -84,7 +85,12 @@ public final class OlderRows {
           unpack(key);
         }
         byte[] record = rows.value();
-        if (isPack(record) && hasNoRows(key)) {
+        if (SplitRecords.isBlock(rows.key())) {
+          continue;
+        }
+        if (SplitRecords.isHeader(record)) {
+          mergeRow(entry, joined(older, entry));
+        } else if (isPack(record) && hasNoRows(key)) {
           writer.batch().put(NodeStore.ROWS, rows.key(), record);
           changedRows += 1 + Disk.decodePack(record).entries().size();
         } else {
@@ -116,9 +122,16 @@ public final class OlderRows {
     }
   }
 
+  /** Absent if a block is lost. */
+  private static StoredRow joined(BackingStore store, EntryId key) {
+    return Objects.requireNonNullElse(SplitRecords.readIfIntact(store, key), StoredRow.ABSENT);
+  }
+
+  /** A changed row becomes one record; the {@link SalvageRecovery} deletes its former blocks. */
   private void mergeRow(EntryId entry, StoredRow older) {
     byte[] place = StorageKey.bytesOf(entry);
-    StoredRow present = Disk.decode(engine.get(NodeStore.ROWS, place));
+    byte[] record = engine.get(NodeStore.ROWS, place);
+    StoredRow present = SplitRecords.isHeader(record) ? joined(engine, entry) : Disk.decode(record);
     StoredRow merged = present.merge(older.row());
     if (!merged.equals(present)) {
       writer.batch().put(NodeStore.ROWS, place, RowCodec.encode(merged));

@@ -8,6 +8,7 @@ import io.cartwheel.cluster.replica.rows.disk.BulkWriter;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.replica.rows.disk.Orphans;
+import io.cartwheel.cluster.replica.rows.disk.SplitRecords;
 import io.cartwheel.cluster.replica.rows.disk.SummaryStore;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
@@ -161,6 +162,7 @@ public final class SalvageRecovery {
     Orphans.unmarkAll(writer, range);
     Key key = null;
     IndexBuilder index = null;
+    int blocksLeft = 0;
     try (StorageIterator rows =
         engine.iterate(NodeStore.ROWS, range.from().bytes(), range.to().bytes())) {
       while (rows.next()) {
@@ -168,9 +170,15 @@ public final class SalvageRecovery {
         if (key == null || !Key.of(entry).equals(key)) {
           finish(index);
           key = Key.of(entry);
-          index = entry instanceof Key ? onHead(key, rows.value()) : onMissingHead(key);
+          byte[] record = entry instanceof Key ? unlessBroken(key, rows.value()) : null;
+          index = record != null ? onHead(key, record) : onMissingHead(key);
+          blocksLeft = SplitRecords.isHeader(record) ? Disk.decodeVersions(record).blockCount() : 0;
         }
-        if (!(entry instanceof Key) && index != null) {
+        if (SplitRecords.isBlock(rows.key())) {
+          if (blocksLeft-- <= 0) {
+            writer.batch().delete(NodeStore.ROWS, rows.key());
+          }
+        } else if (!(entry instanceof Key) && index != null) {
           index.add(entry, Disk.decode(rows.value()).row());
         } else if (!(entry instanceof Key)) {
           writer.batch().delete(NodeStore.ROWS, rows.key());
@@ -178,6 +186,23 @@ public final class SalvageRecovery {
       }
     }
     finish(index);
+  }
+
+  /**
+   * Deletes the header of a split string that has lost a block, and then returns null. Its dot
+   * would look healthy to repair.
+   */
+  private byte @Nullable [] unlessBroken(Key key, byte[] record) {
+    if (!SplitRecords.isHeader(record) || SplitRecords.readIfIntact(engine, key) != null) {
+      return record;
+    }
+    recordLoss(wholeKey(key), wholeKey(key));
+    writer.batch().delete(NodeStore.ROWS, StorageKey.bytesOf(key));
+    return null;
+  }
+
+  private static List<RowRange> wholeKey(Key key) {
+    return List.of(new RowRange(StorageKey.of(key), StorageKey.afterKeyOf(key)));
   }
 
   private static void finish(@Nullable IndexBuilder index) {
@@ -190,7 +215,7 @@ public final class SalvageRecovery {
   private @Nullable IndexBuilder onHead(Key key, byte[] record) {
     return PackCodec.isPack(record, 0, record.length)
         ? null
-        : new IndexBuilder(engine, writer, key, Disk.decode(record));
+        : new IndexBuilder(engine, writer, key, Disk.decodeVersions(record));
   }
 
   /** Only the head's floor tells which elements have been deleted, so they go with it. */
@@ -198,7 +223,7 @@ public final class SalvageRecovery {
     if (note.keepsOlder()) {
       return new IndexBuilder(engine, writer, key, StoredRow.ABSENT);
     }
-    List<RowRange> whole = List.of(new RowRange(StorageKey.of(key), StorageKey.afterKeyOf(key)));
+    List<RowRange> whole = wholeKey(key);
     boolean hasLostHead = lostRanges.stream().anyMatch(range -> range.contains(key));
     recordLoss(hasLostHead ? whole : List.of(), whole);
     return null;

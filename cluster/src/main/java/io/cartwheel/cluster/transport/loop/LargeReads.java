@@ -47,6 +47,14 @@ public final class LargeReads implements ReadLimiter {
     return source.get();
   }
 
+  @Override
+  public void admit(long bytes) {
+    release();
+    if (bytes >= LARGE_BYTES && mayWait.get()) {
+      lock.lock();
+    }
+  }
+
   private void release() {
     if (lock.isHeldByCurrentThread()) {
       lock.unlock();

@@ -19,7 +19,8 @@ import java.util.List;
  * there are few, are named by one byte. For one thread.
  *
  * <pre>
- * row      0, count, length of each value (varint), as {@link RowCodec#writeVersions}
+ * row      0, block size (varint), count, length of each value (varint),
+ *             as {@link RowCodec#writeVersions}
  *          or flags (1 byte), process of the request (1), its sequence (varint),
  *             [MINTED: process (1)], actor (8), counter (varint), time (8), [TYPED: type (1)],
  *             [not DELETED: length of the value (varint)]
@@ -47,6 +48,7 @@ final class VersionFormat {
   void write(ByteWriter out, StoredRow stored) {
     if (!isUsual(stored)) {
       out.writeByte(0)
+          .writeVarint(stored.blockBytes())
           .writeList(stored.row().siblings(), (to, s) -> to.writeVarint(s.storedBytes()));
       RowCodec.writeVersions(out, stored);
       return;
@@ -101,6 +103,7 @@ final class VersionFormat {
   }
 
   private static StoredRow readUnusual(ByteReader in) {
+    int blockBytes = (int) in.readVarint();
     List<Long> lengths = in.readList(ByteReader::readVarint);
     StoredRow stored = RowCodec.decodeVersions(in.array(), in.position(), in.remaining());
     Row row = stored.row();
@@ -113,7 +116,8 @@ final class VersionFormat {
       siblings.add(
           one.form() == Sibling.Form.OMITTED ? one.omitting(lengths.get(i).intValue()) : one);
     }
-    return new StoredRow(new Row(row.context(), siblings).knowing(row.elements()), stored.mint());
+    return new StoredRow(
+        new Row(row.context(), siblings).knowing(row.elements()), stored.mint(), blockBytes);
   }
 
   private boolean isUsual(StoredRow stored) {
@@ -129,6 +133,7 @@ final class VersionFormat {
         && only.importMark() == Sibling.NOT_IMPORTED
         && only.derivation() == null
         && !only.isCollection()
+        && !stored.isSplit()
         && only.form() != Sibling.Form.STRIPPED
         && placeOf(only.request().process()) >= 0
         && (mint == null

@@ -184,7 +184,7 @@ final class VersionTable implements CacheStats {
   void put(long idHash, EntryId id, StoredRow row) {
     remove(idHash, id);
     if (takes(id)) {
-      StoredRow versions = new StoredRow(row.row().versionsOnly(), row.mint());
+      StoredRow versions = row.versionsOnly();
       Bucket one = bucketAt(indexOf(idHash));
       add(one, bucketAt(indexOf(idHash >>> Integer.SIZE)), hashOf(idHash, id), versions);
     }

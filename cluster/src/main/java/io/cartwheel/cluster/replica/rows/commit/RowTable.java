@@ -7,6 +7,7 @@ import io.cartwheel.cluster.collection.PackSwap;
 import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.replica.rows.cache.RowCache;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
+import io.cartwheel.cluster.replica.rows.disk.SplitRecords;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
@@ -82,8 +83,10 @@ public final class RowTable {
     }
 
     private long sizeBytes() {
+      // BlockWrites counts what is written of a split value.
       return ENTRY_BYTES
           + KeyedRow.sizeOf(id, row.row())
+          - (row.isSplit() ? row.row().sibling(0).valueBytes() : 0)
           + (swap == null ? 0 : swap.next().bytes().length);
     }
   }
@@ -269,6 +272,8 @@ public final class RowTable {
     writer.writeRaw(place);
     if (changed.swap != null) {
       writer.writeRaw(changed.swap.next().bytes());
+    } else if (changed.row.isSplit()) {
+      SplitRecords.writeHeader(writer, changed.row);
     } else {
       RowCodec.write(writer, changed.row);
     }

@@ -117,11 +117,16 @@ public final class Disk {
     return clock.monotonicNanos();
   }
 
-  /** Decodes a {@link #record} at once; null if only the disk knows it or the disk is broken. */
+  /**
+   * Decodes a {@link #record} at once; null if only the disk knows it, if it is the header of a
+   * split string, or if the disk is broken.
+   */
   public <T> @Nullable T getIfWarm(EntryId id, Function<byte @Nullable [], T> decoder) {
     try {
       byte[] stored = recordIfWarm(id);
-      return stored == StorageEngine.COLD ? null : decoder.apply(stored);
+      return stored == StorageEngine.COLD || SplitRecords.isHeader(stored)
+          ? null
+          : decoder.apply(stored);
     } catch (StorageException failure) {
       fail(failure);
       return null;
@@ -135,10 +140,23 @@ public final class Disk {
    * @throws StorageException for whoever runs {@link #onIo} to handle
    */
   public StoredRow get(EntryId id) {
-    return decode(record(id));
+    return rowOf(id, record(id));
   }
 
-  /** The same undecoded; null if there is none. */
+  /** The same, given the entry's {@link #record}. */
+  public StoredRow rowOf(EntryId id, byte @Nullable [] record) {
+    if (!SplitRecords.isHeader(record)) {
+      return decode(record);
+    }
+    // The header is read again, so that it and its blocks are of one moment.
+    byte[] place = StorageKey.bytesOf(id);
+    StorageKey next = new StorageKey(Arrays.copyOf(place, place.length + 1));
+    try (UnpackingIterator rows = snapshot(new StorageKey(place), next)) {
+      return rows.next() ? rows.row() : StoredRow.ABSENT;
+    }
+  }
+
+  /** The entry's own record, undecoded; null if there is none. */
   public byte @Nullable [] record(EntryId id) {
     return limiter.read(() -> engine.get(NodeStore.ROWS, StorageKey.bytesOf(id)));
   }
@@ -160,6 +178,17 @@ public final class Disk {
     }
   }
 
+  /** As {@link #decode}, but without the values; also for the header of a split string. */
+  public static StoredRow decodeVersions(byte @Nullable [] record) {
+    try {
+      return record != null && SplitRecords.isHeader(record)
+          ? SplitRecords.Header.decode(record).versions()
+          : decode(record).versionsOnly();
+    } catch (MalformedException damaged) {
+      throw failure(damaged);
+    }
+  }
+
   /** As {@link #decode}, for all rows of a packed collection. */
   public static Pack decodePack(byte[] record) {
     try {
@@ -169,7 +198,7 @@ public final class Disk {
     }
   }
 
-  private static StorageException failure(MalformedException damaged) {
+  static StorageException failure(MalformedException damaged) {
     return new StorageException(
         "the data directory is damaged, or of a later format: " + damaged.getMessage(), damaged);
   }
@@ -263,29 +292,36 @@ public final class Disk {
   }
 
   /**
-   * A snapshot of the rows in a range, as of now, packed or not. Creating it does not wait for the
+   * A snapshot of the rows in a range, as of now, however stored. Creating it does not wait for the
    * disk; walking it does. To be created on the loop of the range's shard: it may need two
    * iterators, and a commit between them could pack a collection so that its elements are in
    * neither.
    */
-  public StorageIterator snapshot(StorageKey from, StorageKey to) {
+  public UnpackingIterator snapshot(StorageKey from, StorageKey to) {
+    // The blocks of the last key may lie beyond the end.
+    StorageKey end =
+        StorageKey.entryAt(to.bytes()) instanceof ElementId last && !from.isAfter(Key.of(last))
+            ? StorageKey.afterKeyOf(last)
+            : to;
     if (!(StorageKey.entryAt(from.bytes()) instanceof ElementId within)) {
-      return new UnpackingIterator(records(from, to), null, from, to, Disk::decodePack);
+      return new UnpackingIterator(iterate(from, end), null, from, to, limiter);
     }
     byte[] head = StorageKey.bytesOf(Key.of(within));
     StorageIterator firstKey =
         engine.iterate(NodeStore.ROWS, head, Arrays.copyOf(head, head.length + 1));
-    return new UnpackingIterator(records(from, to), firstKey, from, to, Disk::decodePack);
+    return new UnpackingIterator(iterate(from, end), firstKey, from, to, limiter);
   }
 
-  /** The same without the elements of packed collections; from any thread. */
+  /** The records of a range as they are stored, with packs, headers and blocks; from any thread. */
   public StorageIterator records(StorageKey from, StorageKey to) {
+    return new LimitedIterator(iterate(from, to), limiter);
+  }
+
+  private StorageIterator iterate(StorageKey from, StorageKey to) {
     // A collection is likely to be read again; a pass over many keys would only flush the cache.
-    StorageIterator stored =
-        from.position() == to.position()
-            ? engine.iterate(NodeStore.ROWS, from.bytes(), to.bytes())
-            : engine.scan(NodeStore.ROWS, from.bytes(), to.bytes());
-    return new LimitedIterator(stored, limiter);
+    return from.position() == to.position()
+        ? engine.iterate(NodeStore.ROWS, from.bytes(), to.bytes())
+        : engine.scan(NodeStore.ROWS, from.bytes(), to.bytes());
   }
 
   /**
@@ -336,11 +372,11 @@ public final class Disk {
   public <T> void walk(
       StorageKey from,
       StorageKey to,
-      Function<StorageIterator, T> walker,
+      Function<? super UnpackingIterator, T> walker,
       EventLoop loop,
       Consumer<T> then) {
     Runnable again = () -> loop.schedule(AGAIN_MILLIS, () -> walk(from, to, walker, loop, then));
-    StorageIterator snapshot;
+    UnpackingIterator snapshot;
     try {
       snapshot = snapshot(from, to);
     } catch (UnavailableException away) {

@@ -7,8 +7,8 @@ import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.StorageIterator;
 
 /**
- * Walks the keys of a range, each by its own entry. Skips the entries of elements, however many
- * there are; what comes after a skip is as of a later moment. For one I/O thread.
+ * Walks the keys of a range, each by its own entry. Skips elements and blocks, however many there
+ * are; what comes after a skip is as of a later moment. For one I/O thread.
  */
 public final class KeyIterator implements AutoCloseable {
   /**
@@ -68,9 +68,10 @@ public final class KeyIterator implements AutoCloseable {
     return key;
   }
 
-  /** What the key's own entry holds. */
+  /** What the key's own entry holds; the value of a split string is left out. */
   public StoredRow row() {
-    return Disk.decode(range.value());
+    byte[] record = range.value();
+    return SplitRecords.isHeader(record) ? Disk.decodeVersions(record) : Disk.decode(record);
   }
 
   @Override

@@ -2,39 +2,45 @@ package io.cartwheel.cluster.replica.rows.disk;
 
 import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.collection.PackCodec;
+import io.cartwheel.cluster.environment.ReadLimiter;
 import io.cartwheel.cluster.ring.StorageKey;
+import io.cartwheel.cluster.version.MalformedException;
 import io.cartwheel.cluster.version.RowCodec;
+import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.StorageIterator;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Map;
-import java.util.function.Function;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Iterates over the rows of a range as if each had a record of its own, so that no scan has to know
- * which collections are packed. For one thread at a time.
+ * Iterates over the rows of a range as if each had one record of its own, so that no scan has to
+ * know which collections are packed, and which strings are split. For one thread at a time.
  */
-final class UnpackingIterator implements StorageIterator {
-
+public final class UnpackingIterator implements StorageIterator {
   private static final byte[] NONE = {};
 
   private final StorageIterator records;
   private final byte[] from;
   private final byte[] to;
-  private final Function<byte[], Pack> decoder;
+  private final ReadLimiter limiter;
 
   /** The record of the key within which the range begins, until it has been read. */
   private @Nullable StorageIterator firstKey;
 
-  /** The keys and rows of the current pack's elements that are still to come. */
-  private final ArrayDeque<Map.Entry<byte[], Pack.Entry>> elements = new ArrayDeque<>();
+  /** The keys and rows of the current key's elements that have been read, and are still to come. */
+  private final ArrayDeque<Map.Entry<byte[], StoredRow>> elements = new ArrayDeque<>();
 
   private byte[] key = NONE;
+
+  /** The current row is here as its record, or decoded, or both. */
   private byte[] value = NONE;
 
+  private @Nullable StoredRow row;
+
   /**
-   * @param records of the range
+   * @param records of the range, and on to the last block of a key that begins in it
    * @param firstKey if the range begins after a key's head and before the next key: that key's
    *     record, from the same moment as the others
    */
@@ -43,8 +49,8 @@ final class UnpackingIterator implements StorageIterator {
       @Nullable StorageIterator firstKey,
       StorageKey from,
       StorageKey to,
-      Function<byte[], Pack> decoder) {
-    this.decoder = decoder;
+      ReadLimiter limiter) {
+    this.limiter = limiter;
     this.records = records;
     this.firstKey = firstKey;
     this.from = from.bytes();
@@ -60,39 +66,66 @@ final class UnpackingIterator implements StorageIterator {
       firstKey.close();
       firstKey = null;
     }
-    Map.Entry<byte[], Pack.Entry> element = elements.poll();
+    // A large record must not stay while the next one is read.
+    value = NONE;
+    row = null;
+    Map.Entry<byte[], StoredRow> element = elements.poll();
     if (element != null) {
       key = element.getKey();
-      value = RowCodec.encode(element.getValue().row());
+      row = element.getValue();
       return true;
     }
-    if (!records.next()) {
+    if (!nextRecord()) {
       return false;
     }
-    key = records.key();
-    value = NONE; // A large record must not stay while the next one is read.
-    value = records.value();
-    Pack pack = unpack(key, value);
-    if (pack != null) {
-      value = RowCodec.encode(pack.head());
-    }
+    byte[] record = Objects.requireNonNull(limiter.read(records::value));
+    row = SplitRecords.isHeader(record) ? join(record) : unpack(key, record);
+    value = row == null ? record : NONE;
     return true;
   }
 
-  /** Queues the elements that lie in the range; returns null if the record is no pack. */
-  private @Nullable Pack unpack(byte[] headKey, byte[] record) {
+  /** Skips the blocks of a string whose header lies before the range. */
+  private boolean nextRecord() {
+    while (records.next()) {
+      key = records.key();
+      if (Arrays.compareUnsigned(key, to) >= 0) {
+        return false;
+      }
+      if (!SplitRecords.isBlock(key)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private StoredRow join(byte[] record) {
+    try {
+      SplitRecords.Header header = SplitRecords.Header.decode(record);
+      limiter.admit(header.length());
+      return header.join(records, (place, element) -> queue(place, Disk.decode(element)));
+    } catch (MalformedException damaged) {
+      throw Disk.failure(damaged);
+    }
+  }
+
+  /** Queues the elements of a pack, and returns its head; null if the record is no pack. */
+  private @Nullable StoredRow unpack(byte[] headKey, byte[] record) {
     if (!PackCodec.isPack(record, 0, record.length)) {
       return null;
     }
-    Pack pack = decoder.apply(record);
+    Pack pack = Disk.decodePack(record);
     for (Pack.Entry entry : pack.entries()) {
       byte[] place = Arrays.copyOf(headKey, headKey.length + entry.name().length);
       System.arraycopy(entry.name(), 0, place, headKey.length, entry.name().length);
-      if (Arrays.compareUnsigned(place, from) >= 0 && Arrays.compareUnsigned(place, to) < 0) {
-        elements.add(Map.entry(place, entry));
-      }
+      queue(place, entry.row());
     }
-    return pack;
+    return pack.head();
+  }
+
+  private void queue(byte[] place, StoredRow element) {
+    if (Arrays.compareUnsigned(place, from) >= 0 && Arrays.compareUnsigned(place, to) < 0) {
+      elements.add(Map.entry(place, element));
+    }
   }
 
   @Override
@@ -102,7 +135,15 @@ final class UnpackingIterator implements StorageIterator {
 
   @Override
   public byte[] value() {
+    if (value.length == 0 && row != null) {
+      value = RowCodec.encode(row);
+    }
     return value;
+  }
+
+  /** The current row. Unlike its {@link #value}, this tells whether it is split. */
+  public StoredRow row() {
+    return row != null ? row : Disk.decode(value);
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.environment.EventLoop.Phase;
 import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
+import io.cartwheel.cluster.replica.rows.disk.SplitRecords;
 import io.cartwheel.cluster.replica.rows.disk.StorageMetrics;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.version.StoredRow;
@@ -151,7 +152,10 @@ public final class RowLoader {
   }
 
   private Found readOne(EntryId id) {
-    return Found.in(disk.record(id));
+    byte[] record = disk.record(id);
+    return SplitRecords.isHeader(record)
+        ? new Found(disk.rowOf(id, record), null)
+        : Found.in(record);
   }
 
   private List<Loaded> readRun(List<EntryId> ids) {

@@ -9,6 +9,7 @@ import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.StorageKey;
+import io.cartwheel.cluster.version.BlockString;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.RowCodec;
 import io.cartwheel.cluster.version.StoredRow;
@@ -35,6 +36,46 @@ class UnpackingIteratorTest {
     }
 
     assertEquals(4 + 6, rows(packed, StorageKey.startOf(0), StorageKey.END).size());
+    assertEveryRangeIsTheSame();
+  }
+
+  @Test
+  void everyRange_showsASplitStringAsOneRow_alsoWithElementsBeforeItsBlocks() {
+    for (int elements = 0; elements < 3; elements++) {
+      storeSplit(OneShard.key("k" + elements), elements);
+    }
+
+    assertEquals(3 + 3, rows(packed, StorageKey.startOf(0), StorageKey.END).size());
+    assertEveryRangeIsTheSame();
+  }
+
+  private void storeSplit(Key key, int elements) {
+    StoredRow whole = packed.overwritten(StoredRow.ABSENT, "ten bytes.");
+    BlockString value = whole.row().sibling(0).blocksOf(4);
+    ByteWriter header = new ByteWriter();
+    SplitRecords.writeHeader(header, new StoredRow(whole.row().holding(value), whole.mint(), 4));
+    put(packed, key, header.toByteArray());
+    put(unpacked, key, RowCodec.encode(whole));
+    addBoundsAround(key);
+    for (int i = 0; i < value.blockCount(); i++) {
+      EntryId block = Disk.entryAt(SplitRecords.placeOfBlock(StorageKey.bytesOf(key), i));
+      put(packed, block, value.block(i));
+      addBoundsAround(block);
+    }
+    for (byte i = 1; i <= elements; i++) {
+      EntryId element = ElementId.of(key, new byte[] {3, i});
+      List.of(packed, unpacked).forEach(shard -> put(shard, element, RowCodec.encode(whole)));
+      addBoundsAround(element);
+    }
+  }
+
+  private void addBoundsAround(EntryId id) {
+    byte[] place = StorageKey.bytesOf(id);
+    bounds.add(new StorageKey(place));
+    bounds.add(new StorageKey(Arrays.copyOf(place, place.length + 1)));
+  }
+
+  private void assertEveryRangeIsTheSame() {
     for (StorageKey from : bounds) {
       for (StorageKey to : bounds) {
         if (from.compareTo(to) < 0) {
@@ -57,9 +98,7 @@ class UnpackingIteratorTest {
     rows.forEach(
         (id, row) -> {
           put(unpacked, id, RowCodec.encode(row));
-          byte[] place = StorageKey.bytesOf(id);
-          bounds.add(new StorageKey(place));
-          bounds.add(new StorageKey(Arrays.copyOf(place, place.length + 1)));
+          addBoundsAround(id);
         });
   }
 
