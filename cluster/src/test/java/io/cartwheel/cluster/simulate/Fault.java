@@ -101,6 +101,12 @@ enum Fault {
   UNPACKED,
   /** A node replaces the record of a pack. */
   SWAPPED,
+  /** An edit of a string is sent as a patch. */
+  PATCHED,
+  /** A node lacks the base of a patch. */
+  PATCH_REFUSED,
+  /** A string is stored as a header and blocks. */
+  STORED_IN_BLOCKS,
   /** A value that has expired loses its bytes. */
   STRIPPED,
   /** A dead row that hides nothing goes. */

@@ -384,6 +384,12 @@ final class History {
     return bytes(text.toString());
   }
 
+  /** The same value, at least this long. */
+  static byte[] padded(byte[] value, int length) {
+    int missing = length - value.length;
+    return missing <= 0 ? value : bytes(text(value) + PADDING + "x".repeat(missing - 1));
+  }
+
   /** The number of the decision that has made a value. */
   static int number(byte[] value) {
     if (value == null) {

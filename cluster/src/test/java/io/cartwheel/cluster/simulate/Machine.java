@@ -373,7 +373,11 @@ final class Machine {
             address() + "1"),
         new NodeSettings.Peering(List.of(), 0, seeds, ""),
         timeouts(),
-        around.plan.limits().withPacking(PackedChanges.limits(around.plan.seed(), index, starts++)),
+        around
+            .plan
+            .limits()
+            .withBlocks(SplitStrings.layout(around.plan.seed(), index, starts))
+            .withPacking(PackedChanges.limits(around.plan.seed(), index, starts++)),
         repair());
   }
 
@@ -497,8 +501,16 @@ final class Machine {
     }
   }
 
+  /** The checksum hides a wrongly made patch from the other oracles. */
+  private void checkPatches() {
+    if (metrics.counter("storage.patches.corrupt").getCount() > 0) {
+      throw new Violation(this + " has applied a patch, and got other bytes than its sender");
+    }
+  }
+
   private void end() {
     checkSummaries();
+    checkPatches();
     loops.forEach(FakeEventLoop::stop);
     control.stop();
     engine.abandon();
@@ -556,6 +568,7 @@ final class Machine {
   /** What should be gone once all is quiet, in words; null where nothing is left. */
   String leftovers() {
     checkSummaries();
+    checkPatches();
     String left = NodeProbe.leftovers(node);
     long waiting = metrics.counter("storage.waiting").getCount();
     return left == null && waiting > 0 ? waiting + " operations wait for rows" : left;

@@ -154,6 +154,9 @@ final class Requests {
     request.sequence = at.nextSequence(keys.get(0));
     request.w = quorumOf(keys.get(0), OWN_W_ONE_IN);
     request.padding = random.nextInt(LONG_ONE_IN) == 0 ? random.nextInt(LONGEST) : 0;
+    if (SplitStrings.areTiny(plan.seed())) {
+      request.padding = SplitStrings.padding(request.number);
+    }
     boolean persists = kind == Request.Kind.GET_EX && random.nextBoolean();
     if (kind.expires() && !persists) {
       request.expiryMillis =

@@ -485,6 +485,7 @@ final class Run implements Disks {
       faults.onStreamed(
           message, machines.get(ObservedRing.number(from)), machines.get(ObservedRing.number(to)));
     }
+    SplitStrings.count(message, counts);
     if (!plan.collections()) {
       oracle.merges().onSent(from, to, message, arrives);
     } else if (plan.transactions()) {

@@ -2,6 +2,7 @@ package io.cartwheel.cluster.simulate;
 
 import io.cartwheel.cluster.kit.Salvages;
 import io.cartwheel.cluster.kit.SimulatedTime;
+import io.cartwheel.cluster.replica.RowProbe;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.replica.salvage.SalvageRecovery;
 import io.cartwheel.storage.Damage;
@@ -22,6 +23,7 @@ import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
 
 /**
  * A disk that outlives the processes on it, and knows what of it would survive a crash of the
@@ -103,21 +105,35 @@ final class SimulatedDisk {
     return contents.computeIfAbsent(table.name(), t -> new TreeMap<>(Arrays::compareUnsigned));
   }
 
-  /** What is stored, for those who look from outside. */
+  /** What is stored, for those who look from outside. They see a split string as one record. */
   Map<byte[], byte[]> rows(Table table) {
-    return table(table);
+    return table.equals(NodeStore.ROWS) ? SplitStrings.joined(table(table)) : table(table);
   }
 
   SortedMap<byte[], byte[]> rows(Table table, byte[] from, byte[] to) {
-    return table(table).subMap(from, to);
+    SortedMap<byte[], byte[]> range = table(table).subMap(from, to);
+    return table.equals(NodeStore.ROWS) ? SplitStrings.joined(range) : range;
   }
 
   byte[] row(Table table, byte[] key) {
+    return joined(table, key, place -> record(table, place));
+  }
+
+  private static byte[] joined(Table table, byte[] key, UnaryOperator<byte[]> records) {
+    byte[] record = records.apply(key);
+    return table.equals(NodeStore.ROWS) ? RowProbe.joined(key, record, records) : record;
+  }
+
+  private byte[] record(Table table, byte[] key) {
     return table(table).get(key);
   }
 
   /** As a crash would leave it that takes all that was not synced. */
   byte[] syncedRow(Table table, byte[] key) {
+    return joined(table, key, place -> syncedRecord(table, place));
+  }
+
+  private byte[] syncedRecord(Table table, byte[] key) {
     for (List<Undo> batch : unsynced) {
       for (Undo undo : batch) {
         if (undo.table.equals(table.name()) && Arrays.equals(undo.key, key)) {
@@ -125,7 +141,7 @@ final class SimulatedDisk {
         }
       }
     }
-    return row(table, key);
+    return record(table, key);
   }
 
   /**
@@ -196,6 +212,7 @@ final class SimulatedDisk {
       SalvageRecovery.run(engine);
     }
     isSalvaging = false;
+    SplitStrings.check(table(NodeStore.ROWS));
     observer.onLost(Excuse.LOST_DISK);
   }
 
@@ -269,7 +286,7 @@ final class SimulatedDisk {
       requireOpen();
       requireReadable(table, key);
       byte[] found = log.get(table, key);
-      if (!Arrays.equals(found, row(table, key))) {
+      if (!Arrays.equals(found, record(table, key))) {
         throw new Violation("the log has another row in " + table + " than was written");
       }
       return found;
@@ -283,7 +300,7 @@ final class SimulatedDisk {
         return COLD;
       }
       requireReadable(table, key);
-      return row(table, key);
+      return record(table, key);
     }
 
     @Override
@@ -341,13 +358,16 @@ final class SimulatedDisk {
       if (!isSalvaging) {
         observer.onBatch();
       }
-      PackedChanges packed = new PackedChanges(SimulatedDisk.this, operations);
+      // A salvage leaves strings without their blocks for a moment.
+      List<WriteBatch.Operation> observed = isSalvaging ? List.of() : operations;
+      PackedChanges packed = new PackedChanges(SimulatedDisk.this, observed);
+      SplitStrings split = new SplitStrings(table(NodeStore.ROWS), observed);
       for (WriteBatch.Operation operation : operations) {
         byte[] key = operation.key();
         TreeMap<byte[], byte[]> table = table(operation.table());
         byte[] before = table.get(key);
         if (!isSalvaging && !packed.hides(operation)) {
-          observer.onWrite(operation.table(), key, before, operation.value());
+          split.report(observer, operation, before, counts);
         }
         undo.add(new Undo(operation.table().name(), key, before));
         if (operation.value() == null) {

@@ -20,6 +20,8 @@ final class SimulatedUpdates implements Update.Decoder {
   /** More than one value is there. */
   static final String CONFLICT = "CONFLICT";
 
+  private static final int SHRINKS_ONE_IN = 8;
+
   private final Oracle oracle;
   private final Decision.Place place;
   private final LongSupplier hybridMillis;
@@ -111,7 +113,15 @@ final class SimulatedUpdates implements Update.Decoder {
       }
     }
     items.addAll(request.items);
-    return new Update.Change.Put(
-        History.value(decision, items), Sibling.STRING, request.expiryMillis);
+    byte[] value = History.value(decision, items);
+    if (!request.kind.isReadModifyWrite() || reading.isConflict()) {
+      return new Update.Change.Put(value, Sibling.STRING, request.expiryMillis);
+    }
+    Sibling old = reading.single();
+    // Most edits keep the old padding, so that they change little, and some shrink the string.
+    boolean keepsLength = old != null && decision.number % SHRINKS_ONE_IN != 0;
+    return new Update.Change.Edit(
+        SplitStrings.edited(old, keepsLength ? History.padded(value, old.valueBytes()) : value),
+        request.expiryMillis);
   }
 }

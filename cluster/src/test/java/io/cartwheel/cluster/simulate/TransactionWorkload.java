@@ -227,7 +227,10 @@ final class TransactionWorkload implements Update.Decoder {
               ? List.of("" + request.number, "", "", "", "")
               : List.of("" + request.number));
     } else if (request.appends) {
-      draft.set(appended(entries, request), Sibling.STRING, Sibling.NO_EXPIRY);
+      draft.edit(
+          SplitStrings.edited(draft.reading().single(), appended(entries, request)),
+          Sibling.NO_EXPIRY,
+          false);
     }
     return entries;
   }
@@ -411,7 +414,9 @@ final class TransactionWorkload implements Update.Decoder {
       List<String> entries = entriesOf(current.get(0));
       return new TestUpdate.Decision(
           List.of(
-              new Update.Change.Put(appended(entries, request), Sibling.STRING, Sibling.NO_EXPIRY)),
+              new Update.Change.Edit(
+                  SplitStrings.edited(current.get(0).single(), appended(entries, request)),
+                  Sibling.NO_EXPIRY)),
           History.bytes(String.join(" ", entries)));
     }
 

@@ -16,6 +16,11 @@ final class Workload {
   /** Where clients send several writes at once, one step in this many does. */
   private static final int PIPELINE_ONE_IN = 6;
 
+  /** Where blocks are tiny, one step in this many is a run of edits. */
+  private static final int EDITS_ONE_IN = 8;
+
+  private static final int EDITS_IN_A_ROW = 4;
+
   /** One read in this many has a quorum of its own. */
   private static final int OWN_R_ONE_IN = 4;
 
@@ -122,6 +127,8 @@ final class Workload {
     } else if ((plan.mayForgetTombstones() || plan.has(Fault.UNMERGED))
         && random.nextInt(LONG_LIFE_ONE_IN) == 0) {
       longLife(at, next);
+    } else if (SplitStrings.areTiny(plan.seed()) && random.nextInt(EDITS_ONE_IN) == 0) {
+      edits(at, List.of("i0", "g0", "{t}0").get(random.nextInt(3)), EDITS_IN_A_ROW, next);
     } else {
       one(at, next);
     }
@@ -196,6 +203,16 @@ final class Workload {
           next);
     } else {
       single(at, "d0", next, Request.Kind.SET, Request.Kind.DEL, Request.Kind.ADD);
+    }
+  }
+
+  /** Each begins when the last is acknowledged, so a slow replica gets a chain of patches. */
+  private void edits(Machine at, String key, int left, Runnable next) {
+    if (left == 0 || !at.takesRequests()) {
+      next.run();
+    } else {
+      Runnable rest = () -> time.after(0, () -> edits(at, key, left - 1, next));
+      requests.write(at, Request.Kind.ADD, List.of(key), null, rest);
     }
   }
 

@@ -33,6 +33,7 @@ final class CombinedRun {
           "transfer",
           "increment",
           "json",
+          "edit",
           "blpop",
           "blmove",
           "overwrite",
@@ -106,6 +107,7 @@ final class CombinedRun {
 
   private void start(Simulation site) {
     for (SimulatedNode node : site.nodes) {
+      node.useTinyBlocks();
       node.hasSitePort = combination.has(Feature.SITES);
       node.rack = combination.has(Feature.RACKS) ? "rack" + site.nodes.indexOf(node) % RACKS : "";
     }

@@ -154,7 +154,14 @@ final class SimulatedNode {
                 PURGE_MILLIS)
             // So that pages end within collections.
             .withPageBytes(1 << 10);
-    nodeLimits = new NodeSettings.Limits(16 << 20, 2, 100, PURGE_MILLIS, 1_000, 64L << 20);
+    nodeLimits =
+        new NodeSettings.Limits(16 << 20, 2, 100, PURGE_MILLIS, 1_000, 64L << 20)
+            .withBlocks(nodeLimits.blocks());
+  }
+
+  /** From its next start on, even short strings are edited by patches, and stored in blocks. */
+  void useTinyBlocks() {
+    nodeLimits = nodeLimits.withBlocks(EditWorkload.TINY_BLOCKS);
   }
 
   /** Before the first start: keeps periodic repair and the purge of tombstones out of a test. */

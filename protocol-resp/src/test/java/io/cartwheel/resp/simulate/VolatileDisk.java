@@ -21,6 +21,7 @@ final class VolatileDisk implements StorageEngine {
 
   boolean isCold;
   boolean isStalled;
+  long writtenBytes;
 
   VolatileDisk(StorageEngine engine) {
     this.engine = engine;
@@ -68,6 +69,7 @@ final class VolatileDisk implements StorageEngine {
       unsynced.push(
           new Undo(change.table(), change.key(), engine.get(change.table(), change.key())));
     }
+    writtenBytes += batch.end();
     engine.write(batch, durability);
     if (durability == Durability.SYNCED) {
       sync();

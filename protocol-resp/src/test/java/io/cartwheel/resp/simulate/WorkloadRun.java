@@ -24,6 +24,7 @@ final class WorkloadRun {
               Map.entry("transfer", TransferWorkload::new),
               Map.entry("increment", IncrementWorkload::new),
               Map.entry("import", ImportWorkload::new),
+              Map.entry("edit", EditWorkload::new),
               Map.entry("json", JsonWorkload::new),
               Map.entry("blpop", QueueWorkload::popping),
               Map.entry("blmove", QueueWorkload::moving),
@@ -60,6 +61,7 @@ final class WorkloadRun {
       Setup setup, Consistency level, List<String> workloads, Path directory, boolean verbose) {
     Simulation simulation = new Simulation(setup, directory, verbose);
     try {
+      simulation.nodes.forEach(SimulatedNode::useTinyBlocks);
       simulation.startAt(level);
       runPhases(
           simulation,
