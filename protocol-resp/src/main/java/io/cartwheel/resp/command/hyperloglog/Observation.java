@@ -1,8 +1,6 @@
 package io.cartwheel.resp.command.hyperloglog;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
+import io.cartwheel.resp.protocol.MurmurHash64A;
 
 /**
  * What a HyperLogLog learns from an element. The element's hash names one of its registers, and how
@@ -15,11 +13,6 @@ public record Observation(int register, int rank) {
   static final int REGISTER_BITS = 14;
   static final int MAX_RANK = 64 - REGISTER_BITS + 1;
 
-  private static final VarHandle WORD =
-      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
-  private static final long MULTIPLIER = 0xc6a4a7935bd1e995L;
-  private static final int SHIFT = 47;
-
   /** Redis's. */
   private static final long SEED = 0xadc83b19L;
 
@@ -30,29 +23,10 @@ public record Observation(int register, int rank) {
   }
 
   static Observation of(byte[] element) {
-    long hash = murmurHash64A(element);
+    long hash = MurmurHash64A.of(element, SEED);
     int register = (int) hash & ((1 << REGISTER_BITS) - 1);
     // The bit behind the hash ends a row of zeros that goes on to its end.
     long rest = hash >>> REGISTER_BITS | 1L << (64 - REGISTER_BITS);
     return new Observation(register, Long.numberOfTrailingZeros(rest) + 1);
-  }
-
-  /** Austin Appleby's MurmurHash2 of 64 bits, for machines of 64 bits. */
-  private static long murmurHash64A(byte[] bytes) {
-    long hash = SEED ^ bytes.length * MULTIPLIER;
-    int at = 0;
-    for (; at + 8 <= bytes.length; at += 8) {
-      long word = (long) WORD.get(bytes, at) * MULTIPLIER;
-      hash = (hash ^ (word ^ word >>> SHIFT) * MULTIPLIER) * MULTIPLIER;
-    }
-    if (at < bytes.length) {
-      long rest = 0;
-      for (int i = bytes.length - 1; i >= at; i--) {
-        rest = rest << 8 | (bytes[i] & 0xff);
-      }
-      hash = (hash ^ rest) * MULTIPLIER;
-    }
-    hash = (hash ^ hash >>> SHIFT) * MULTIPLIER;
-    return hash ^ hash >>> SHIFT;
   }
 }
