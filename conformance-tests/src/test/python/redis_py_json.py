@@ -13,7 +13,7 @@ client = redis.Redis("127.0.0.1", int(sys.argv[1]), decode_responses=True)
 json = client.json()
 key = "json:python"
 
-expect([module["name"] for module in client.module_list()], ["ReJSON"])
+expect([module["name"] for module in client.module_list()], ["ReJSON", "bf"])
 expect(json.set(key, ".", {"name": "😀", "n": 2**62, "on": True, "tags": []}), True)
 expect(json.set(key, "$.n", 2, nx=True), None)
 expect(json.arrappend(key, ".tags", "a", "c"), 2)

@@ -22,6 +22,7 @@ final class CommandReference {
   /** Headings of the groups whose names in COMMAND DOCS would not do. */
   private static final Map<String, String> HEADINGS =
       Map.of(
+          "bloom", "Bloom filter",
           "generic", "Keys",
           "hyperloglog", "HyperLogLog",
           "json", "JSON",

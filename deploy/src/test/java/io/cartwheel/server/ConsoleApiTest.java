@@ -101,6 +101,21 @@ class ConsoleApiTest {
   }
 
   @Test
+  void bloomFilter_isDescribed() throws IOException {
+    assertEquals(":1", client.line("BF.ADD filter a"));
+    assertEquals(":1", client.line("BF.ADD filter b"));
+
+    JsonObject page = get("/api/key?key=filter").json();
+
+    assertEquals("MBbloom-- 2", page.get("type").getAsString() + " " + page.get("size"));
+    assertEquals(
+        List.of("Capacity", "100"),
+        page.getAsJsonArray("rows").get(0).getAsJsonArray().asList().stream()
+            .map(ConsoleApiTest::text)
+            .toList());
+  }
+
+  @Test
   void jsonDocument_isListedAndRead() throws IOException {
     assertEquals("+OK", client.ask("JSON.SET", "document", "$", "{\"a\": 1}"));
 

@@ -77,18 +77,35 @@ public final class Element {
   }
 
   /**
-   * What its row shows: the latest of its values, whatever was removed beside it, or the sum of
-   * concurrent counters; null for none.
+   * What its row shows: the latest of its values, whatever was removed beside it, the sum of
+   * concurrent counters, or the union of concurrent bit sets; null for none.
    */
   public static @Nullable Element of(ElementKind kind, byte[] name, Row row) {
     Sibling latest = latestOf(row);
     if (latest == null) {
       return null;
     }
+    if (row.count() > 1 && kind.isUnited()) {
+      return new Element(name, unionOf(row));
+    }
     Element element = of(name, latest);
     return row.count() > 1 && row.hasTally()
         ? new Element(name, sumOf(kind, row, latest).value(), element.expiryMillis)
         : element;
+  }
+
+  private static byte[] unionOf(Row row) {
+    byte[] union = NO_VALUE;
+    for (Sibling sibling : row.siblings()) {
+      if (sibling.form() == Sibling.Form.VALUE) {
+        byte[] bits = sibling.value();
+        union = Arrays.copyOf(union, Math.max(union.length, bits.length));
+        for (int i = 0; i < bits.length; i++) {
+          union[i] |= bits[i];
+        }
+      }
+    }
+    return union;
   }
 
   /** The same value, with its tally. */

@@ -34,7 +34,11 @@ public enum ElementKind {
   /** The entries that consumers have not acknowledged; ranked without the last 16 bytes. */
   PENDING(6, KeyType.STREAM),
   /** Where entries have been deleted from the middle of a stream. */
-  GAP(7, KeyType.STREAM);
+  GAP(7, KeyType.STREAM),
+  /** The layers of a Bloom filter, named by their geometry, with their numbers of items. */
+  FILTER_LAYER(8, KeyType.BLOOM),
+  /** The bits of those layers, in blocks. */
+  FILTER_BLOCK(9, KeyType.BLOOM);
 
   /** In the order of their codes. */
   static final List<ElementKind> ALL = List.of(values());
@@ -75,6 +79,11 @@ public enum ElementKind {
    */
   public static boolean isOverwrittenByName(byte code) {
     return code == MEMBER.code || code == FIELD.code;
+  }
+
+  /** Whether concurrent values are bit sets, which show as their union. */
+  boolean isUnited() {
+    return this == FILTER_BLOCK;
   }
 
   /** Whether there is a second order, by value and then by name. No value may begin another. */

@@ -104,6 +104,8 @@ public enum Feature {
   SCRIPT_REPORTS(4),
   /** Reads of only the length and some ranges of a large value, also as a step of MULTI. */
   SLICE_READS(4),
+  /** Bloom filters, with their elements, replies and events. Must be active at all sites. */
+  BLOOM(4),
   /** Packs are compared by their fingerprints, and replicated as whole records. */
   PACK_SWAP(4),
 

@@ -17,7 +17,8 @@ public enum KeyType {
   HASH(17, Layout.ELEMENTS, MergeRule.BY_ELEMENT, null),
   SORTED_SET(18, Layout.ELEMENTS, MergeRule.BY_ELEMENT, null),
   LIST(19, Layout.ELEMENTS, MergeRule.BY_ELEMENT, null),
-  STREAM(20, Layout.ELEMENTS, MergeRule.BY_ELEMENT_WITH_GREATEST_NOTE, null);
+  STREAM(20, Layout.ELEMENTS, MergeRule.BY_ELEMENT_WITH_GREATEST_NOTE, null),
+  BLOOM(21, Layout.ELEMENTS, MergeRule.BY_ELEMENT, Feature.BLOOM);
 
   /** How a key is divided into rows. */
   public enum Layout {

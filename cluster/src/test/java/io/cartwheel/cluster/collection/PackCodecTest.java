@@ -88,10 +88,12 @@ class PackCodecTest {
   /** The constants come from release 1.0.0, whose nodes compare digests with later ones. */
   @Test
   void recordsAndDigests_areThoseOfTheFirstRelease() {
+    List<ElementKind> kindsOfTheFirstRelease =
+        ElementKind.ALL.subList(0, ElementKind.GAP.code() + 1);
     CRC32 records = new CRC32();
     long digests = 0;
     for (int seed = 0; seed < 500; seed++) {
-      Pack pack = randomPack(new SplittableRandom(seed));
+      Pack pack = randomPack(new SplittableRandom(seed), kindsOfTheFirstRelease);
       records.update(encode(pack));
       digests += pack.digest();
     }
@@ -138,15 +140,19 @@ class PackCodecTest {
     return out.toByteArray();
   }
 
-  /** Elements may be older or newer than the head, and by writers that it does not know. */
   private static Pack randomPack(SplittableRandom random) {
+    return randomPack(random, ElementKind.ALL);
+  }
+
+  /** Elements may be older or newer than the head, and by writers that it does not know. */
+  private static Pack randomPack(SplittableRandom random, List<ElementKind> kinds) {
     Map<EntryId, StoredRow> rows = new HashMap<>();
     StoredRow head = head(randomStamp(random));
     rows.put(KEY, random.nextBoolean() ? head : head.merge(head(randomStamp(random)).row()));
     for (int left = random.nextInt(8); left > 0; left--) {
       byte[] name = new byte[1 + random.nextInt(6)];
       random.nextBytes(name);
-      ElementKind kind = ElementKind.ALL.get(random.nextInt(ElementKind.ALL.size()));
+      ElementKind kind = kinds.get(random.nextInt(kinds.size()));
       name[0] &= 7;
       StoredRow row = randomElement(random);
       rows.put(

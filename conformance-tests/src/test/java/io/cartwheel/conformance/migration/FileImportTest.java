@@ -247,7 +247,7 @@ class FileImportTest extends MigrationFixture {
   @Test
   void unknownCommand_andACutTransaction_areListed() throws Exception {
     ByteArrayOutputStream log = new ByteArrayOutputStream();
-    for (String line : List.of("SET a 1", "BF.ADD doc secret", "INCR a", "MULTI", "INCR a")) {
+    for (String line : List.of("SET a 1", "CF.ADD doc secret", "INCR a", "MULTI", "INCR a")) {
       log.writeBytes(RawClient.encode(line.split(" ")));
     }
     Files.write(directory.resolve("log.aof"), log.toByteArray());
@@ -256,7 +256,7 @@ class FileImportTest extends MigrationFixture {
 
     assertTrue(out.contains("the 36 bytes from offset 85 are left out"), out);
     assertTrue(
-        out.contains("\"key\":\"doc\",\"detail\":\"BF.ADD: ERR unknown command 'BF.ADD'\"}"), out);
+        out.contains("\"key\":\"doc\",\"detail\":\"CF.ADD: ERR unknown command 'CF.ADD'\"}"), out);
     assertEquals("$1 2", here("GET a"));
   }
 

@@ -240,6 +240,16 @@ class LiveImportTest extends MigrationFixture {
   }
 
   @Test
+  void bloomFilterOfKvrocks_isReported() throws Exception {
+    try (RealRedis source = RealRedis.kvrocks(directory)) {
+      ask(source.port(), "BF.ADD filter item", "SET plain 1");
+      String out = cartwheel("import --mode scan " + url(source)).expect(1).out();
+      assertTrue(out.contains("\"unsupported-type\",\"db\":0,\"key\":\"filter\""), out);
+      assertEquals(":1", here("EXISTS plain filter"));
+    }
+  }
+
+  @Test
   void documents_areScannedFromKvrocks() throws Exception {
     String document = "{\"id\":9223372036854775807,\"tags\":[\"a\",null,1.5]}";
     try (RealRedis source = RealRedis.kvrocks(directory)) {

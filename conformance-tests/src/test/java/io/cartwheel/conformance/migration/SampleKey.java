@@ -33,6 +33,8 @@ record SampleKey(DataType type, String name, int elements) {
       case SORTED_SET -> new Recipe("ZADD KEY NUMBER.5 TEXT", "ZRANGE KEY 0 -1 WITHSCORES");
       case LIST -> new Recipe("LPUSH KEY TEXT", "LRANGE KEY 0 -1");
       case STREAM -> new Recipe("XADD KEY NUMBER-1 field TEXT", "XRANGE KEY - +");
+      // The large one has several layers, and more bytes than one RESTORE of a migration takes.
+      case BLOOM -> new Recipe("BF.INSERT KEY CAPACITY 1000 EXPANSION 1000 ITEMS TEXT", "DUMP KEY");
     };
   }
 

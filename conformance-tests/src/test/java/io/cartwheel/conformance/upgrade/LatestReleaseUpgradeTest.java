@@ -72,7 +72,9 @@ class LatestReleaseUpgradeTest {
       String beforeFinalization = backups.create(BackupTool.LIB);
       rolling.rollBack(1);
       rolling.upgrade(1);
+      assertBloomAddAnswers(cluster, "-ERR BLOOM needs cluster version 4;");
       rolling.finalizeUpgrade();
+      assertBloomAddAnswers(cluster, ":");
 
       verify(cluster);
       assertTrue(increxAtLimit(cluster).startsWith("*2 :0 :0"));
@@ -105,6 +107,7 @@ class LatestReleaseUpgradeTest {
       }
 
       rolling.finalizeUpgrade();
+      assertBloomAddAnswers(east.cluster, "-ERR BLOOM needs cluster version 4 at all sites");
       assertReplicated(east, west);
       clients.assertCacheEvicts(east.cluster.node(0));
       underLoadAtBoth(
@@ -121,6 +124,7 @@ class LatestReleaseUpgradeTest {
       verify(west.cluster);
       clients.assertCacheEvicts(east.cluster.node(0));
       assertHomeMoves(east, west);
+      assertBloomAddAnswers(west.cluster, ":");
       backups.assertRestored(BackupTool.LIB, backups.create(BackupTool.LIB));
     }
   }
@@ -128,6 +132,17 @@ class LatestReleaseUpgradeTest {
   /** Stores nothing, so the backups are not affected. */
   private static String increxAtLimit(TestCluster cluster) {
     return cluster.node(0).ask("INCREX", "bounded", "UBOUND", "0");
+  }
+
+  private static void assertBloomAddAnswers(TestCluster cluster, String expected) {
+    String script = "return redis.pcall('BF.ADD', 'filter', 'item')";
+    for (String reply :
+        List.of(
+            cluster.node(0).ask("BF.ADD", "filter", "item"),
+            cluster.node(0).ask("EVAL", script, "1", "filter"),
+            cluster.node(0).ask("EVAL", script, "0"))) {
+      assertTrue(reply.startsWith(expected), reply);
+    }
   }
 
   private void fillAndBackUp(TestCluster cluster) throws Exception {

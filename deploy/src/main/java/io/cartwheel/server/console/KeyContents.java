@@ -123,6 +123,7 @@ final class KeyContents {
           case INDEX, RANK ->
               range(client, type, key, Parameters.number(request, "cursor", Long.MAX_VALUE), size);
           case ENTRY_ID -> entries(client, type, key, cursor);
+          case PROPERTIES -> properties(client, type, key);
         };
     List<String> nouns = List.of(view.noun(), view.plural());
     return new Contents(
@@ -187,6 +188,11 @@ final class KeyContents {
     }
     boolean isAll = entries.size() < PAGE_ELEMENTS && !page.hasDroppedItems();
     return new Page(rows, isAll ? null : last);
+  }
+
+  private static Page properties(RedisConnection client, CollectionType type, byte[] key)
+      throws IOException {
+    return new Page(rows(Preview.whole(client, type.clientCommands().page(), key), 2), null);
   }
 
   private static List<List<Bytes>> rows(RespValue array, int width) {

@@ -12,7 +12,8 @@ public final class CommandCatalog {
   public static final List<String> CATEGORIES =
       List.of(
           ("keyspace read write set sortedset list hash string bitmap hyperloglog geo stream pubsub"
-                  + " admin fast slow blocking dangerous connection transaction scripting json")
+                  + " admin fast slow blocking dangerous connection transaction scripting json"
+                  + " bloom")
               .split(" "));
 
   private final Map<String, Command> byName = new TreeMap<>();

@@ -13,7 +13,7 @@ final class ForeignNames {
       Set.copyOf(
           Words.split(
               """
-              @array @bloom @cms @cuckoo @search @tdigest @timeseries @topk
+              @array @cms @cuckoo @search @tdigest @timeseries @topk
               arcount ardel ardelrange arget argetrange argrep arinfo arinsert arlastitems arlen
               armget armset arnext arop arring arscan arseek arset
               bgrewriteaof client|import-source clusterscan

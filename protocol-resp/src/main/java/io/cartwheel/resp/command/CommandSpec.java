@@ -264,7 +264,8 @@ public record CommandSpec(
             "list",
             "stream",
             "geo",
-            "json");
+            "json",
+            "bloom");
 
     private final String name;
     private final int arity;

@@ -14,6 +14,8 @@ public sealed interface Reply {
   Reply NULL_ARRAY = new NullArray();
   Reply ZERO = new Int(0);
   Reply ONE = new Int(1);
+  Reply TRUE = new Bool(true);
+  Reply FALSE = new Bool(false);
   Reply EMPTY_ARRAY = new Array(List.of());
 
   /** {@code +text} */

@@ -84,7 +84,10 @@ public enum KeyEvent {
   JSON_ARRAPPEND(110, 'd'),
   JSON_ARRINSERT(111, 'd'),
   JSON_ARRPOP(112, 'd'),
-  JSON_ARRTRIM(113, 'd');
+  JSON_ARRTRIM(113, 'd'),
+  BLOOM_RESERVE(120, 'd'),
+  BLOOM_ADD(121, 'd'),
+  BLOOM_LOADCHUNK(122, 'd');
 
   private final int number;
   private final char letter;
@@ -110,6 +113,8 @@ public enum KeyEvent {
   }
 
   String text() {
-    return name().toLowerCase(Locale.ROOT).replace("xgroup_", "xgroup-").replace("json_", "json.");
+    String text = name().toLowerCase(Locale.ROOT);
+    // The events of Redis's modules are named like their commands.
+    return letter == 'd' ? text.replace('_', '.') : text.replace("xgroup_", "xgroup-");
   }
 }

@@ -20,8 +20,13 @@ public final class DumpPayload {
 
   /** The payload of a value, in the oldest version that can hold it. */
   public static byte[] encode(ValueKind kind, List<? extends Part> parts) {
+    return encode(kind, Parts.of(parts));
+  }
+
+  /** The same for parts that come from memory, and so cannot fail. */
+  public static byte[] encode(ValueKind kind, Parts parts) {
     try (ValueWriter value = new ValueWriter(kind, null)) {
-      value.addAll(Parts.of(parts));
+      value.addAll(parts);
       ByteArrayOutputStream body = new ByteArrayOutputStream();
       body.write(value.type().code());
       value.writeTo(body);

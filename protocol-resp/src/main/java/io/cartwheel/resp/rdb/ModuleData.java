@@ -14,9 +14,9 @@ final class ModuleData {
 
   static final int END = 0;
   private static final int SIGNED = 1;
-  private static final int UNSIGNED = 2;
+  static final int UNSIGNED = 2;
   private static final int FLOAT = 3;
-  private static final int DOUBLE = 4;
+  static final int DOUBLE = 4;
   static final int STRING = 5;
 
   /** The low bits of an ID are the version of the type's encoding. */

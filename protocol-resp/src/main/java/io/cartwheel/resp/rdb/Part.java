@@ -1,5 +1,7 @@
 package io.cartwheel.resp.rdb;
 
+import io.cartwheel.resp.bloom.Growth;
+import io.cartwheel.resp.bloom.Layer;
 import java.util.List;
 
 /**
@@ -7,6 +9,9 @@ import java.util.List;
  *
  * <p>A stream consists of its {@link Entries} in order, then one {@link StreamTotals}, then each
  * {@link Group} followed by its consumers and pending entries.
+ *
+ * <p>A Bloom filter consists of its {@link FilterTotals}, and for each layer a {@link LayerStart},
+ * all its {@link LayerBytes}, and a {@link LayerEnd}.
  */
 public sealed interface Part {
   /** In place of the expiry of a key or a field. */
@@ -97,8 +102,51 @@ public sealed interface Part {
     }
   }
 
-  /** Names, in words for users, data that the source has and Cartwheel cannot store. */
-  record Unsupported(String what) implements Part {
+  /** What a Bloom filter says of all its layers. */
+  record FilterTotals(long items, int layers, Growth growth) implements Part {
+    @Override
+    public long sizeBytes() {
+      return 2L * Long.BYTES;
+    }
+  }
+
+  /** The geometry of a Bloom filter's next layer. */
+  record LayerStart(Layer layer) implements Part {
+    @Override
+    public long sizeBytes() {
+      return 5L * Long.BYTES;
+    }
+  }
+
+  /** The next bytes of a layer. */
+  record LayerBytes(byte[] bytes) implements Part {
+    /** Of each but a layer's last, whatever the source. A multiple of the size of stored blocks. */
+    public static final int LENGTH = 16 << 10;
+
+    @Override
+    public long sizeBytes() {
+      return bytes.length;
+    }
+  }
+
+  /** How many items the layer has. */
+  record LayerEnd(long items) implements Part {
+    @Override
+    public long sizeBytes() {
+      return Long.BYTES;
+    }
+  }
+
+  /**
+   * Names, in words for users, data that the source has and Cartwheel cannot store.
+   *
+   * @param isWholeValue whether nothing is left of the key, although its type is known
+   */
+  record Unsupported(String what, boolean isWholeValue) implements Part {
+    public Unsupported(String what) {
+      this(what, false);
+    }
+
     @Override
     public long sizeBytes() {
       return 0;

@@ -26,7 +26,7 @@ public final class RdbInput {
   static final int INT_8 = 0xc0;
   static final int INT_16 = 0xc1;
   static final int INT_32 = 0xc2;
-  private static final int COMPRESSED = 0xc3;
+  static final int COMPRESSED = 0xc3;
 
   private static final int BUFFER_BYTES = 64 << 10;
   private static final byte[] EMPTY = {};
@@ -154,7 +154,7 @@ public final class RdbInput {
     }
   }
 
-  private void requireAvailable(long length) throws RdbException {
+  void requireAvailable(long length) throws RdbException {
     require(length >= 0 && (source != null || length <= remaining()), "an impossible length");
   }
 
@@ -244,15 +244,22 @@ public final class RdbInput {
     long stored = isCompressed ? length() : lengthFrom(first);
     long length = isCompressed ? length() : stored;
     refuseIfOver(maxBytes, length);
-    expandedBytes += isCompressed && !isSkipping ? length : 0;
-    if (expandedBytes > maxExpandedBytes) {
-      refuse(new TooLargeException("a payload may expand to " + maxExpandedBytes + " bytes"));
+    if (isCompressed) {
+      onExpanding(length);
     }
     if (isSkipping) {
       skip(stored);
       return EMPTY;
     }
     return isCompressed ? expand(stored, (int) length) : raw(length);
+  }
+
+  /** Counts a compressed string against {@link #expandingAtMost}. */
+  void onExpanding(long length) {
+    expandedBytes += isSkipping ? 0 : length;
+    if (expandedBytes > maxExpandedBytes) {
+      refuse(new TooLargeException("a payload may expand to " + maxExpandedBytes + " bytes"));
+    }
   }
 
   private byte[] expand(long stored, int length) throws IOException {

@@ -13,7 +13,7 @@ import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
 /** Collects bytes in memory and, beyond a megabyte, in a temporary file. */
-final class Spool implements Closeable {
+public final class Spool implements Closeable {
   private static final int MEMORY_BYTES = 1 << 20;
 
   private final @Nullable Path directory;
@@ -23,12 +23,12 @@ final class Spool implements Closeable {
   /**
    * @param directory for the file; null to keep everything in memory
    */
-  Spool(@Nullable Path directory) {
+  public Spool(@Nullable Path directory) {
     this.directory = directory;
   }
 
   /** Where to append the next piece. */
-  RdbOutput output() throws IOException {
+  public RdbOutput output() throws IOException {
     if (directory != null && recent.sizeBytes() > MEMORY_BYTES) {
       if (file == null) {
         file =
@@ -45,7 +45,7 @@ final class Spool implements Closeable {
   }
 
   /** All that was appended; to be called once. */
-  InputStream input() throws IOException {
+  public InputStream input() throws IOException {
     InputStream end = new ByteArrayInputStream(recent.toBytes());
     return file == null
         ? end

@@ -12,6 +12,7 @@ public enum ValueKind {
   HASH("hash", null),
   STREAM("stream", null),
   JSON("ReJSON-RL", new JsonCodec()),
+  BLOOM("MBbloom--", new BloomCodec()),
   /** A type that Cartwheel lacks: the array of Redis 8.8, or another module's type. */
   OTHER("other", null);
 

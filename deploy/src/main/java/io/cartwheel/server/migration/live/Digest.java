@@ -2,6 +2,7 @@ package io.cartwheel.server.migration.live;
 
 import com.dynatrace.hash4j.hashing.HashStream64;
 import com.dynatrace.hash4j.hashing.Hashing;
+import io.cartwheel.resp.bloom.Layer;
 import io.cartwheel.resp.command.type.CollectionType;
 import io.cartwheel.resp.command.type.DataType;
 import io.cartwheel.resp.command.type.DataTypes;
@@ -127,8 +128,15 @@ record Digest(
       } else if (part instanceof Part.StreamTotals totals) {
         value += hash.putString(totals.lastId().toString()).getAsLong();
         exists = true;
-      } else if (part instanceof Part.Unsupported lost && type == null) {
+      } else if (part instanceof Part.Unsupported lost && (type == null || lost.isWholeValue())) {
         throw new SkippedKeyException(Problem.Reason.UNSUPPORTED_TYPE, lost.what());
+      } else if (part instanceof Part.LayerStart start) {
+        Layer layer = start.layer();
+        addElement(hash.putLong(count).putLong(layer.capacity()).putInt(layer.probes()));
+      } else if (part instanceof Part.LayerBytes piece) {
+        addElement(hash.putLong(count).putBytes(piece.bytes()));
+      } else if (part instanceof Part.LayerEnd end) {
+        addElement(hash.putLong(count).putLong(end.items()));
       } else {
         addGroupState(part);
       }

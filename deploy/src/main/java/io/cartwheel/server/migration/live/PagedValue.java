@@ -34,6 +34,7 @@ final class PagedValue implements Parts {
   private final ValueKind kind;
   private final Pager pager;
   private final @Nullable StreamPages stream;
+  private final @Nullable FilterPages filter;
   private final Queue<Part> ahead = new ArrayDeque<>();
   private boolean hasEnded;
   private boolean isConfirmed;
@@ -51,6 +52,7 @@ final class PagedValue implements Parts {
     this.kind = kind;
     this.pager = new Pager(connection, traits.maxValueBytes());
     this.stream = kind == ValueKind.STREAM ? new StreamPages(connection, pager, key) : null;
+    this.filter = kind == ValueKind.BLOOM ? new FilterPages(connection, key) : null;
   }
 
   @Override
@@ -109,6 +111,13 @@ final class PagedValue implements Parts {
   private void readPage() throws IOException {
     if (kind == ValueKind.LIST) {
       beginListPage();
+      return;
+    } else if (filter != null) {
+      Part part = filter.next();
+      hasEnded = part == null;
+      if (part != null) {
+        ahead.add(part);
+      }
       return;
     }
     hasEnded = stream != null ? !stream.readPage(ahead) : !scanPage();

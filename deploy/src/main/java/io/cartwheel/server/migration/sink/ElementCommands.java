@@ -7,12 +7,14 @@ import io.cartwheel.resp.rdb.EntryId;
 import io.cartwheel.resp.rdb.Part;
 import io.cartwheel.resp.rdb.Parts;
 import io.cartwheel.resp.rdb.RdbRecord;
+import io.cartwheel.resp.rdb.ValueKind;
 import io.cartwheel.server.client.Replies;
 import io.cartwheel.server.client.Retries;
 import io.cartwheel.server.migration.report.Problem;
 import io.cartwheel.server.migration.report.Report;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -29,6 +31,7 @@ final class ElementCommands implements Closeable {
   private final RdbRecord.Key key;
   private final Parts source;
   private final @Nullable SortedElements sorted;
+  private final @Nullable FilterChunks filter;
   private final Report report;
 
   /** Elements that are read from the source, and in no batch yet. */
@@ -57,6 +60,12 @@ final class ElementCommands implements Closeable {
         sortSpace != null && !head.isWhole() && SortedElements.canSort(key.kind())
             ? new SortedElements(this::read, key.kind(), sortSpace)
             : null;
+    Path spoolDirectory =
+        sortSpace != null ? sortSpace.directory() : Path.of(System.getProperty("java.io.tmpdir"));
+    this.filter =
+        key.kind() == ValueKind.BLOOM
+            ? new FilterChunks(this::read, spoolDirectory, head.maxValueBytes())
+            : null;
   }
 
   private @Nullable Part read() throws IOException {
@@ -80,23 +89,31 @@ final class ElementCommands implements Closeable {
     batchBytes = 0;
     long batchElements = 0;
     while (!hasEnded && batchBytes < BATCH_BYTES) {
-      Part part = sorted == null ? read() : sorted.next();
-      hasEnded = part == null;
+      Part part = filter != null ? null : sorted == null ? read() : sorted.next();
+      FilterChunks.Chunk chunk = filter == null ? null : filter.next();
+      hasEnded = part == null && chunk == null;
       if (part != null) {
         add(part);
         batchElements += ValueHead.elementsOf(part);
+      } else if (chunk != null) {
+        command(addCommand(), key.name(), chunk.cursor(), chunk.bytes());
+        onAdded(chunk.bytes().length);
       } else if (key.expiryMillis() != Part.NO_EXPIRY) {
         command("PEXPIREAT", key.name(), key.expiryMillis());
       }
     }
     if (!elements.isEmpty()) {
-      String add = DataTypes.collection(key.kind()).clientCommands().add();
-      List<Object> words = new ArrayList<>(List.of(add, key.name()));
+      List<Object> words = new ArrayList<>(List.of(addCommand(), key.name()));
       words.addAll(elements);
       commands.add(0, words);
     }
-    count(0, batchElements);
+    // A filter's chunks do not correspond to its parts, which therefore count at the end.
+    count(0, hasEnded ? unwritten : batchElements);
     return commands;
+  }
+
+  private String addCommand() {
+    return DataTypes.collection(key.kind()).clientCommands().add();
   }
 
   @Override
@@ -104,6 +121,9 @@ final class ElementCommands implements Closeable {
     count(-unwritten, 0);
     if (sorted != null) {
       sorted.close();
+    }
+    if (filter != null) {
+      filter.close();
     }
   }
 

@@ -111,7 +111,7 @@ public final class Transfer {
       Retries.checkCancelled();
       Part part = key.value().next();
       for (; part instanceof Part.Unsupported lost; part = key.value().next()) {
-        if (key.kind() == ValueKind.OTHER) {
+        if (key.kind() == ValueKind.OTHER || lost.isWholeValue()) {
           throw new SkippedKeyException(Problem.Reason.UNSUPPORTED_TYPE, lost.what());
         }
         report.add(

@@ -17,8 +17,15 @@ import java.util.List;
  *
  * @param parts empty if the source has no such key
  * @param isWhole whether that is all of the value
+ * @param maxValueBytes the longest argument that the target takes
  */
-record ValueHead(RdbRecord.Key key, List<Part> parts, long bytes, int elements, boolean isWhole) {
+record ValueHead(
+    RdbRecord.Key key,
+    List<Part> parts,
+    long bytes,
+    int elements,
+    boolean isWhole,
+    int maxValueBytes) {
   /** Cartwheel restores up to 30,000 elements atomically. */
   static final int MAX_ELEMENTS = 16_384;
 
@@ -37,10 +44,10 @@ record ValueHead(RdbRecord.Key key, List<Part> parts, long bytes, int elements, 
       elements += elementsOf(part);
       if (DataTypes.of(key.kind()) instanceof CollectionType
           && (elements > MAX_ELEMENTS || bytes > Math.min(MAX_BYTES, maxValueBytes / 2))) {
-        return new ValueHead(key, parts, bytes, elements, false);
+        return new ValueHead(key, parts, bytes, elements, false, maxValueBytes);
       }
     }
-    return new ValueHead(key, parts, bytes, elements, true);
+    return new ValueHead(key, parts, bytes, elements, true, maxValueBytes);
   }
 
   static int elementsOf(Part part) {
@@ -60,7 +67,7 @@ record ValueHead(RdbRecord.Key key, List<Part> parts, long bytes, int elements, 
   ValueHead renamed(byte[] name) {
     RdbRecord.Key other =
         new RdbRecord.Key(key.database(), name, Part.NO_EXPIRY, key.kind(), key.value());
-    return new ValueHead(other, parts, bytes, elements, isWhole);
+    return new ValueHead(other, parts, bytes, elements, isWhole, maxValueBytes);
   }
 
   /** The DEL, SET or RESTORE that writes a whole value. */

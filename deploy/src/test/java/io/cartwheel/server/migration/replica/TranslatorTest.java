@@ -52,8 +52,8 @@ class TranslatorTest {
           0  | EVALSHA sha 0                    | EVALSHA sha 0
           0  | XGROUP CREATE in g 0             | XGROUP CREATE in g 0
           0  | RESTORE-ASKING in 0 x            | RESTORE in 0 x
-          0  | BF.ADD in 1                      | command in
-          0  | BF.ADD out 1                     | nothing
+          0  | CF.ADD in 1                      | command in
+          0  | CF.ADD out 1                     | nothing
           1  | FUNCTION LOAD code               | FUNCTION LOAD REPLACE code
           0  | FUNCTION RESTORE payload APPEND  | FUNCTION RESTORE payload REPLACE
           0  | XADD in MAXLEN = 1 LIMIT 9 1 a b | XADD in MAXLEN = 1 1 a b

@@ -39,6 +39,14 @@ public interface Action {
     return this;
   }
 
+  /**
+   * For a command that answers each of its last words by itself, up to the first error: the index
+   * of the first such word. Otherwise 0.
+   */
+  default int firstItem() {
+    return 0;
+  }
+
   /** Whether it only sets elements, whatever they hold, so that repeating it does no harm. */
   default boolean isOverwrite() {
     return false;
@@ -97,6 +105,11 @@ public interface Action {
      */
     default void requireFeatures(Call call) throws ReplyException {}
 
+    /** The words that are parsed and sent on, to which the client's node may add a setting. */
+    default byte[][] words(Call call) {
+      return call.argv();
+    }
+
     /** The same parser, for a command that has got an option with this feature. */
     default Parser gating(Feature feature, Predicate<byte[][]> usesOption) {
       Parser ungated = this;
@@ -104,6 +117,11 @@ public interface Action {
         @Override
         public Action parse(byte[][] argv) throws ReplyException {
           return ungated.parse(argv);
+        }
+
+        @Override
+        public byte[][] words(Call call) {
+          return ungated.words(call);
         }
 
         @Override

@@ -55,10 +55,11 @@ public record CollectionCommand(Action.Parser parser, boolean isQuery) implement
 
   @Override
   public Plan plan(Call call) throws ReplyException {
-    Action parsed = parser.parse(call.argv());
+    byte[][] argv = parser.words(call);
+    Action parsed = parser.parse(argv);
     parser.requireFeatures(call);
     Action action = call.isInScript() ? parsed.inScript() : parsed;
-    for (byte[] word : call.argv()) {
+    for (byte[] word : argv) {
       Arguments.value(call, word);
     }
     List<Key> keys = call.keys();
@@ -71,13 +72,13 @@ public record CollectionCommand(Action.Parser parser, boolean isQuery) implement
     }
     Invocation invocation =
         new Invocation(
-            call.name(), call.argv(), places, call.protocolVersion(), call.encodingLimits(), false);
+            call.name(), argv, places, call.protocolVersion(), call.encodingLimits(), false);
     CollectionUpdate update = new CollectionUpdate(invocation, action, isQuery);
     if (action.demand() != null) {
       return BlockedCommand.plan(call, keys, update, parser);
     }
     List<byte[][]> slices =
-        Slices.of(call.name(), call.argv(), SingleStep.maxValueBytes(call.maxValueSizeBytes()));
+        Slices.of(call.name(), argv, action, SingleStep.maxValueBytes(call.maxValueSizeBytes()));
     return new Progress(keys, update, parser, slices).plan();
   }
 

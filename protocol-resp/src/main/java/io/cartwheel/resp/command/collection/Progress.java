@@ -65,7 +65,7 @@ final class Progress implements Plan.Sequel {
     if (reply instanceof Reply.Error error) {
       boolean hasOnlySearched = whole.isQuery() || latest == Reply.NULL;
       return latest == null || hasOnlySearched ? null : Plan.answering(failed(error, result));
-    } else if (slices.hasNext()) {
+    } else if (slices.hasNext() && !endsWithError(reply)) {
       return goOn(reply, slices.next());
     } else if (latest == null) {
       return null;
@@ -75,10 +75,20 @@ final class Progress implements Plan.Sequel {
         !items.isEmpty() ? allItems() : reply instanceof Reply.Int ? Reply.integer(sum) : reply);
   }
 
+  /** Whether the reply is worthless unless it is complete; see {@link Action#firstItem}. */
+  private boolean answersEachItem() {
+    return whole.action().firstItem() > 0;
+  }
+
+  private static boolean endsWithError(Reply reply) {
+    List<Reply> all = itemsOf(reply);
+    return !all.isEmpty() && all.get(all.size() - 1) instanceof Reply.Error;
+  }
+
   private Plan goOn(Reply soFar, byte[][] argv) {
     latest = soFar;
     add(soFar);
-    return itemBytes > MAX_ITEM_BYTES
+    return itemBytes > MAX_ITEM_BYTES && !answersEachItem()
         ? Plan.answering(whole.isQuery() ? Failures.reply(new Failure.TooLarge()) : allItems())
         : new Plan.Steps(stepOf(argv), this);
   }
@@ -99,7 +109,9 @@ final class Progress implements Plan.Sequel {
         result instanceof UpdateResult.Failed failed
             && failed.failure() instanceof Failure.NoQuorum none
             && none.mayTakeEffect();
-    return items.isEmpty() || mayTakeEffect ? Failures.afterSteps(error) : allItems();
+    return items.isEmpty() || mayTakeEffect || answersEachItem()
+        ? Failures.afterSteps(error)
+        : allItems();
   }
 
   private Reply allItems() {

@@ -18,12 +18,12 @@ final class Slices {
    * @param argv which have been found right
    * @param maxBytes that a step may write
    */
-  static List<byte[][]> of(String name, byte[][] argv, long maxBytes) {
-    int each = wordsEach(name);
+  static List<byte[][]> of(String name, byte[][] argv, Action action, long maxBytes) {
+    int each = action.firstItem() > 0 ? 1 : wordsEach(name);
     if (each == 0) {
       return List.of();
     }
-    int first = firstElement(name, argv);
+    int first = action.firstItem() > 0 ? action.firstItem() : firstElement(name, argv);
     if (endOfSlice(
             argv,
             first,

@@ -1,16 +1,15 @@
 package io.cartwheel.resp.command.dump;
 
 import io.cartwheel.cluster.collection.Element;
+import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.argument.Name;
 import io.cartwheel.resp.command.collection.StepSize;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.type.CollectionType;
 import io.cartwheel.resp.command.type.DataTypes;
-import io.cartwheel.resp.command.type.StreamType;
 import io.cartwheel.resp.rdb.DumpPayload;
 import io.cartwheel.resp.rdb.RdbInput;
-import io.cartwheel.resp.rdb.ValueKind;
 import io.cartwheel.resp.rdb.ValueReader;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -41,9 +40,10 @@ final class ElementReader {
     this.in = Payload.body(payload, maxValueBytes);
     this.maxValueBytes = maxValueBytes;
     try {
-      if (payload[0] == (byte) StreamType.PIECES) {
+      if (payload[0] == (byte) CollectionType.PIECES) {
         in.u8();
-        this.type = DataTypes.collection(ValueKind.STREAM);
+        this.ahead = nextPiece();
+        this.type = typeOf(ahead);
         this.source = this::nextPiece;
       } else {
         ValueReader value = DumpPayload.value(payload, in);
@@ -59,6 +59,14 @@ final class ElementReader {
     if (!hasMore()) {
       throw Payload.badFormat();
     }
+  }
+
+  private static CollectionType typeOf(@Nullable Element piece) throws ReplyException {
+    ElementKind kind = piece == null ? null : ElementKind.of(piece.name());
+    if (kind != null && DataTypes.ofCode(kind.type()) instanceof CollectionType type) {
+      return type;
+    }
+    throw Payload.badFormat();
   }
 
   CollectionType type() {

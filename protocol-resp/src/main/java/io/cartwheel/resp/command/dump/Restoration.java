@@ -6,7 +6,7 @@ import io.cartwheel.resp.command.collection.StepSize;
 import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
-import io.cartwheel.resp.command.type.StreamType;
+import io.cartwheel.resp.command.type.CollectionType;
 import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.List;
@@ -48,7 +48,7 @@ final class Restoration {
   Plan plan(byte[] payload, long maxBytes, int clusterVersion, boolean isOneStep)
       throws ReplyException {
     Payload.requireSealed(payload);
-    if (payload[0] == (byte) StreamType.PIECES) {
+    if (payload[0] == (byte) CollectionType.PIECES) {
       throw Payload.badFormat();
     }
     ElementReader trial = new ElementReader(payload, terms.maxValueBytes(), clusterVersion);

@@ -9,6 +9,7 @@ import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.EncodingLimits;
+import io.cartwheel.resp.command.FeatureGate;
 import io.cartwheel.resp.command.collection.StepSize;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.update.CommandUpdate;
@@ -74,6 +75,7 @@ record RestoreElementsUpdate(Terms terms, byte[] payload, long bornMillis, boole
         && (key.bornMillis() != bornMillis || key.type() != reader.type().keyType().code())) {
       throw new ReplyException(GONE);
     }
+    FeatureGate.requireAtAllSites(reader.type().keyType(), key);
     if (isInTheWay) {
       key.delete();
     }

@@ -35,6 +35,11 @@ record ReplyToLua(Sandbox sandbox, boolean isResp3) {
       return isResp3
           ? sandbox.table("double", valueOf(number.value()))
           : sandbox.string(RedisNumbers.format(number.value()));
+    } else if (reply instanceof Reply.Bool bool) {
+      if (isResp3) {
+        return bool.value() ? LuaValue.TRUE : LuaValue.FALSE;
+      }
+      return valueOf(bool.value() ? 1.0 : 0.0);
     } else if (reply instanceof Reply.Verbatim verbatim) {
       return sandbox.string(verbatim.text().getBytes(UTF_8));
     }

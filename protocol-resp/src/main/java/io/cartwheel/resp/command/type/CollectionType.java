@@ -2,6 +2,7 @@ package io.cartwheel.resp.command.type;
 
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Element;
+import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Ranking;
 import io.cartwheel.cluster.version.KeyType;
 import io.cartwheel.resp.command.EncodingLimits;
@@ -9,6 +10,8 @@ import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.rdb.DumpPayload;
 import io.cartwheel.resp.rdb.Part;
+import io.cartwheel.resp.rdb.RdbOutput;
+import io.cartwheel.resp.rdb.RdbVersion;
 import io.cartwheel.resp.rdb.ValueKind;
 import io.cartwheel.resp.rdb.ValueReader;
 import java.io.IOException;
@@ -20,6 +23,13 @@ import org.jspecify.annotations.Nullable;
  * A type whose keys consist of elements. It converts between those and the parts of the RDB format.
  */
 public abstract non-sealed class CollectionType extends DataType {
+  /**
+   * Our own RDB type, for the slices of a value whose RDB form cannot be cut: the {@linkplain
+   * ElementKind#stored stored names} and the values of elements in turn. They are stored unchecked,
+   * so no client may send it.
+   */
+  public static final int PIECES = 255;
+
   /** What tells elements apart. */
   public enum Identity {
     /** Elements have unique names, and may be added in any order. */
@@ -42,7 +52,9 @@ public abstract non-sealed class CollectionType extends DataType {
     /** As ZRANGE WITHSCORES. */
     RANK,
     /** As XRANGE. */
-    ENTRY_ID
+    ENTRY_ID,
+    /** As BF.INFO: the elements cannot be listed, so the reply describes the key. */
+    PROPERTIES
   }
 
   /** How the console lists the elements, and what it calls one and several of them. */
@@ -94,6 +106,13 @@ public abstract non-sealed class CollectionType extends DataType {
 
   final byte[] payloadOf(Stream<? extends Part> parts) {
     return DumpPayload.encode(rdbKind(), parts.toList());
+  }
+
+  /** A payload of the type {@link #PIECES}. */
+  static byte[] piecesOf(List<Element> elements) {
+    RdbOutput out = new RdbOutput().u8(PIECES);
+    elements.forEach(piece -> out.string(piece.name()).string(piece.value()));
+    return DumpPayload.seal(out.toBytes(), RdbVersion.REDIS_5);
   }
 
   final Reply dumpInOrder(Ranking elements) {

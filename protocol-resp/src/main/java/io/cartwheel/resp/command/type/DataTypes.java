@@ -16,7 +16,8 @@ public final class DataTypes {
           new SortedSetType(),
           new ListType(),
           new StreamType(),
-          new DocumentType());
+          new DocumentType(),
+          new BloomType());
 
   private DataTypes() {}
 

@@ -12,20 +12,12 @@ import io.cartwheel.resp.command.stream.StreamWriter;
 import io.cartwheel.resp.command.stream.Streams;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.rdb.DumpPayload;
-import io.cartwheel.resp.rdb.RdbOutput;
-import io.cartwheel.resp.rdb.RdbVersion;
 import io.cartwheel.resp.rdb.ValueKind;
 import io.cartwheel.resp.rdb.ValueReader;
 import java.util.List;
 
 /** Streams, with their consumer groups. */
-public final class StreamType extends CollectionType {
-  /**
-   * Our own RDB type, for slices of a stream between nodes: names and values in turn. They are
-   * stored unchecked, so no client may send it.
-   */
-  public static final int PIECES = 255;
-
+final class StreamType extends CollectionType {
   StreamType() {
     super(
         KeyType.STREAM,
@@ -57,9 +49,7 @@ public final class StreamType extends CollectionType {
 
   @Override
   public byte[] encode(List<Element> elements) {
-    RdbOutput out = new RdbOutput().u8(PIECES);
-    elements.forEach(piece -> out.string(piece.name()).string(piece.value()));
-    return DumpPayload.seal(out.toBytes(), RdbVersion.REDIS_5);
+    return piecesOf(elements);
   }
 
   @Override

@@ -30,6 +30,7 @@ final class ReplyCodec {
     } else if (reply instanceof Reply.Int || reply instanceof Reply.Double) {
       return 1 + Long.BYTES;
     } else if (reply == Reply.OK
+        || reply instanceof Reply.Bool
         || reply instanceof Reply.Null
         || reply instanceof Reply.NullArray) {
       return 1;
@@ -52,6 +53,8 @@ final class ReplyCodec {
       return out.writeByte(':').writeLong(number.value());
     } else if (reply instanceof Reply.Double number) {
       return out.writeByte(',').writeLong(Double.doubleToLongBits(number.value()));
+    } else if (reply instanceof Reply.Bool bool) {
+      return out.writeByte(bool.value() ? 't' : 'f');
     } else if (reply == Reply.OK
         || reply instanceof Reply.Null
         || reply instanceof Reply.NullArray) {
@@ -74,6 +77,8 @@ final class ReplyCodec {
       case '$' -> new Reply.Bulk(in.readBytes());
       case ':' -> Reply.integer(in.readLong());
       case ',' -> new Reply.Double(Double.longBitsToDouble(in.readLong()));
+      case 't' -> Reply.TRUE;
+      case 'f' -> Reply.FALSE;
       case 'K' -> Reply.OK;
       case '_' -> Reply.NULL;
       case 'N' -> Reply.NULL_ARRAY;

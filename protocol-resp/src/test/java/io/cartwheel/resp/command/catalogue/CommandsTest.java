@@ -71,7 +71,7 @@ class CommandsTest {
         Reply info = items(ReplyReader.read(raw.getBytes(ISO_8859_1))).get(0);
         if (info instanceof Reply.Null || info instanceof Reply.NullArray) {
           assertTrue(
-              NEWER.contains(spec.name()) || spec.name().startsWith("json."),
+              NEWER.contains(spec.name()) || spec.name().matches("(json|bf)\\..*"),
               "not of Redis: " + spec.name());
         } else {
           theirs.add(theirs(items(info), spec));
