@@ -127,6 +127,8 @@ final class Call {
       return List.of(new String(bulk.bytes(), ISO_8859_1));
     } else if (reply instanceof Reply.Int number) {
       return List.of(Long.toString(number.value()));
+    } else if (reply instanceof Reply.Bool bool) {
+      return List.of(bool.value() ? "1" : "0");
     } else if (reply instanceof Reply.Simple simple) {
       return List.of(simple.text());
     }

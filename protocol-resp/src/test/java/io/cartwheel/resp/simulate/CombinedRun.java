@@ -34,6 +34,7 @@ final class CombinedRun {
           "increment",
           "json",
           "edit",
+          "bloom",
           "blpop",
           "blmove",
           "overwrite",

@@ -73,6 +73,12 @@ class CommandMutantTest {
 
   @Test
   @Tag("long")
+  void bloom_passesWithPartitions() throws IOException {
+    run("bloom");
+  }
+
+  @Test
+  @Tag("long")
   void import_passesWithPartitions() throws IOException {
     run("import");
   }

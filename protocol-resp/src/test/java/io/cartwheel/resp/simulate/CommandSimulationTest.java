@@ -138,6 +138,17 @@ class CommandSimulationTest {
     }
   }
 
+  @Test
+  @Tag("long")
+  @Tag("safety")
+  void bloomFilters_haveNoFalseNegative_afterPartitionsAtTwoSites() throws IOException {
+    Seeds seeds = Seeds.chosenOr(Tier.size(1, 20, 500));
+    seeds.run(
+        "CommandSimulationTest#bloom*",
+        BloomRun::sitesOf,
+        seed -> BloomRun.run(seed, Files.createTempDirectory(directory, "seed"), seeds.isSingle()));
+  }
+
   @ParameterizedTest
   @EnumSource(Refusal.class)
   void refusal_quotesTheManual(Refusal refusal) throws IOException {

@@ -79,6 +79,7 @@ record LinkedSites(Simulation first, Simulation second) {
       case "list" -> new Call("LRANGE", key, 0, -1);
       case "stream" -> new Call("XRANGE", key, "-", "+");
       case "ReJSON-RL" -> new Call("JSON.GET", key);
+      case "MBbloom--" -> new Call("DUMP", key);
       default -> new Call("GET", key);
     };
   }

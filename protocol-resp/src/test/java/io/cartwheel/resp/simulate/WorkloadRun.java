@@ -26,6 +26,7 @@ final class WorkloadRun {
               Map.entry("import", ImportWorkload::new),
               Map.entry("edit", EditWorkload::new),
               Map.entry("json", JsonWorkload::new),
+              Map.entry("bloom", BloomWorkload::new),
               Map.entry("blpop", QueueWorkload::popping),
               Map.entry("blmove", QueueWorkload::moving),
               Map.entry("undeclared", UndeclaredWorkload::new),
