@@ -121,7 +121,8 @@ public final class RemoteKey implements StoredKey {
         KEY_OVERHEAD_BYTES + 2L * key.bytes().length + head.row().sizeBytes() + packedBytes(pack);
   }
 
-  private static long packedBytes(Pack pack) {
+  /** About what the elements of a pack take on the heap. */
+  public static long packedBytes(Pack pack) {
     long bytes = 0;
     for (Pack.Entry entry : pack.entries()) {
       bytes += ROW_OVERHEAD_BYTES + entry.name().length + entry.row().row().sizeBytes();

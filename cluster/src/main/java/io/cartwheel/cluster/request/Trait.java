@@ -8,6 +8,8 @@ public enum Trait {
   /** The update needs {@link WorkingSet#readUndeclared}, and so always runs as a transaction. */
   USES_UNDECLARED_KEYS(Inherited.FROM_ANY),
 
+  /** The update reads a snapshot that an earlier step has left, which no transaction can open. */
+  READS_SNAPSHOT(Inherited.FROM_ANY),
   /** The update neither reads nor keeps stored strings and documents, so they may be omitted. */
   IGNORES_VALUES(Inherited.FROM_ALL),
 

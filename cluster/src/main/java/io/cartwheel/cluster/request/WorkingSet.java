@@ -13,7 +13,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Function;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +47,7 @@ public final class WorkingSet {
   private final @Nullable List<Event> events;
 
   /** Null outside a transaction. */
-  private @Nullable Function<List<Key>, List<Draft>> undeclared;
+  private @Nullable BiConsumer<List<Key>, Consumer<Draft>> undeclared;
 
   private WorkingSet(
       Value @Nullable [] values, @Nullable List<Draft> drafts, long nowMillis, boolean hasEvents) {
@@ -75,7 +76,7 @@ public final class WorkingSet {
       List<Draft> drafts,
       long nowMillis,
       boolean hasEvents,
-      Function<List<Key>, List<Draft>> undeclared) {
+      BiConsumer<List<Key>, Consumer<Draft>> undeclared) {
     WorkingSet keys = ofDrafts(drafts, nowMillis, hasEvents);
     keys.undeclared = undeclared;
     return keys;
@@ -119,12 +120,12 @@ public final class WorkingSet {
   }
 
   /**
-   * Drafts of any keys, only to be read; for an update with {@link Trait#USES_UNDECLARED_KEYS}. It
-   * may throw as a {@link Draft} does.
+   * Shows the reader a draft of each key in turn, which it may neither change nor keep; for an
+   * update with {@link Trait#USES_UNDECLARED_KEYS}. It may throw as a {@link Draft} does.
    */
-  public List<Draft> readUndeclared(List<Key> keys) {
-    return Objects.requireNonNull(undeclared, "the update has not asked for undeclared keys")
-        .apply(keys);
+  public void readUndeclared(List<Key> keys, Consumer<Draft> reader) {
+    Objects.requireNonNull(undeclared, "the update has not asked for undeclared keys")
+        .accept(keys, reader);
   }
 
   /** What a key held before the request. */

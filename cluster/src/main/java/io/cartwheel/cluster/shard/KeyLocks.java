@@ -77,6 +77,10 @@ public final class KeyLocks {
     public void onPartlyMerged() {
       isPartlyMerged = true;
     }
+
+    public boolean isPartlyMerged() {
+      return isPartlyMerged;
+    }
   }
 
   private static final class Waiter {

@@ -26,6 +26,8 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Transactions that read their node's own replica, and validate afterwards. */
 class OptimisticTransactionTest extends TransactionCluster {
@@ -36,6 +38,30 @@ class OptimisticTransactionTest extends TransactionCluster {
   void startInSync() {
     start(3);
     cluster.time.advanceMillis(3_000);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void largeTransaction_waitsForAReplicaThatHasStoodStill_insteadOfLockingFirst(int heldUp) {
+    Step[] steps = IntStream.range(0, 8_000).mapToObj(i -> read("k" + i)).toArray(Step[]::new);
+    List<Result<List<String>>> answer = beginUnvalidated(0, true, steps);
+    cluster.machine(heldUp).holdShards(350);
+    cluster.time.advanceMillis(1);
+
+    endFirstRun.run();
+
+    assertEquals(steps.length, valueOf(answer).size());
+    assertEquals(1, seenByRun.size());
+    awaitQuiet();
+  }
+
+  @Test
+  void largeTransaction_locksFirstIfAReplicaStaysSilent() {
+    Step[] steps = IntStream.range(0, 3_000).mapToObj(i -> read("k" + i)).toArray(Step[]::new);
+    lose(BulkMessages.LockAll.class::isInstance);
+
+    assertEquals(steps.length, run(0, steps).size());
+    assertEquals(1, count("transaction.stale-reads"));
   }
 
   private int owner(int place) {

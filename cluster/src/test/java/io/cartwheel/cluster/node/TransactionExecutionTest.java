@@ -4,17 +4,24 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
+import io.cartwheel.cluster.kit.FakeEventLoop;
 import io.cartwheel.cluster.kit.TestLists;
 import io.cartwheel.cluster.kit.TestLists.Step;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.TransactionMessages;
+import io.cartwheel.cluster.request.Coordinator.QueryRequest;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.request.Trait;
+import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.request.TransactionRequest;
 import io.cartwheel.cluster.request.TransactionRun;
+import io.cartwheel.cluster.request.Update;
+import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.Reading;
@@ -22,6 +29,7 @@ import io.cartwheel.cluster.version.Sibling;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -299,6 +307,62 @@ class TransactionExecutionTest extends TransactionCluster {
     large.forEach(this::valueOf);
     assertEquals(List.of("1 3", ""), run(1, read("a"), read("b")));
     awaitQuiet();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void commandOnThousandsOfKeys_readsThemOffTheLoops(boolean areDeclared) {
+    start(3);
+    List<Key> many = IntStream.range(0, 3_000).mapToObj(i -> TestUpdates.key("k" + i)).toList();
+    List<Boolean> wasOnLoop = new ArrayList<>();
+    Consumer<Draft> reader =
+        key -> wasOnLoop.add(cluster.machine(0).loops.stream().anyMatch(FakeEventLoop::inLoop));
+    Update<Boolean> command =
+        new LocalRead(
+            keys -> {
+              if (areDeclared) {
+                keys.drafts().forEach(reader);
+              } else {
+                keys.readUndeclared(many, reader);
+              }
+            });
+    List<Result<Boolean>> answer = new ArrayList<>();
+
+    cluster
+        .machine(0)
+        .node
+        .coordinator()
+        .query(
+            new QueryRequest<>(areDeclared ? many : keys("a"), command, QueryRequest.ANY_OWNER),
+            answer::add);
+
+    assertTrue(valueOf(answer));
+    assertEquals(Collections.nCopies(many.size(), false), wasOnLoop);
+    awaitQuiet();
+  }
+
+  /** A query that runs as a transaction. */
+  private record LocalRead(Consumer<WorkingSet> body) implements Update<Boolean> {
+    @Override
+    public Boolean execute(WorkingSet keys) {
+      body.accept(keys);
+      return true;
+    }
+
+    @Override
+    public Traits traits() {
+      return Traits.QUERY.with(Trait.USES_ELEMENTS).with(Trait.USES_UNDECLARED_KEYS);
+    }
+
+    @Override
+    public byte[] encode() {
+      throw new AssertionError("it runs in a transaction");
+    }
+
+    @Override
+    public Codec<Boolean> results() {
+      throw new AssertionError("it runs in a transaction");
+    }
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.cartwheel.cluster.collection.StepTooLarge;
 import io.cartwheel.cluster.collection.tree.CacheMiss;
 import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.format.DataFormat;
+import io.cartwheel.cluster.request.Access;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.ScanPage;
 import io.cartwheel.cluster.request.Failure;
@@ -30,6 +31,7 @@ import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.cluster.version.VersionVector;
+import io.cartwheel.resp.command.collection.Together;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -53,6 +55,7 @@ public final class InMemoryCoordinator implements Coordinator {
   public static final int PARTITIONS = 16;
 
   private static final int SIBLING_LIMIT = 100;
+  private static final int MAX_BYTES = 64 << 20;
 
   /** A command that needs more has forgotten to fetch its elements together. */
   private static final int MAX_RUNS = 200;
@@ -167,12 +170,31 @@ public final class InMemoryCoordinator implements Coordinator {
   @Override
   public <R> void write(WriteRequest<R> request, Consumer<Result<R>> done) {
     lastWrite = request;
-    done.accept(decoded(writeNow(request), request.update()));
+    done.accept(
+        request.update().traits().has(Trait.USES_UNDECLARED_KEYS)
+            ? transactNow(
+                request.entries().stream().map(Key.class::cast).toList(), request.update())
+            : decoded(writeNow(request), request.update()));
   }
 
   @Override
   public <R> void query(QueryRequest<R> request, Consumer<Result<R>> done) {
-    done.accept(decoded(queryNow(request), request.update()));
+    done.accept(
+        request.update().traits().has(Trait.USES_UNDECLARED_KEYS)
+            ? transactNow(request.keys(), request.update())
+            : decoded(queryNow(request), request.update()));
+  }
+
+  /** A transaction of one update. Here it holds no more than a step does. */
+  private synchronized <R> Result<R> transactNow(List<Key> keys, Update<R> update) {
+    if (failure != null) {
+      return new Result<>(null, failure);
+    }
+    boolean isQuery = update.traits().access() == Access.QUERY;
+    Result<R> result = onDrafts(keys, update.inTransaction()::execute, isQuery, nowMillis());
+    return result.failure() instanceof Failure.TooLarge
+        ? new Result<>(null, new Failure.TransactionTooLarge(MAX_BYTES))
+        : result;
   }
 
   @Override
@@ -285,7 +307,7 @@ public final class InMemoryCoordinator implements Coordinator {
     for (int runs = 0; runs < MAX_RUNS; runs++) {
       ExecutionContext execution =
           new ExecutionContext(
-              new ExecutionContext.Coordinator(dots, clock, place, 64 << 20, clusterVersion),
+              new ExecutionContext.Coordinator(dots, clock, place, MAX_BYTES, clusterVersion),
               id,
               nowMillis,
               lines);
@@ -297,7 +319,11 @@ public final class InMemoryCoordinator implements Coordinator {
         R reply =
             update.apply(
                 WorkingSet.ofTransaction(
-                    drafts, nowMillis, false, others -> others.stream().map(draftOf).toList()));
+                    drafts,
+                    nowMillis,
+                    false,
+                    (others, reader) ->
+                        Together.map(others, key -> read(draftOf.apply(key), reader))));
         List<Draft.Made> made =
             isQuery
                 ? List.of()
@@ -313,6 +339,11 @@ public final class InMemoryCoordinator implements Coordinator {
       }
     }
     throw new AssertionError("run " + MAX_RUNS + " times");
+  }
+
+  private static Draft read(Draft key, Consumer<Draft> reader) {
+    reader.accept(key);
+    return key;
   }
 
   private InMemoryKey withHead(Key key) {

@@ -16,6 +16,7 @@ import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.KeyEvent;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -91,8 +92,8 @@ public final class Step {
   }
 
   /** As {@link WorkingSet#readUndeclared}; only for an action that says that it does this. */
-  public List<Draft> readUndeclared(List<Key> others) {
-    return workingSet.readUndeclared(others);
+  public void readUndeclared(List<Key> others, Consumer<Draft> reader) {
+    workingSet.readUndeclared(others, reader);
   }
 
   /** Tells those who listen; that a key is new or has gone is told without this. */

@@ -1,5 +1,7 @@
 package io.cartwheel.resp.command.collection;
 
+import io.cartwheel.cluster.collection.ExecutionContext;
+import io.cartwheel.cluster.collection.StepTooLarge;
 import io.cartwheel.cluster.collection.tree.CacheMiss;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -8,6 +10,9 @@ import java.util.function.Function;
 
 /** Several look-ups of which each may need the disk. */
 public final class Together {
+  /** So many elements are worth reading in vain, if that may save a round trip. */
+  private static final int LEAST_READ_AHEAD = 16_384;
+
   private Together() {}
 
   /**
@@ -29,5 +34,37 @@ public final class Together {
       throw missing;
     }
     return found;
+  }
+
+  /** Works on one of a command's keys. */
+  @FunctionalInterface
+  public interface Part<T, X extends Exception> {
+    void run(T key) throws X;
+  }
+
+  /**
+   * Works on the keys in their order. After a miss it goes on, only to find out what the later ones
+   * miss. These may then read more than they will in the end, so it stops once the work has
+   * doubled: the command runs a logarithmic number of times, and not once for each key.
+   *
+   * @throws CacheMiss if any part does
+   */
+  public static <T, X extends Exception> void forEach(
+      ExecutionContext execution, List<T> keys, Part<T, X> part) throws X {
+    CacheMiss missing = null;
+    long maxWork = Long.MAX_VALUE;
+    for (int k = 0; k < keys.size() && execution.work() <= maxWork; k++) {
+      try {
+        part.run(keys.get(k));
+      } catch (CacheMiss cold) {
+        maxWork = missing == null ? 2 * execution.work() + LEAST_READ_AHEAD : maxWork;
+        missing = cold;
+      } catch (StepTooLarge tooMuch) {
+        throw missing != null ? missing : tooMuch;
+      }
+    }
+    if (missing != null) {
+      throw missing;
+    }
   }
 }

@@ -6,11 +6,12 @@ import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.collection.Step;
-import io.cartwheel.resp.command.collection.Together;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.update.KeyUpdate;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -61,19 +62,26 @@ final class KeyPattern {
     if (!namesKeys()) {
       return pattern.equals("#") ? elements : Collections.nCopies(elements.size(), null);
     }
-    List<Draft> drafts = step.readUndeclared(keys(step, elements));
+    List<byte @Nullable []> values = new ArrayList<>(elements.size());
     if (end < pattern.length()) {
       byte[] field = pattern.substring(end + ARROW.length()).getBytes(ISO_8859_1);
-      return Together.map(drafts, key -> fieldOf(key, field));
+      step.readUndeclared(keys(step, elements), key -> values.add(fieldOf(key, field)));
+      return values;
     }
-    for (Draft key : drafts) {
-      if (key.type() == Sibling.STRING && key.reading().isConflict()) {
-        throw new ReplyException(KeyUpdate.conflict(key.reading().live().size()));
-      }
+    List<Reading> conflicts = new ArrayList<>(0);
+    step.readUndeclared(
+        keys(step, elements),
+        key -> {
+          Reading string = key.type() == Sibling.STRING ? key.reading() : null;
+          values.add(string == null ? null : string.live().get(0).value());
+          if (string != null && string.isConflict()) {
+            conflicts.add(string);
+          }
+        });
+    if (!conflicts.isEmpty()) {
+      throw new ReplyException(KeyUpdate.conflict(conflicts.get(0).live().size()));
     }
-    return drafts.stream()
-        .map(key -> key.type() == Sibling.STRING ? key.reading().live().get(0).value() : null)
-        .toList();
+    return values;
   }
 
   private static byte @Nullable [] fieldOf(Draft key, byte[] name) {

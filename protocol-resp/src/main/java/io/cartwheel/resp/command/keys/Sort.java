@@ -9,6 +9,7 @@ import io.cartwheel.cluster.collection.StepTooLarge;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.collection.Action;
 import io.cartwheel.resp.command.collection.Step;
+import io.cartwheel.resp.command.collection.Together;
 import io.cartwheel.resp.command.list.Lists;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.set.Sets;
@@ -82,9 +83,7 @@ record Sort(
 
   private List<byte @Nullable []> shown(Step step, List<byte[]> chosen) throws ReplyException {
     List<List<byte @Nullable []>> columns = new ArrayList<>();
-    for (KeyPattern get : gets) {
-      columns.add(get.values(step, chosen));
-    }
+    Together.forEach(step.execution(), gets, get -> columns.add(get.values(step, chosen)));
     List<byte @Nullable []> shown = new ArrayList<>();
     for (int i = 0; i < chosen.size(); i++) {
       for (List<byte @Nullable []> column : columns) {

@@ -5,6 +5,7 @@ import static io.cartwheel.resp.command.CommandSpec.command;
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Elements;
+import io.cartwheel.cluster.collection.ExecutionContext;
 import io.cartwheel.cluster.collection.Ranking;
 import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.CommandSpec;
@@ -13,6 +14,7 @@ import io.cartwheel.resp.command.argument.Name;
 import io.cartwheel.resp.command.collection.Action;
 import io.cartwheel.resp.command.collection.CollectionCommand;
 import io.cartwheel.resp.command.collection.Step;
+import io.cartwheel.resp.command.collection.Together;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.protocol.RedisNumbers;
 import io.cartwheel.resp.protocol.Reply;
@@ -94,13 +96,13 @@ final class AlgebraCommands {
   }
 
   private static Reply show(Step step, Operation operation) throws ReplyException {
-    List<byte[]> result = apply(operation, sets(step, 0));
+    List<byte[]> result = apply(step.execution(), operation, sets(step, 0));
     result.forEach(name -> step.execution().onShown(name.length));
     return Sets.reply(result, step.limits());
   }
 
   private static Reply store(Step step, Operation operation) throws ReplyException {
-    List<byte[]> result = apply(operation, sets(step, 1));
+    List<byte[]> result = apply(step.execution(), operation, sets(step, 1));
     Draft destination = step.key(0);
     if (destination.type() != Draft.NONE) {
       destination.delete();
@@ -130,7 +132,9 @@ final class AlgebraCommands {
       }
     }
     long enough = limit == 0 ? Long.MAX_VALUE : limit;
-    return step -> Reply.integer(Math.min(enough, intersection(sets(step, 0), enough).size()));
+    return step ->
+        Reply.integer(
+            Math.min(enough, intersection(step.execution(), sets(step, 0), enough).size()));
   }
 
   private static List<Elements> sets(Step step, int firstKey) throws ReplyException {
@@ -141,16 +145,23 @@ final class AlgebraCommands {
     return sets;
   }
 
-  private static List<byte[]> apply(Operation operation, List<Elements> sets) {
+  private static List<byte[]> apply(
+      ExecutionContext execution, Operation operation, List<Elements> sets) {
     return switch (operation) {
-      case SINTER -> intersection(sets, Long.MAX_VALUE);
-      case SUNION ->
-          sets.stream().flatMap(AlgebraCommands::members).distinct().map(Name::bytes).toList();
-      case SDIFF -> difference(sets);
+      case SINTER -> intersection(execution, sets, Long.MAX_VALUE);
+      case SUNION -> union(execution, sets);
+      case SDIFF -> difference(execution, sets);
     };
   }
 
-  private static List<byte[]> intersection(List<Elements> sets, long enough) {
+  private static List<byte[]> union(ExecutionContext execution, List<Elements> sets) {
+    Set<Name> all = new LinkedHashSet<>();
+    Together.forEach(execution, sets, set -> members(set).forEach(all::add));
+    return all.stream().map(Name::bytes).toList();
+  }
+
+  private static List<byte[]> intersection(
+      ExecutionContext execution, List<Elements> sets, long enough) {
     List<Elements> bySize = sets.stream().sorted(Comparator.comparingLong(Elements::size)).toList();
     Ranking smallest = bySize.get(0).byName();
     List<byte[]> found = new ArrayList<>();
@@ -158,26 +169,34 @@ final class AlgebraCommands {
     for (long from = 0;
         from < smallest.size() && found.size() < enough;
         from += chunk, chunk *= 2) {
-      List<byte[]> names = smallest.names(from, from + chunk);
-      for (Elements other : bySize.subList(1, bySize.size())) {
-        names = other.present(names).stream().mapToObj(names::get).toList();
-      }
+      List<byte[]> names = new ArrayList<>(smallest.names(from, from + chunk));
+      Together.forEach(
+          execution,
+          bySize.subList(1, bySize.size()),
+          other -> {
+            List<byte[]> common = other.present(names).stream().mapToObj(names::get).toList();
+            names.clear();
+            names.addAll(common);
+          });
       found.addAll(names);
     }
     return found;
   }
 
   /** Each further set costs its own size or that of what is left, whichever is less. */
-  private static List<byte[]> difference(List<Elements> sets) {
+  private static List<byte[]> difference(ExecutionContext execution, List<Elements> sets) {
     Set<Name> left = members(sets.get(0)).collect(Collectors.toCollection(LinkedHashSet::new));
-    for (Elements other : sets.subList(1, sets.size())) {
-      if (other.size() <= left.size()) {
-        members(other).forEach(left::remove);
-      } else {
-        List<byte[]> names = left.stream().map(Name::bytes).toList();
-        other.present(names).stream().forEach(i -> left.remove(new Name(names.get(i))));
-      }
-    }
+    Together.forEach(
+        execution,
+        sets.subList(1, sets.size()),
+        other -> {
+          if (other.size() <= left.size()) {
+            members(other).forEach(left::remove);
+          } else {
+            List<byte[]> names = left.stream().map(Name::bytes).toList();
+            other.present(names).stream().forEach(i -> left.remove(new Name(names.get(i))));
+          }
+        });
     return left.stream().map(Name::bytes).toList();
   }
 

@@ -3,11 +3,13 @@ package io.cartwheel.resp.command.sortedset;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.cartwheel.cluster.collection.Element;
+import io.cartwheel.cluster.collection.ExecutionContext;
 import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.collection.Action;
 import io.cartwheel.resp.command.collection.Step;
+import io.cartwheel.resp.command.collection.Together;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.protocol.RedisNumbers;
 import io.cartwheel.resp.protocol.Reply;
@@ -71,6 +73,7 @@ final class Combination {
 
   private final Operator operator;
   private final Use use;
+  private final ExecutionContext execution;
   private final List<Operand> operands = new ArrayList<>();
   private Aggregate aggregate = Aggregate.SUM;
   private boolean withScores;
@@ -78,7 +81,8 @@ final class Combination {
   /** Of the count; 0 for none. */
   private long limit;
 
-  private Combination(Operator operator, Use use) {
+  private Combination(Operator operator, Use use, ExecutionContext execution) {
+    this.execution = execution;
     this.operator = operator;
     this.use = use;
   }
@@ -95,7 +99,9 @@ final class Combination {
           } else if (keyCount > argv.length - keysAt) {
             throw new ReplyException(Arguments.SYNTAX_ERROR);
           }
-          return step -> new Combination(operator, use).run(step, argv, keysAt + (int) keyCount);
+          return step ->
+              new Combination(operator, use, step.execution())
+                  .run(step, argv, keysAt + (int) keyCount);
         };
     return parser.gating(Feature.AGGREGATE_COUNT, argv -> aggregatesByCount(argv, keysAt));
   }
@@ -172,9 +178,13 @@ final class Combination {
 
   private Map<String, Double> union() {
     Map<String, Double> scores = new LinkedHashMap<>();
-    for (Operand operand : operands) {
-      operand.all().forEach((name, score) -> scores.merge(name, orZero(score), aggregate::of));
-    }
+    Together.forEach(
+        execution,
+        operands,
+        operand ->
+            operand
+                .all()
+                .forEach((name, score) -> scores.merge(name, orZero(score), aggregate::of)));
     return scores;
   }
 
@@ -182,21 +192,25 @@ final class Combination {
   private Map<String, Double> intersection(long from, long to) {
     Map<String, Double> scores = operands.get(0).range(from, to);
     scores.replaceAll((name, score) -> orZero(score));
-    for (Operand operand : operands.subList(1, operands.size())) {
-      Map<String, Double> others = operand.covering(scores.keySet());
-      scores.keySet().retainAll(others.keySet());
-      others.forEach(
-          (name, next) ->
-              scores.computeIfPresent(name, (same, soFar) -> aggregate.of(soFar, next)));
-    }
+    Together.forEach(
+        execution,
+        operands.subList(1, operands.size()),
+        operand -> {
+          Map<String, Double> others = operand.covering(scores.keySet());
+          scores.keySet().retainAll(others.keySet());
+          others.forEach(
+              (name, next) ->
+                  scores.computeIfPresent(name, (same, soFar) -> aggregate.of(soFar, next)));
+        });
     return scores;
   }
 
   private Map<String, Double> difference() {
     Map<String, Double> scores = operands.get(0).all();
-    for (Operand operand : operands.subList(1, operands.size())) {
-      scores.keySet().removeAll(operand.covering(scores.keySet()).keySet());
-    }
+    Together.forEach(
+        execution,
+        operands.subList(1, operands.size()),
+        operand -> scores.keySet().removeAll(operand.covering(scores.keySet()).keySet()));
     return scores;
   }
 

@@ -103,16 +103,29 @@ final class BatchAttempt implements Run.Host {
 
   void start() {
     executor.active().put(attempt.id(), this::onWound);
-    Set<Key> declared = new LinkedHashSet<>(plan.contended);
+    int count = plan.contended.size();
+    for (Member<?> member : members) {
+      count += member.request().keys().size();
+    }
+    Set<Key> declared = new LinkedHashSet<>();
+    Turns.forKeys(
+        executor,
+        count,
+        () -> declare(declared),
+        () ->
+            loader.begin(
+                declared,
+                executor.contention().isAnyContended(declared, shard.time().machineNanos()),
+                this::runMembers));
+  }
+
+  private void declare(Set<Key> declared) {
+    declared.addAll(plan.contended);
     workspace.declare(plan.contended, ValueNeed.UNKNOWN);
     for (Member<?> member : members) {
       declared.addAll(member.request().keys());
       workspace.declare(member.request().keys(), member.request().values());
     }
-    loader.begin(
-        declared,
-        executor.contention().isAnyContended(declared, shard.time().machineNanos()),
-        this::runMembers);
   }
 
   private void onWound() {
@@ -126,7 +139,11 @@ final class BatchAttempt implements Run.Host {
 
   @Override
   public void fetch(Runnable then) {
-    loader.fetch(() -> resume(then));
+    if (workspace.isTurnOver()) {
+      Turns.next(shard.loop(), () -> loader.fetch(() -> resume(then)));
+    } else {
+      loader.fetch(() -> resume(then));
+    }
   }
 
   @Override

@@ -22,6 +22,7 @@ import io.cartwheel.cluster.ring.Quorum;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,10 +36,16 @@ final class KeyRequests {
   private final Workspace workspace;
   private final Runnable done;
   private final RequestShard shard;
-  private final ArrayDeque<Ask> waiting = new ArrayDeque<>();
+
+  /** A question is made only when its turn comes, because its deadline runs from then on. */
+  private final ArrayDeque<Supplier<Ask>> waiting = new ArrayDeque<>();
+
   private final Set<Ask> running = new LinkedHashSet<>();
   private boolean isDone;
   private boolean hasAskedPeer;
+
+  /** Since the last pause. This node's own replies can come without a turn in between. */
+  private int started;
 
   /**
    * @param done run when all is there, or the workspace is aborted; never before {@link #start}
@@ -52,27 +59,38 @@ final class KeyRequests {
   }
 
   void start() {
-    workspace.takeKeysToLoad().forEach(key -> waiting.add(new LockAsk(key)));
+    workspace.takeKeysToLoad().forEach(key -> waiting.add(() -> new LockAsk(key)));
     workspace
         .takeKeysToFetch()
-        .forEach(key -> waiting.add(key.lacksValue() ? new ValueAsk(key) : new FetchAsk(key)));
+        .forEach(
+            key -> waiting.add(() -> key.lacksValue() ? new ValueAsk(key) : new FetchAsk(key)));
 
     advance();
   }
 
   /** Asks for more, or ends; also to be called when the workspace has been aborted. */
   void advance() {
-    while (workspace.aborted() == null && !waiting.isEmpty() && running.size() < AT_ONCE) {
-      Ask next = waiting.remove();
+    while (workspace.aborted() == null
+        && !waiting.isEmpty()
+        && running.size() < AT_ONCE
+        && started < Turns.KEYS) {
+      if (++started == Turns.KEYS) {
+        Turns.next(shard.loop(), this::resume);
+      }
+      Ask next = waiting.remove().get();
       running.add(next);
       next.start();
     }
-    if (!isDone && (running.isEmpty() || workspace.aborted() != null)) {
+    if (!isDone && ((running.isEmpty() && waiting.isEmpty()) || workspace.aborted() != null)) {
       isDone = true;
       running.forEach(Ask::cancel);
-      waiting.forEach(Ask::cancel);
       shard.loop().execute(done);
     }
+  }
+
+  private void resume() {
+    started = 0;
+    advance();
   }
 
   /**
@@ -319,7 +337,7 @@ final class KeyRequests {
     void take(Message.Reply reply) {
       workspace.onFetched(locked, ((Fetched) reply).excerpt());
       if (locked.copy().missing() > 0) {
-        waiting.addFirst(new FetchAsk(locked));
+        waiting.addFirst(() -> new FetchAsk(locked));
       }
     }
   }

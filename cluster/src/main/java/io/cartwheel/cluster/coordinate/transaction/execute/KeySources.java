@@ -27,13 +27,17 @@ import org.jspecify.annotations.Nullable;
  */
 record KeySources(
     ExecutorShard executor, Attempt attempt, boolean isOptimistic, Set<NodeName> suspects) {
-  WorkspaceKey route(Key key) {
+  /**
+   * @param isLarge whether the attempt has so many keys that its {@link LockRound} would wait for
+   *     this node's replica to get back in sync
+   */
+  WorkspaceKey route(Key key, boolean isLarge) {
     KeyReplicas replicas = KeyReplicas.of(executor.shard().ring(), key);
     NodeName coordinator = coordinatorOf(replicas.owners());
-    return new WorkspaceKey(replicas, coordinator, sourceOf(replicas, coordinator));
+    return new WorkspaceKey(replicas, coordinator, sourceOf(replicas, coordinator, isLarge));
   }
 
-  private Source sourceOf(KeyReplicas key, NodeName coordinator) {
+  private Source sourceOf(KeyReplicas key, NodeName coordinator, boolean isLarge) {
     Ring ring = executor.shard().ring();
     Owners owners = key.owners();
     if (!isOptimistic
@@ -50,7 +54,7 @@ record KeySources(
     if (owners.ownPlace() < 0) {
       return Source.COORDINATOR;
     }
-    return executor.shard().freshness().isSurelyCurrent(key.partition())
+    return (isLarge || executor.shard().freshness().isSurelyCurrent(key.partition()))
             && !ring.isDiskLow(ring.self())
         ? Source.OWN_REPLICA
         : Source.QUORUM;

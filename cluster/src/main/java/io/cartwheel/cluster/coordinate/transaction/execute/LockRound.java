@@ -24,6 +24,9 @@ import java.util.Map;
  * Locks keys at single replicas and gets their digests, with one message per node. It waits for
  * other attempts' locks and for busy peers. It handles no failure: then it aborts the workspace,
  * and the next attempt locks through {@link KeyRequests}.
+ *
+ * <p>That costs about ten times as much for each key. So in a healthy cluster a large round first
+ * waits for a replica that is slow or out of sync, for as long as that fallback would take.
  */
 final class LockRound extends Operation {
   /** Messages in flight to each node. */
@@ -31,6 +34,9 @@ final class LockRound extends Operation {
 
   /** A replica that differs is asked so many more times, since a write may be on its way to it. */
   private static final int LAGGING_RETRIES = 2;
+
+  /** About how long it takes to lock one key through {@link KeyRequests}. */
+  private static final long FALLBACK_NANOS_PER_KEY = 100_000;
 
   /** One key at one node. */
   record Item(NodeName node, WorkspaceKey key, Role role, int retries) {
@@ -45,6 +51,9 @@ final class LockRound extends Operation {
   private final Deadline deadline;
   private final Map<NodeName, Peer> peers = new LinkedHashMap<>(4);
 
+  /** How much longer than usual it waits for a replica; 0 unless the round is large. */
+  private long graceNanos;
+
   /**
    * @param done run when all are locked, or the workspace is aborted; never before {@link #start}
    *     returns
@@ -58,6 +67,7 @@ final class LockRound extends Operation {
   }
 
   void start(List<Item> items) {
+    graceNanos = items.size() > Turns.KEYS ? items.size() * FALLBACK_NANOS_PER_KEY : 0;
     for (Item item : items) {
       peers.computeIfAbsent(item.node, Peer::new).waiting.add(item);
     }
@@ -70,14 +80,14 @@ final class LockRound extends Operation {
 
   /** Asks for more, or ends; also to be called when the workspace has been aborted. */
   void advance() {
-    int inFlight = 0;
+    boolean isComplete = true;
     for (Peer peer : peers.values()) {
-      while (workspace.aborted() == null && peer.inFlight < WINDOW && !peer.waiting.isEmpty()) {
+      while (workspace.aborted() == null && peer.mayBeAsked()) {
         new Request(peer).send();
       }
-      inFlight += peer.inFlight;
+      isComplete &= peer.inFlight == 0 && peer.waiting.isEmpty();
     }
-    if (!isEnded() && (inFlight == 0 || workspace.aborted() != null)) {
+    if (!isEnded() && (isComplete || workspace.aborted() != null)) {
       end();
       shard.loop().execute(done);
     }
@@ -87,13 +97,19 @@ final class LockRound extends Operation {
     workspace.abort(Abort.of(Abort.Cause.UNCONFIRMED));
   }
 
+  private long graceNanos() {
+    return graceNanos > 0 && shard.ring().isHealthy() ? graceNanos : 0;
+  }
+
   @Override
   protected void onTimer() {
     for (Peer peer : peers.values()) {
+      peer.isBackingOff = false;
       boolean isBusy = peer.node.equals(shard.self()) || shard.time().isBusy(peer.node);
       long patienceNanos =
           isBusy ? shard.settings().attemptTimeoutNanos() : shard.settings().replicaTimeoutNanos();
-      if (peer.inFlight > 0 && shard.time().nanos() - peer.askedNanos >= patienceNanos) {
+      if (peer.inFlight > 0
+          && shard.time().nanos() - peer.askedNanos >= patienceNanos + graceNanos()) {
         giveUp();
       }
     }
@@ -107,8 +123,18 @@ final class LockRound extends Operation {
     private int inFlight;
     private long askedNanos;
 
+    /** It has refused a claim, and is asked again at the next timer. */
+    private boolean isBackingOff;
+
+    /** When it first refused one. */
+    private long refusedNanos = Long.MAX_VALUE;
+
     Peer(NodeName node) {
       this.node = node;
+    }
+
+    boolean mayBeAsked() {
+      return inFlight < WINDOW && !waiting.isEmpty() && !isBackingOff;
     }
   }
 
@@ -160,7 +186,12 @@ final class LockRound extends Operation {
       } else {
         giveUp();
       }
-      advance();
+      if (peer.node.equals(shard.self()) && !peer.waiting.isEmpty()) {
+        // This node's own replies can come without a turn in between.
+        Turns.next(shard.loop(), LockRound.this::advance);
+      } else {
+        advance();
+      }
     }
 
     private void onResult(Item item, ClaimResult result) {
@@ -168,7 +199,20 @@ final class LockRound extends Operation {
         case HELD -> onDigest(item, result.digest());
         case WAITING -> onWaiting(item);
         case CONFLICT -> workspace.abort(Abort.stale(item.key.key()));
-        case REFUSED -> giveUp();
+        case REFUSED -> onRefused(item);
+      }
+    }
+
+    private void onRefused(Item item) {
+      long now = shard.time().nanos();
+      peer.refusedNanos = Math.min(peer.refusedNanos, now);
+      KeyReplicas key = item.key.replicas();
+      boolean hasMoved = shard.ring().epochOf(key.partition()) != key.owners().epoch();
+      if (!hasMoved && now - peer.refusedNanos < graceNanos()) {
+        peer.waiting.add(item);
+        peer.isBackingOff = true;
+      } else {
+        giveUp();
       }
     }
 

@@ -104,8 +104,11 @@ final class Run<R> implements TransactionRun<R> {
   @Override
   public <T> @Nullable Result<T> tryExecute(List<Key> keys, Update<T> update) {
     boolean isOnLoop = !needsWorker && loop().inLoop();
+    boolean hasTooManyKeys = isOnLoop && keys.size() > Turns.KEYS;
+    needsWorker |= hasTooManyKeys;
     Result<T> result = null;
     if (!isAborted()
+        && !hasTooManyKeys
         && !(isOnLoop && workspace.isTurnOver())
         && workspace.require(keys, ValueNeed.of(update))) {
       result = execute(keys, update, isOnLoop);
@@ -125,7 +128,8 @@ final class Run<R> implements TransactionRun<R> {
           (limitBytes - sizeBytes()) / RemoteKey.ROW_OVERHEAD_BYTES);
     }
     try {
-      T result = workspace.execute(keys, update, context);
+      T result =
+          workspace.execute(keys, update, context, isOnLoop ? Turns.KEYS : Integer.MAX_VALUE);
       commands++;
       importMark = context.importMark();
       return new Result<>(result, null);

@@ -5,6 +5,7 @@ import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Excerpt;
 import io.cartwheel.cluster.collection.ExecutionContext;
 import io.cartwheel.cluster.collection.RemoteKey;
+import io.cartwheel.cluster.collection.StepTooLarge;
 import io.cartwheel.cluster.collection.tree.CacheMiss;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.message.TransactionMessages;
@@ -29,6 +30,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,11 +40,11 @@ import org.jspecify.annotations.Nullable;
  * #aborted} are for any thread.
  */
 final class Workspace {
-  /** After so many elements and commands, the loop's other work has its turn. */
-  private static final int TURN_WORK = 16_384;
-
   /** A command on a key costs about as much as so many elements. */
   private static final int KEY_WORK = 8;
+
+  /** After so many elements and commands, the loop's other work has its turn. */
+  private static final int TURN_WORK = KEY_WORK * Turns.KEYS;
 
   /** Beyond so many keys, memory counts for more than the time to copy a key again. */
   private static final int MANY_KEYS = 256;
@@ -133,7 +136,7 @@ final class Workspace {
   WorkspaceKey entryOf(Key key) {
     WorkspaceKey entry = keys.get(key);
     if (entry == null) {
-      entry = sources.route(key);
+      entry = sources.route(key, keys.size() > Turns.KEYS);
       keys.put(key, entry);
     }
     return entry;
@@ -292,19 +295,24 @@ final class Workspace {
   /**
    * Executes a command on keys that are loaded, and keeps its changes unless it throws.
    *
+   * @param maxKeys that it may use, with the undeclared ones
    * @throws CacheMiss having noted what is to be loaded or fetched
    */
-  <T> T execute(List<Key> of, Update<T> update, ExecutionContext context) {
+  <T> T execute(List<Key> of, Update<T> update, ExecutionContext context, int maxKeys) {
     used.clear();
     ValueNeed need = ValueNeed.of(update);
     try {
-      List<Draft> drafts = drafts(of, need, context);
+      List<Draft> drafts = new ArrayList<>(of.size());
+      forEachDraft(of, need, context, (key, draft) -> drafts.add(draft));
       if (update.traits().has(Trait.REMOVES_EXPIRED)) {
         drafts.forEach(Draft::removeExpired);
       }
       WorkingSet set =
           WorkingSet.ofTransaction(
-              drafts, context.nowMillis(), wantsEvents, more -> drafts(more, need, context));
+              drafts,
+              context.nowMillis(),
+              wantsEvents,
+              (more, reader) -> readUndeclared(more, need, context, maxKeys, reader));
       set.addExpiryEvents();
       T result = update.execute(set);
       List<List<Draft.Made>> made = new ArrayList<>(drafts.size());
@@ -323,8 +331,8 @@ final class Workspace {
       return result;
     } catch (CacheMiss miss) {
       used.stream()
+          .filter(key -> key.missesElements() || (need == ValueNeed.ALL && key.lacksValue()))
           .distinct()
-          .filter(key -> key.copy().missing() > 0 || (need == ValueNeed.ALL && key.lacksValue()))
           .forEach(toFetch::add);
       throw miss;
     } finally {
@@ -338,12 +346,31 @@ final class Workspace {
     return used.stream().map(WorkspaceKey::key).distinct().toList();
   }
 
+  /** A working copy and a draft take kilobytes, so each key has them only while it is read. */
+  private void readUndeclared(
+      List<Key> of, ValueNeed need, ExecutionContext context, int maxKeys, Consumer<Draft> reader) {
+    if (used.size() + of.size() > maxKeys) {
+      throw new StepTooLarge();
+    }
+    forEachDraft(
+        of,
+        need,
+        context,
+        (key, draft) -> {
+          reader.accept(draft);
+          key.dropUnchangedCopy();
+        });
+  }
+
   /** Throws only after all have been tried, so that what they miss is fetched together. */
-  private List<Draft> drafts(List<Key> of, ValueNeed need, ExecutionContext context) {
+  private void forEachDraft(
+      List<Key> of,
+      ValueNeed need,
+      ExecutionContext context,
+      BiConsumer<WorkspaceKey, Draft> action) {
     if (!require(of, need)) {
       throw new CacheMiss();
     }
-    List<Draft> drafts = new ArrayList<>(of.size());
     CacheMiss miss = null;
     for (Key key : of) {
       WorkspaceKey locked = Objects.requireNonNull(keys.get(key));
@@ -355,8 +382,9 @@ final class Workspace {
         if (need == ValueNeed.ALL && locked.lacksValue()) {
           throw new CacheMiss();
         }
-        drafts.add(new Draft(locked.copy(), locked.replicas().keyspace(), context));
+        Draft draft = new Draft(locked.copy(), locked.replicas().keyspace(), context);
         time.onRead(locked);
+        action.accept(locked, draft);
       } catch (CacheMiss one) {
         miss = one;
       }
@@ -364,7 +392,6 @@ final class Workspace {
     if (miss != null) {
       throw miss;
     }
-    return drafts;
   }
 
   /** Every site removes expired fields, also where a command only reads their key. */

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * large attempt. For one thread at a time.
  */
 final class WorkspaceKey {
-  /** About what a key takes without a working copy, besides its name and head. */
+  /** About what a key takes without a working copy, besides its name and rows. */
   private static final int HEAD_ONLY_BYTES = 480;
 
   enum Source {
@@ -52,7 +52,8 @@ final class WorkspaceKey {
   private boolean mayBeLocked;
   private boolean isUsed;
   private long loadedMillis;
-  private long headBytes;
+  private boolean isValueOmitted;
+  private long originalBytes;
   private long countedBytes;
 
   WorkspaceKey(KeyReplicas replicas, NodeName coordinator, Source source) {
@@ -103,7 +104,12 @@ final class WorkspaceKey {
    * Whether its value was omitted when it was loaded, and has been neither fetched nor replaced.
    */
   boolean lacksValue() {
-    return !copy().head().isWhole();
+    return copy == null ? isValueOmitted : !copy.head().isWhole();
+  }
+
+  /** Whether a command has missed rows or index pages of it. */
+  boolean missesElements() {
+    return copy != null && copy.missing() > 0;
   }
 
   /** As {@link RemoteKey#addValue}. */
@@ -139,7 +145,7 @@ final class WorkspaceKey {
       return false;
     }
     original = () -> new RemoteKey(key(), pack, dot);
-    copy = pack.entries().isEmpty() ? null : original.get();
+    originalBytes += RemoteKey.packedBytes(pack);
     unconfirmedDot = dot;
     return true;
   }
@@ -147,7 +153,7 @@ final class WorkspaceKey {
   /** The same for a snapshot. */
   boolean load(Granted granted, @Nullable SharedSnapshot shared) {
     if (source == Source.QUORUM && granted.head().elements().isEmpty()) {
-      headBytes = granted.head().sizeBytes();
+      onHead(granted.head());
       original = () -> copyOf(granted);
       return true;
     }
@@ -166,8 +172,13 @@ final class WorkspaceKey {
       return false;
     }
     digest = itsDigest;
-    headBytes = head.sizeBytes();
+    onHead(head);
     return true;
+  }
+
+  private void onHead(Row head) {
+    originalBytes = head.sizeBytes();
+    isValueOmitted = !head.isWhole();
   }
 
   private RemoteKey copyOf(Granted granted) {
@@ -213,6 +224,13 @@ final class WorkspaceKey {
     return copy;
   }
 
+  /** Drops a copy that has only been read, and can be made again. */
+  void dropUnchangedCopy() {
+    if (original != null && copy != null && !copy.isChanged() && !missesElements()) {
+      copy = null;
+    }
+  }
+
   /**
    * Keeps either the original or the copy; returns by how many bytes it has grown since the last
    * call.
@@ -221,7 +239,7 @@ final class WorkspaceKey {
     long beforeBytes = countedBytes;
     if (original != null && (copy == null || (savesMemory && copy.isUnchangedHead()))) {
       copy = null;
-      countedBytes = HEAD_ONLY_BYTES + key().bytes().length + headBytes;
+      countedBytes = HEAD_ONLY_BYTES + key().bytes().length + originalBytes;
     } else {
       countedBytes = copy().sizeBytes();
       original = null;

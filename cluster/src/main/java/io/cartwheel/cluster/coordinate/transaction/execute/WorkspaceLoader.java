@@ -53,10 +53,12 @@ final class WorkspaceLoader {
       }
     }
     Runnable loadOwned =
-        () -> {
-          owned.forEach(item -> workspace.require(item.key()));
-          fetch(then);
-        };
+        () ->
+            Turns.forKeys(
+                scope.sources().executor(),
+                owned.size(),
+                () -> owned.forEach(item -> workspace.require(item.key())),
+                () -> fetch(then));
     if (isContended && !owned.isEmpty()) {
       Runnable afterBoth = onSecondCall(loadOwned);
       lock(owned, afterBoth);

@@ -262,7 +262,14 @@ final class Holders {
 
   /** Rows for these locks are about to be merged. */
   void beforeMerge(RequestId attempt, int partition, int copies, boolean isLast) {
-    for (Held held : share(attempt, partition, copies)) {
+    for (Held held : heldIn(attempt, partition).values()) {
+      if (held.copies != copies) {
+        continue;
+      }
+      if (held.lock.isPartlyMerged()) {
+        // An earlier slice has prepared them all. Keys of one slot can fill hundreds of slices.
+        return;
+      }
       if (held.grant != null) {
         held.grant.dropSnapshot();
       }
