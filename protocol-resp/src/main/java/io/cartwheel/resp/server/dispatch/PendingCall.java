@@ -218,7 +218,8 @@ public final class PendingCall extends ParsedCommand implements Recipient, Clien
 
   /** Whether the call's latency shows how busy the cluster is. */
   boolean isMeasure() {
-    return spec().order() == Order.KEYS
+    // An EXEC has this order unless it has a script, or a command that is not on keys.
+    return (isExec() ? order() : spec().order()) == Order.KEYS
         && !keys().isEmpty()
         && longBytes() == 0
         && (solo == null || !solo.isRefusal());
