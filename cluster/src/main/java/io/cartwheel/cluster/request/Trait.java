@@ -5,11 +5,15 @@ public enum Trait {
   /** The update reads or changes elements, and so needs {@link WorkingSet#drafts}. */
   USES_ELEMENTS(Inherited.FROM_ANY),
 
-  /** The update needs {@link WorkingSet#readUndeclared}, and so always runs as a transaction. */
+  /**
+   * The update always runs as a transaction: it needs {@link WorkingSet#readUndeclared}, or more
+   * than one step can do.
+   */
   USES_UNDECLARED_KEYS(Inherited.FROM_ANY),
 
   /** The update reads a snapshot that an earlier step has left, which no transaction can open. */
   READS_SNAPSHOT(Inherited.FROM_ANY),
+
   /** The update neither reads nor keeps stored strings and documents, so they may be omitted. */
   IGNORES_VALUES(Inherited.FROM_ALL),
 

@@ -207,19 +207,19 @@ class SmallHeapTest {
   }
 
   @Test
-  void shortCommandOnManyLongValuesOfOneSlot_isRefused() throws IOException {
+  void shortCommandOnManyLongValuesOfOneSlot_runsAsATransaction() throws IOException {
     RawClient client = client(0);
     List<String> words = new ArrayList<>(List.of("MSET"));
     for (int i = 0; i < 80; i++) {
       assertEquals("+OK", client.ask("SET", "one:{long}" + i, "v".repeat(MIB)));
       words.addAll(List.of("one:{long}" + i, "x"));
     }
-    for (String command : List.of("MSET", "MSETNX")) {
-      words.set(0, command);
-      String reply = client.ask(words.toArray(String[]::new));
-      assertTrue(reply.startsWith("-ERR too large for one step"), reply);
-    }
+    words.set(0, "MSETNX");
+    assertEquals(":0", client.ask(words.toArray(String[]::new)));
     assertEquals(":" + MIB, client.ask("STRLEN", "one:{long}79"));
+    words.set(0, "MSET");
+    assertEquals("+OK", client.ask(words.toArray(String[]::new)));
+    assertEquals(":1", client.ask("STRLEN", "one:{long}79"));
   }
 
   @Test

@@ -192,6 +192,11 @@ final class SimulatedNode {
     return metrics.counter(metric).getCount();
   }
 
+  /** How many values a histogram of its latest process has recorded. */
+  long samples(String metric) {
+    return metrics.histogram(metric).getCount();
+  }
+
   /** A counter of all its processes together. */
   long total(String metric) {
     return earlierCounts.getOrDefault(metric, 0L) + count(metric);

@@ -161,6 +161,7 @@ public final class Batches {
             .toList();
       }
       if (failure instanceof Failure.TooLarge
+          || failure instanceof Failure.TransactionTooLarge
           || failure instanceof Failure.Defect
           || failure instanceof Failure.NoSpace) {
         return List.of();

@@ -11,6 +11,7 @@ import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.session.Blocking;
+import io.cartwheel.resp.command.update.AsTransaction;
 import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.command.update.NoLoopUpdate;
 import io.cartwheel.resp.command.update.UpdateResult;
@@ -42,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>On transactional keys every command works that way: its attempts only {@linkplain ProbeUpdate
- * probe}.
+ * probe}. An attempt that is too large for one step counts as such a probe.
  *
  * <p>Only one attempt is under way at a time, so it never takes twice. None begins when the wait is
  * over; but one that is under way then is awaited, and what it has taken is the reply. On the
@@ -265,6 +266,8 @@ final class BlockedCommand {
     if (result instanceof UpdateResult.WithKeys open) {
       member.onAnswered(open.result() instanceof UpdateResult.Blocked, open.flags());
       onResult(open.result());
+    } else if (result.exceedsStep()) {
+      takeAsTransaction(attempt);
     } else if (!(result instanceof UpdateResult.Continued)) {
       onResult(result);
     } else if (call.client().blocking().isClosed()) {
@@ -279,7 +282,17 @@ final class BlockedCommand {
     submit(taking(attempt), taken -> onTaken(attempt, taken));
   }
 
-  /** A wave has said so, to this client and others. */
+  /** It was this client's turn, but one step cannot take all that it asks for. */
+  private void takeAsTransaction(Waiter.Attempt attempt) {
+    if (call.client().blocking().isClosed()) {
+      answer(Reply.NULL_ARRAY);
+      return;
+    }
+    Request pop = taking(attempt);
+    submit(new Request(pop.keys, new AsTransaction(pop.update)), taken -> onTaken(attempt, taken));
+  }
+
+  /** A wave has said that it is the turn of this client and others. */
   private void takeInOrder(Waiter.Attempt attempt) {
     Request pop = taking(attempt);
     boolean isSingleWrite =
@@ -308,7 +321,9 @@ final class BlockedCommand {
 
   /** An attempt that answers a call stays open, so that leaving passes the call on. */
   private void onTaken(Waiter.Attempt attempt, UpdateResult result) {
-    if (result instanceof UpdateResult.Continued other && lastWord == null) {
+    if (result.exceedsStep()) {
+      takeAsTransaction(attempt);
+    } else if (result instanceof UpdateResult.Continued other && lastWord == null) {
       send(member.turnTo(PriorityPopUpdate.preferredKey(other)));
     } else if (!(result instanceof UpdateResult.Blocked
         || result instanceof UpdateResult.Continued)) {

@@ -39,6 +39,9 @@ public final class ElementScan {
   /** What C's strtoul takes, but no negative number. */
   private static final Pattern CURSOR = Pattern.compile("\\s*+(?:\\+|-(?=0++\\z))?([0-9]++)");
 
+  private static final Reply SLOW_PATTERN =
+      Reply.err("too large for one step: MATCH needs more than " + MAX_MOVES + " comparisons");
+
   public static final Reply INVALID_CURSOR = Reply.err("invalid cursor");
   public static final Reply ONLY_IN_HSCAN = Reply.err("NOVALUES option can only be used in HSCAN");
 
@@ -135,7 +138,7 @@ public final class ElementScan {
     throw new ReplyException(INVALID_CURSOR);
   }
 
-  private Reply page(Draft key, long cursor) {
+  private Reply page(Draft key, long cursor) throws ReplyException {
     List<Element> all = type.compact.elementsOf(key);
     if (all != null) {
       return reply(0, shown(all));
@@ -163,10 +166,19 @@ public final class ElementScan {
     }
   }
 
-  private List<Reply> shown(List<Element> elements) {
+  private boolean isMatch(byte[] name) throws ReplyException {
+    try {
+      return matches.test(name);
+    } catch (StepTooLarge tooSlow) {
+      // A transaction has more memory than a step, but no more time.
+      throw new ReplyException(SLOW_PATTERN);
+    }
+  }
+
+  private List<Reply> shown(List<Element> elements) throws ReplyException {
     List<Reply> items = new ArrayList<>();
     for (Element element : elements) {
-      if (!matches.test(element.name())) {
+      if (!isMatch(element.name())) {
         continue;
       }
       if (showsValues) {

@@ -62,7 +62,7 @@ record PageUpdate(CollectionUpdate query, Snapshot snapshot, long from) implemen
 
   @Override
   public Traits traits() {
-    return Traits.QUERY.with(Trait.USES_ELEMENTS);
+    return Traits.QUERY.with(Trait.USES_ELEMENTS).with(Trait.READS_SNAPSHOT);
   }
 
   @Override

@@ -2,7 +2,6 @@ package io.cartwheel.resp.command.collection;
 
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
-import io.cartwheel.cluster.collection.ExecutionContext;
 import io.cartwheel.cluster.collection.Ranking;
 import io.cartwheel.cluster.collection.StepTooLarge;
 import io.cartwheel.resp.command.Args;
@@ -74,7 +73,7 @@ public final class RandomElements {
    * @param count no more than there are
    */
   public static List<Element> distinct(Step step, Ranking ranking, long count) {
-    long[] ranks = new long[bounded(count)];
+    long[] ranks = new long[bounded(step, count)];
     Map<Long, Long> moved = new HashMap<>();
     for (long i = 0; i < count; i++) {
       long drawn = step.random().nextLong(i, ranking.size());
@@ -85,7 +84,7 @@ public final class RandomElements {
   }
 
   private static List<Element> repeating(Step step, Ranking ranking, long count) {
-    long[] ranks = step.random().longs(bounded(count), 0, ranking.size()).toArray();
+    long[] ranks = step.random().longs(bounded(step, count), 0, ranking.size()).toArray();
     long[] different = Arrays.stream(ranks).sorted().distinct().toArray();
     List<Element> elements = ranking.atEach(different);
     return Arrays.stream(ranks)
@@ -93,8 +92,8 @@ public final class RandomElements {
         .toList();
   }
 
-  private static int bounded(long count) {
-    if (count > ExecutionContext.MAX_READ) {
+  private static int bounded(Step step, long count) {
+    if (count > Math.min(step.execution().maxRead(), Integer.MAX_VALUE)) {
       throw new StepTooLarge();
     }
     return (int) count;

@@ -107,12 +107,9 @@ public final class DumpCommands {
     return new Restoration(
             call.key(),
             new RestoreElementsUpdate.Terms(
-                replaces, expiryMillis, maxBytes, call.encodingLimits()))
-        .plan(
-            call.arg(3),
-            SingleStep.maxValueBytes(call.maxValueSizeBytes()),
-            call.clusterVersion(),
-            call.keyspaceOf(call.key()).consistency().isTransactional());
+                replaces, expiryMillis, maxBytes, call.encodingLimits()),
+            call.arg(3))
+        .plan(SingleStep.maxValueBytes(call.maxValueSizeBytes()), call.clusterVersion());
   }
 
   private static long expiryMillis(Call call, Expiry.Unit unit) throws ReplyException {

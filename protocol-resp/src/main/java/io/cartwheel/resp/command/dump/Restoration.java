@@ -7,6 +7,7 @@ import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.type.CollectionType;
+import io.cartwheel.resp.command.update.AsTransaction;
 import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.List;
@@ -14,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * RESTORE of a collection, at the client's node. The payload is read to its end before anything is
- * written; one that does not fit into a step is then read again, and sent in slices.
+ * written; one that does not fit into a step is then read again, and sent in slices. A transaction
+ * takes it whole.
  */
 final class Restoration {
   /** That first reading holds up a loop, and a short payload can expand to much. */
@@ -32,21 +34,21 @@ final class Restoration {
 
   private final Key key;
   private final RestoreElementsUpdate.Terms terms;
+  private final byte[] payload;
 
-  Restoration(Key key, RestoreElementsUpdate.Terms terms) {
+  Restoration(Key key, RestoreElementsUpdate.Terms terms, byte[] payload) {
     this.key = key;
     this.terms = terms;
+    this.payload = payload;
   }
 
   /**
    * To be carried out once.
    *
    * @param maxBytes that a step may write
-   * @param isOneStep whether it runs as a transaction, which takes a payload of any size at once
    * @throws ReplyException if the payload is refused
    */
-  Plan plan(byte[] payload, long maxBytes, int clusterVersion, boolean isOneStep)
-      throws ReplyException {
+  Plan plan(long maxBytes, int clusterVersion) throws ReplyException {
     Payload.requireSealed(payload);
     if (payload[0] == (byte) CollectionType.PIECES) {
       throw Payload.badFormat();
@@ -64,9 +66,7 @@ final class Restoration {
         throw new ReplyException(TOO_MUCH);
       }
     }
-    return isOneStep
-        ? write(payload, 0, true)
-        : nextSlice(new ElementReader(payload, terms.maxValueBytes(), clusterVersion), 0);
+    return nextSlice(new ElementReader(payload, terms.maxValueBytes(), clusterVersion), 0);
   }
 
   private Plan nextSlice(ElementReader rest, long bornMillis) throws ReplyException {
@@ -74,7 +74,7 @@ final class Restoration {
     return new Plan.Steps(
         write(slice, bornMillis, !rest.hasMore()),
         result -> after(result, rest, bornMillis != 0),
-        write(new byte[0], 0, true));
+        new Plan.Write(key, new AsTransaction(new RestoreElementsUpdate(terms, payload, 0, true))));
   }
 
   private @Nullable Plan after(UpdateResult result, ElementReader rest, boolean hasWritten) {
@@ -90,7 +90,7 @@ final class Restoration {
         : null;
   }
 
-  private Plan.Write write(byte[] payload, long bornMillis, boolean isLast) {
-    return new Plan.Write(key, new RestoreElementsUpdate(terms, payload, bornMillis, isLast));
+  private Plan.Write write(byte[] elements, long bornMillis, boolean isLast) {
+    return new Plan.Write(key, new RestoreElementsUpdate(terms, elements, bornMillis, isLast));
   }
 }

@@ -2,6 +2,7 @@ package io.cartwheel.resp.command.dump;
 
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Element;
+import io.cartwheel.cluster.collection.ExecutionContext;
 import io.cartwheel.cluster.collection.StepTooLarge;
 import io.cartwheel.cluster.request.Trait;
 import io.cartwheel.cluster.request.Traits;
@@ -23,7 +24,8 @@ import java.util.List;
 /**
  * A step of RESTORE of a collection. All but the last yield {@link Draft#bornMillis}.
  *
- * @param payload the whole value, or a slice of it; empty in a transaction that it is too large for
+ * @param payload the whole value, or a slice of it; empty if a node of release 1.2 or earlier finds
+ *     it too large for a step
  * @param bornMillis of the collection that it adds to; 0 if it founds one
  */
 record RestoreElementsUpdate(Terms terms, byte[] payload, long bornMillis, boolean isLast)
@@ -42,7 +44,6 @@ record RestoreElementsUpdate(Terms terms, byte[] payload, long bornMillis, boole
                   in.readLong(),
                   in.readBoolean()));
 
-  private static final StepSize ALL = new StepSize(Integer.MAX_VALUE, Long.MAX_VALUE);
   private static final Reply GONE =
       Reply.err("the key was deleted or replaced while it was restored");
 
@@ -70,7 +71,16 @@ record RestoreElementsUpdate(Terms terms, byte[] payload, long bornMillis, boole
     ElementReader reader =
         new ElementReader(
             payload, terms.maxValueBytes, key.execution().coordinator().clusterVersion());
-    List<Element> elements = reader.take(ALL);
+    // So that a payload which is too large is not read to its end, on a loop or into memory.
+    ExecutionContext execution = key.execution();
+    List<Element> elements =
+        reader.take(
+            new StepSize(
+                (int) Math.min(execution.maxChanged(), Integer.MAX_VALUE),
+                execution.coordinator().maxBytes()));
+    if (reader.hasMore()) {
+      throw new StepTooLarge();
+    }
     if (bornMillis != 0
         && (key.bornMillis() != bornMillis || key.type() != reader.type().keyType().code())) {
       throw new ReplyException(GONE);

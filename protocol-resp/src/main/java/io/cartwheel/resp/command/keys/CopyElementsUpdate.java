@@ -20,6 +20,7 @@ import io.cartwheel.resp.command.collection.Snapshot;
 import io.cartwheel.resp.command.collection.StepSize;
 import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.plan.Plan;
+import io.cartwheel.resp.command.update.AsTransaction;
 import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.command.update.KeyUpdate;
 import io.cartwheel.resp.command.update.Opcode;
@@ -35,10 +36,10 @@ import org.jspecify.annotations.Nullable;
  * A step of COPY, RENAME or RENAMENX of a collection, from the first key to the second. MOVE is a
  * RENAMENX into another database.
  *
- * <p>Across slots it is one transaction. Within a slot, what fits is done in one step. Of a larger
- * one a snapshot is copied slice by slice, and RENAME deletes the source only with the last: so
- * wherever it fails, the source is whole and the command can be repeated. What is written to the
- * source meanwhile stays there.
+ * <p>Across slots it is one transaction. Within a slot, what fits is done in one step, and a RENAME
+ * that fits a transaction in one of those. Of a larger key a snapshot is copied slice by slice, and
+ * RENAME deletes the source only with the last: so wherever it fails, the source is whole and the
+ * command can be repeated. What is written to the source meanwhile stays there.
  *
  * @param replaces whether it overwrites what the second key holds, or leaves that alone
  * @param cursor null in the first step
@@ -93,8 +94,16 @@ record CopyElementsUpdate(
     CopyElementsUpdate first = new CopyElementsUpdate(renames, replaces, false, null);
     return new Plan.Steps(
         new Plan.Write(keys, first.ofString(keys.get(0), keys.get(1)), null, 0),
-        result -> result.reply().equals(KeyUpdate.WRONG_TYPE) ? first.steps(keys) : null,
+        result -> result.reply().equals(KeyUpdate.WRONG_TYPE) ? first.ofCollection(keys) : null,
         first.write(keys));
+  }
+
+  private Plan ofCollection(List<Key> keys) {
+    return renames
+        ? new Plan.Steps(
+            new Plan.Write(keys, inTransaction(), null, 0),
+            result -> result.exceedsTransaction() ? steps(keys) : null)
+        : steps(keys);
   }
 
   private CommandUpdate ofString(Key source, Key target) {
@@ -128,8 +137,12 @@ record CopyElementsUpdate(
         cursor.copied > 0 && reply instanceof Reply.Error error
             ? Failures.afterSteps(error)
             : reply;
-    return new Plan.Steps(
-        at(new Cursor(cursor.source, Cursor.END, 0)).write(keys), tidied -> Plan.answering(last));
+    // The first slice deletes the destination, which can take more tombstones than a step writes.
+    Plan end =
+        cursor.copied == 0 && result.exceedsStep()
+            ? new Plan.Write(keys, new AsTransaction(inTransaction()), null, 0)
+            : Plan.answering(last);
+    return new Plan.Steps(at(new Cursor(cursor.source, Cursor.END, 0)).write(keys), tidied -> end);
   }
 
   @Override
@@ -154,7 +167,8 @@ record CopyElementsUpdate(
       }
       return new Cursor(Snapshot.take(List.of(source)), 0, 0).toResult();
     }
-    if (sizeOf(source) > source.execution().maxChanged()) {
+    int rowsEach = renames && !isDeletedWhole(source) ? 2 : 1;
+    if (rowsEach * sizeOf(source) > source.execution().maxChanged()) {
       // Before all their rows are fetched in vain.
       throw new StepTooLarge();
     }
@@ -173,8 +187,12 @@ record CopyElementsUpdate(
    * Elements go one by one. A large key is deleted instead, as after several steps, which halves
    * the rows to be written.
    */
+  private static boolean isDeletedWhole(Draft source) {
+    return sizeOf(source) > ExecutionContext.MAX_CHANGED;
+  }
+
   private static void remove(Draft key) {
-    if (sizeOf(key) > ExecutionContext.MAX_CHANGED) {
+    if (isDeletedWhole(key)) {
       key.delete();
       return;
     }
@@ -290,7 +308,9 @@ record CopyElementsUpdate(
 
   @Override
   public Traits traits() {
-    return Traits.READ_MODIFY_WRITE.with(Trait.USES_ELEMENTS);
+    return Traits.READ_MODIFY_WRITE
+        .with(Trait.USES_ELEMENTS)
+        .with(Trait.READS_SNAPSHOT, cursor != null);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command.plan;
 
+import io.cartwheel.cluster.request.Trait;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.ByteRange;
 import io.cartwheel.cluster.version.Reading;
@@ -146,6 +147,13 @@ public sealed interface Plan {
 
     boolean isRetry() {
       return firstAttemptTime != 0;
+    }
+
+    /**
+     * Whether a transaction would do the same. It can spare no value that the writer has missed.
+     */
+    boolean mayBeTransaction() {
+      return past == null && !isRetry() && !update.traits().has(Trait.READS_SNAPSHOT);
     }
 
     /** Of several writes to one key only the last is left, in the place of the first. */

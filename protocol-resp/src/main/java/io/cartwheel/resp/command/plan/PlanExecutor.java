@@ -4,10 +4,12 @@ import io.cartwheel.cluster.request.Access;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.GetRequest;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
+import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.Trait;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.Reading;
+import io.cartwheel.resp.command.update.AsTransaction;
 import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.command.update.VersionedQuery;
@@ -88,7 +90,7 @@ public final class PlanExecutor {
         && coordinator.consistencyOf(steps.atOnce().keys()).isTransactional()) {
       runSingle(steps.atOnce(), to);
     } else if (steps.first() instanceof Plan.Write write) {
-      send(write, result -> onWritten(steps, write, result, to));
+      write(write, result -> onWritten(steps, write, result, to));
     } else {
       runSingle(steps.first(), reply -> onStep(steps, new UpdateResult.Done(reply), to));
     }
@@ -188,10 +190,23 @@ public final class PlanExecutor {
 
   private void runSingle(Plan.Single plan, Consumer<Reply> to) {
     if (plan instanceof Plan.Write write) {
-      send(write, result -> to.accept(record(write, result).reply()));
+      write(write, result -> to.accept(record(write, result).reply()));
     } else {
       read((Plan.Read) plan, to);
     }
+  }
+
+  /** Sends a write, and repeats it as a transaction if its coordinator finds it too large. */
+  private void write(Plan.Write write, Consumer<Result<UpdateResult>> done) {
+    send(
+        write,
+        result -> {
+          if (result.failure() instanceof Failure.TooLarge && write.mayBeTransaction()) {
+            send(write.with(new AsTransaction(write.update())), done);
+          } else {
+            done.accept(result);
+          }
+        });
   }
 
   private void read(Plan.Read read, Consumer<Reply> to) {

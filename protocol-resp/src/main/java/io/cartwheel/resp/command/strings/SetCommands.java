@@ -114,13 +114,18 @@ final class SetCommands {
 
   private static Plan mset(Call call) throws ReplyException {
     List<Plan.Write> writes = pairs(call);
+    Plan keyByKey = new Plan.Each(writes, Join.OK, "set");
     boolean isOneStep =
         writes.size() > 1
             && writes.size() <= MAX_KEYS_IN_ONE_STEP
             && SingleStep.shareCoordinator(call.keys())
             && writes.stream().mapToLong(write -> write.update().valueBytes()).sum()
                 <= SingleStep.maxValueBytes(call.maxValueSizeBytes());
-    return isOneStep ? together(writes, false) : new Plan.Each(writes, Join.OK, "set");
+    // The old values can make it too large for a step, and the new ones for a transaction.
+    return isOneStep
+        ? new Plan.Steps(
+            together(writes, false), result -> result.exceedsTransaction() ? keyByKey : null)
+        : keyByKey;
   }
 
   private static Plan msetnx(Call call) throws ReplyException {
@@ -137,7 +142,7 @@ final class SetCommands {
     return Plan.Write.lastOfEachKey(writes);
   }
 
-  private static Plan together(List<Plan.Write> writes, boolean ifNone) {
+  private static Plan.Write together(List<Plan.Write> writes, boolean ifNone) {
     List<Key> keys = new ArrayList<>();
     List<SetAllUpdate.Item> values = new ArrayList<>();
     for (Plan.Write write : writes) {

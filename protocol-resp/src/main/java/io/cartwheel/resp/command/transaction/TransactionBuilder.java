@@ -320,9 +320,7 @@ public class TransactionBuilder extends AtomicExecutor {
       results = all.results();
       onCommitted.run();
     } else {
-      wasTooLarge =
-          result instanceof UpdateResult.Failed failed
-              && failed.failure() instanceof Failure.TransactionTooLarge;
+      wasTooLarge = result.exceedsTransaction();
       onFailed.accept(result);
     }
   }

@@ -26,10 +26,17 @@ public sealed interface UpdateResult {
    * Whether nothing was stored because it is too much for one step, which loads all its keys alike.
    */
   default boolean needsTransaction() {
-    return this instanceof NeedsTransaction
-        || (this instanceof Failed failed
-            && (failed.failure() instanceof Failure.TooLarge
-                || failed.failure() instanceof Failure.TransactionTooLarge));
+    return this instanceof NeedsTransaction || exceedsStep() || exceedsTransaction();
+  }
+
+  /** Whether it was refused as too large for one step. Nothing was stored. */
+  default boolean exceedsStep() {
+    return this instanceof Failed failed && failed.failure() instanceof Failure.TooLarge;
+  }
+
+  /** Whether it was refused as too large for a transaction's memory. Nothing was stored. */
+  default boolean exceedsTransaction() {
+    return this instanceof Failed failed && failed.failure() instanceof Failure.TransactionTooLarge;
   }
 
   /** The command is over. */

@@ -23,7 +23,11 @@ class AmplificationTest {
   }
 
   private void assertTooLarge(String line) {
-    assertTrue(console.line(line).startsWith("-ERR too large for one step"));
+    assertTrue(console.line(line).startsWith("-ERR transaction exceeds"));
+  }
+
+  private void assertTooSlow(String line) {
+    assertTrue(console.line(line).startsWith("-ERR too large for one step: MATCH"));
   }
 
   @Test
@@ -60,7 +64,7 @@ class AmplificationTest {
   void scan_givesUpOnlyAPatternThatTakesLong() {
     console.line("SADD s " + LONG);
     assertEquals(List.of("0"), console.bulks("SSCAN s 0 MATCH *" + "b".repeat(100)));
-    assertTooLarge("SSCAN s 0 MATCH *" + "a".repeat(100) + "b");
-    assertTooLarge("SSCAN s 0 MATCH *[" + "b".repeat(100) + "]");
+    assertTooSlow("SSCAN s 0 MATCH *" + "a".repeat(100) + "b");
+    assertTooSlow("SSCAN s 0 MATCH *[" + "b".repeat(100) + "]");
   }
 }

@@ -17,6 +17,9 @@ class SeveralStepsTest {
   /** More than one step changes. */
   private static final int MANY = 33_000;
 
+  /** RENAME first tries one step, and then a transaction, which holds no more than a step here. */
+  private static final int ATOMIC_TRIES = 2;
+
   private static final String AFTER_STEPS = "; earlier steps of the command have taken effect\r\n";
 
   private final Console console = new Console();
@@ -94,7 +97,7 @@ class SeveralStepsTest {
   void renameThatFailsHalfway_leavesItsSourceWhole_andCanBeRepeated() {
     fillList();
     console.line("PEXPIRE {t}a 5000");
-    failStep(5, true);
+    failStep(ATOMIC_TRIES + 5, true);
     assertTrue(console.line("RENAME {t}a {t}b").endsWith(AFTER_STEPS));
     assertEquals(":0\r\n", console.line("RENAMENX {t}a {t}b"));
     assertEquals("+OK\r\n", console.line("RENAME {t}a {t}b"));
@@ -107,7 +110,7 @@ class SeveralStepsTest {
   void renameWhoseDestinationIsReplacedHalfway_deletesNothing() {
     fillList();
     beforeStep(
-        4,
+        ATOMIC_TRIES + 4,
         () -> {
           console.clock.advance(1);
           console.line("DEL {t}b");
@@ -149,9 +152,11 @@ class SeveralStepsTest {
 
   @Test
   void rename_overwritesWhatIsWrittenAheadOfItsSlices() {
-    console.line("HSET {t}a " + numbers(16_000, i -> i + " 1000"));
-    String last = items("HKEYS {t}a").get(15_999);
-    beforeStep(4, () -> assertEquals(":1\r\n", console.line("HINCRBY {t}b " + last + " 1")));
+    console.line("HSET {t}a " + numbers(17_000, i -> i + " 1000"));
+    String last = items("HKEYS {t}a").get(16_999);
+    beforeStep(
+        ATOMIC_TRIES + 4,
+        () -> assertEquals(":1\r\n", console.line("HINCRBY {t}b " + last + " 1")));
     assertEquals("+OK\r\n", console.line("RENAME {t}a {t}b"));
     assertEquals(List.of("1000"), items("HGET {t}b " + last));
   }
