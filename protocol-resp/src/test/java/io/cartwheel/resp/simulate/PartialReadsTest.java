@@ -98,6 +98,33 @@ class PartialReadsTest {
     return String.join(" ", simulation.query(new Connection(simulation, node), calls).texts());
   }
 
+  /** A long field is cached as an object, which each kind of change must replace or remove. */
+  @Test
+  void longField_isNeverReadStale() {
+    simulation = Simulation.startSteady(4, 1, Consistency.EVENTUAL, directory);
+    String value = "a".repeat(LENGTH / 8);
+    simulation.query("HSET", KEY, "other", 1);
+
+    assertLengthAfter(value, value.length() + 1, "HSET", KEY, "f", value + "b");
+    assertLengthAfter(value, 1, "HSET", KEY, "f", "b");
+    assertLengthAfter(value, 0, "HDEL", KEY, "f");
+    assertLengthAfter(value, 0, "HEXPIRE", KEY, 0, "FIELDS", 1, "f");
+    assertLengthAfter(value, 0, "DEL", KEY);
+  }
+
+  private void assertLengthAfter(String cached, int length, Object... change) {
+    simulation.query("HSET", KEY, "f", cached);
+    assertLengthEverywhere(cached.length());
+    simulation.query(change);
+    assertLengthEverywhere(length);
+  }
+
+  private void assertLengthEverywhere(int length) {
+    for (SimulatedNode node : simulation.nodes) {
+      assertEquals(length, at(node, List.of(new Call("HGET", KEY, "f"))).length());
+    }
+  }
+
   @Test
   void manyEditsInOneRequest_copyBlocks_notTheValue() {
     simulation = Simulation.startSteady(4, 1, Consistency.EVENTUAL, directory);

@@ -3,7 +3,6 @@ package io.cartwheel.cluster.replica.rows.cache;
 import io.cartwheel.cluster.memory.CacheMemory;
 import io.cartwheel.cluster.memory.CacheStats;
 import io.cartwheel.cluster.ring.EntryId;
-import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.BlockLayout;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
@@ -72,9 +71,9 @@ public final class LargeRowCache implements CacheStats {
     return layout;
   }
 
-  /** Whether such a row belongs here. Elements are read and written whole, and do not. */
-  boolean isLarge(EntryId id, Row row) {
-    for (int i = 0; id instanceof Key && i < row.count(); i++) {
+  /** Whether such a row, of a key or of an element, belongs here. */
+  boolean isLarge(Row row) {
+    for (int i = 0; i < row.count(); i++) {
       Sibling one = row.sibling(i);
       if (one.hasBlocks() || (layout.isLarge(one.valueBytes()) && !one.isCollection())) {
         return true;
@@ -112,7 +111,12 @@ public final class LargeRowCache implements CacheStats {
 
   /** Replaces what was here under the id; a row that exceeds the whole cache only removes that. */
   void put(EntryId id, long turn, StoredRow row) {
-    Entry entry = new Entry(id, row, turn, ENTRY_BYTES + id.key().length + heapBytes(row.row()));
+    Entry entry =
+        new Entry(
+            id,
+            row,
+            turn,
+            ENTRY_BYTES + id.key().length + id.element().length + heapBytes(row.row()));
     long limitBytes = limitBytes();
     boolean hasGrown;
     synchronized (this) {

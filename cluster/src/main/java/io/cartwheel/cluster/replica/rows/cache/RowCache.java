@@ -100,15 +100,15 @@ public final class RowCache {
       return object;
     }
     StoredRow row = records.get(id, RowCodec::decode);
-    if (row != null && isMovable(id, row)) {
+    if (row != null && isMovable(row)) {
       putObject(id, latestTurn, row);
     }
     return row;
   }
 
   /** Whether a record is to become an object. One with an element context may be a pack. */
-  private boolean isMovable(EntryId id, StoredRow row) {
-    return isLarge(id, row) && row.row().elements().isEmpty();
+  private boolean isMovable(StoredRow row) {
+    return isLarge(row) && row.row().elements().isEmpty();
   }
 
   /** What the reader makes of the bytes of a cached record; null if there is none. */
@@ -141,7 +141,7 @@ public final class RowCache {
     }
     StoredRow row = RowCodec.decode(record);
     // The shard's own loop makes an object of it, so that no further read copies it.
-    return isMovable(id, row) ? null : row;
+    return isMovable(row) ? null : row;
   }
 
   /** The same with the elements, if the key is packed or has never had any; else null. */
@@ -165,13 +165,13 @@ public final class RowCache {
   }
 
   /** Whether a row that has been read is for {@link #putObject}. */
-  public boolean isLarge(EntryId id, StoredRow row) {
-    return large.isLarge(id, row.row());
+  public boolean isLarge(StoredRow row) {
+    return large.isLarge(row.row());
   }
 
   /** The same for a row that has been written. */
   public boolean keepsAsObject(EntryId id, StoredRow row) {
-    return isLarge(id, row) && (row.row().hasBlocks() || large.contains(id));
+    return isLarge(row) && (row.row().hasBlocks() || large.contains(id));
   }
 
   /** As {@link #put}, for a large row, which is not copied. */
@@ -184,6 +184,7 @@ public final class RowCache {
 
   /** Nothing is known of it any more. */
   public void forget(ElementId id) {
+    large.remove(id);
     records.remove(id);
     versions.remove(RecordCache.mix(id.hash()), id);
   }

@@ -180,10 +180,10 @@ final class VersionTable implements CacheStats {
     }
   }
 
-  /** The same for a key's own row that is no pack, without encoding its values. */
+  /** The same for a row that is no pack, without encoding its values. */
   void put(long idHash, EntryId id, StoredRow row) {
     remove(idHash, id);
-    if (takes(id)) {
+    if (takes(id) && (!(id instanceof ElementId) || Element.isPlain(row.row()))) {
       StoredRow versions = row.versionsOnly();
       Bucket one = bucketAt(indexOf(idHash));
       add(one, bucketAt(indexOf(idHash >>> Integer.SIZE)), hashOf(idHash, id), versions);

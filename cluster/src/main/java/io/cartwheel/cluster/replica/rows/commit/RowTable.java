@@ -179,7 +179,7 @@ public final class RowTable {
    * it could be added to a pack, which would leave that entry stale.
    */
   public void keep(EntryId id, StoredRow row) {
-    if (committed.isLarge(id, row)) {
+    if (committed.isLarge(row)) {
       committed.putObject(id, turn - 1, row);
     } else if (!(row.isAbsent() && id instanceof ElementId)
         && committed.takes(KeyedRow.sizeOf(id, row.row()))) {
