@@ -106,6 +106,8 @@ public enum Feature {
   SLICE_READS(4),
   /** Bloom filters, with their elements, replies and events. Must be active at all sites. */
   BLOOM(4),
+  /** The query that applies a path to a large JSON document at its coordinator. */
+  JSON_QUERY(4),
   /** Packs are compared by their fingerprints, and replicated as whole records. */
   PACK_SWAP(4),
 

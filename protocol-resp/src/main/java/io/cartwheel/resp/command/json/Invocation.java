@@ -22,12 +22,6 @@ import org.jspecify.annotations.Nullable;
 
 /** One execution of a command: its words, the document that it works on, and its limits. */
 final class Invocation {
-  /** What a command does. If it throws, also a {@link JsonException}, nothing is stored. */
-  @FunctionalInterface
-  interface Action {
-    Reply run(Invocation in) throws ReplyException;
-  }
-
   /** Changes one match, and returns the reply for it. */
   @FunctionalInterface
   interface Edit {

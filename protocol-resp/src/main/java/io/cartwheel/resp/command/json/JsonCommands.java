@@ -27,7 +27,7 @@ public final class JsonCommands {
 
   /** The opcodes of the updates that they make. */
   public static List<Opcode> opcodes() {
-    return List.of(JsonUpdate.OPCODE);
+    return List.of(JsonUpdate.OPCODE, JsonQuery.OPCODE);
   }
 
   private static List<CommandSpec> reads() {
@@ -39,16 +39,15 @@ public final class JsonCommands {
         read("mget", -3, "key [key ...] path")
             .keys(1, -2, 1, "RO", "access")
             .build("Returns the values at a path in several documents.", JsonPlans::mget),
-        query("type", "Returns the types of JSON values.", JsonQueries::type),
-        query("strlen", "Returns the lengths of JSON strings in bytes.", JsonQueries::stringLength),
-        query("arrlen", "Returns the lengths of arrays.", JsonQueries::arrayLength),
-        query("objlen", "Counts the members of objects.", JsonQueries::objectLength),
-        query("objkeys", "Returns the names of the members of objects.", JsonQueries::objectKeys),
-        query("resp", "Returns JSON values as nested replies.", JsonQueries::resp),
+        query("type", "Returns the types of JSON values.", JsonRead.TYPE),
+        query("strlen", "Returns the lengths of JSON strings in bytes.", JsonRead.STRLEN),
+        query("arrlen", "Returns the lengths of arrays.", JsonRead.ARRLEN),
+        query("objlen", "Counts the members of objects.", JsonRead.OBJLEN),
+        query("objkeys", "Returns the names of the members of objects.", JsonRead.OBJKEYS),
+        query("resp", "Returns JSON values as nested replies.", JsonRead.RESP),
         read("arrindex", -4, "key path value [start [stop]]")
             .build(
-                "Finds the first index of a value in arrays.",
-                upTo(6, reading(JsonQueries::arrayIndex))),
+                "Finds the first index of a value in arrays.", upTo(6, reading(JsonRead.ARRINDEX))),
         debug());
   }
 
@@ -109,7 +108,7 @@ public final class JsonCommands {
                     .keys(2, 2, 1, "RO", "access")
                     .complexity(COMPLEXITY)
                     .arguments("key [path]")
-                    .build(MEMORY, upTo(4, reading(JsonQueries::memory))),
+                    .build(MEMORY, upTo(4, reading(JsonRead.MEMORY))),
                 CommandSpec.subcommand("json.debug", "help", 2)
                     .group(GROUP)
                     .since(SINCE)
@@ -119,8 +118,8 @@ public final class JsonCommands {
         .build("Tells how a document is stored.", null);
   }
 
-  private static CommandSpec query(String name, String summary, Invocation.Action action) {
-    return read(name, -2, "key [path]").build(summary, upTo(3, reading(action)));
+  private static CommandSpec query(String name, String summary, JsonRead read) {
+    return read(name, -2, "key [path]").build(summary, upTo(3, reading(read)));
   }
 
   private static CommandSpec.Builder read(String name, int arity, String arguments) {

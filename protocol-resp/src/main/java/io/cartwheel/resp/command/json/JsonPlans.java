@@ -7,6 +7,7 @@ import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.cluster.version.Token;
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.FeatureGate;
 import io.cartwheel.resp.command.Handler;
@@ -37,19 +38,20 @@ final class JsonPlans {
 
   private JsonPlans() {}
 
-  static Handler reading(Invocation.Action action) {
-    return call -> new Plan.Read(call.key(), view(call, action));
+  static Handler reading(JsonRead read) {
+    return call -> new Plan.Read(call.key(), view(call, read, call.argv()));
   }
 
   static Plan get(Call call) {
     boolean wantsAll = call.argc() == 3 && Arrays.equals(call.arg(2), CONTEXT);
     return new Plan.Read(
-        call.key(), wantsAll ? JsonPlans::tokenAndDocuments : view(call, JsonGet::get));
+        call.key(),
+        wantsAll ? JsonPlans::tokenAndDocuments : view(call, JsonRead.GET, call.argv()));
   }
 
   /** The document that other reads show comes first. */
   private static Reply tokenAndDocuments(Key key, Reading reading) {
-    if (reading.exists() && !isDocument(reading)) {
+    if (reading.exists() && !JsonQuery.isDocument(reading)) {
       return KeyUpdate.WRONG_TYPE;
     }
     List<Reply> items = new ArrayList<>();
@@ -68,36 +70,27 @@ final class JsonPlans {
     } catch (JsonException e) {
       throw new ReplyException(JsonReplies.of(e));
     }
-    Plan.View ofDocument = view(call, JsonGet::getOrNull);
-    Plan.View ofAnyKey =
-        (key, reading) -> isDocument(reading) ? ofDocument.of(key, reading) : Reply.NULL;
+    Plan.View view =
+        view(call, JsonRead.MGET, new byte[][] {call.arg(0), call.arg(call.argc() - 1)});
     return new Plan.Each(
-        call.keys().stream().map(key -> new Plan.Read(key, ofAnyKey)).toList(),
+        call.keys().stream().map(key -> new Plan.Read(key, view)).toList(),
         Plan.Join.ARRAY,
         "read");
   }
 
-  private static boolean isDocument(Reading reading) {
-    return reading.exists() && reading.live().get(0).type() == Sibling.JSON;
+  private static Plan.View view(Call call, JsonRead read, byte[][] argv) {
+    JsonQuery query = new JsonQuery(read, call.protocolVersion(), call.maxValueSizeBytes(), argv);
+    Plan.View view = (key, reading) -> query.replyTo(reading);
+    return showsWholeDocument(read, argv) || !Feature.JSON_QUERY.isActiveAt(call.clusterVersion())
+        ? view
+        : new Plan.RemoteView(view, query);
   }
 
-  private static Plan.View view(Call call, Invocation.Action action) {
-    byte[][] argv = call.argv();
-    int protocolVersion = call.protocolVersion();
-    long maxBytes = call.maxValueSizeBytes();
-    return (key, reading) -> {
-      WorkBudget budget = new WorkBudget();
-      try {
-        return action.run(
-            new Invocation(
-                    argv, protocolVersion, maxBytes, budget, Invocation.documentOf(reading, budget))
-                .readOnly());
-      } catch (ReplyException e) {
-        return e.reply();
-      } catch (JsonException e) {
-        return JsonReplies.of(e);
-      }
-    };
+  /** A query would save nothing then, and cost another round trip. */
+  private static boolean showsWholeDocument(JsonRead read, byte[][] argv) {
+    byte[] last = argv[argv.length - 1];
+    return (read == JsonRead.GET || read == JsonRead.MGET)
+        && ((read == JsonRead.GET && argv.length == 2) || Args.is(last, "$") || Args.is(last, "."));
   }
 
   static Handler writing(JsonWrite write) {

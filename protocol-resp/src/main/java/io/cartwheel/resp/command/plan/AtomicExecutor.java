@@ -3,6 +3,7 @@ package io.cartwheel.resp.command.plan;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.ByteRange;
 import io.cartwheel.cluster.version.Reading;
+import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.Arrays;
@@ -49,8 +50,11 @@ public abstract class AtomicExecutor {
     } else if (read.r() != 0) {
       return this::unsupported;
     }
+    CommandUpdate query = read.view() instanceof Plan.RemoteView remote ? remote.query() : null;
     Supplier<UpdateResult> result =
-        addStep(new AtomicStep.Read(indexOf(read.key()), ranges, reading -> show(read, reading)));
+        addStep(
+            new AtomicStep.Read(
+                indexOf(read.key()), ranges, reading -> show(read, reading), query));
     return () ->
         result.get() instanceof UpdateResult.Read whole
             ? growth.show(whole.reading(), () -> show(read, whole.reading()))

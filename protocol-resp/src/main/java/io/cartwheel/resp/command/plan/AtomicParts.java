@@ -31,6 +31,7 @@ record AtomicParts(List<Key> keys, List<AtomicStep> steps) implements CommandUpd
               : new AtomicStep.Read(
                   indexOf.applyAsInt(part.keys().get(0)),
                   ((Plan.Read) part).view().ranges(),
+                  null,
                   null));
     }
     return new AtomicParts(List.copyOf(indices.keySet()), steps);

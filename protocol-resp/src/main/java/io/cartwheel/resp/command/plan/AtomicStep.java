@@ -31,16 +31,21 @@ public sealed interface AtomicStep {
    * @param ranges as {@link Plan.View#ranges}
    * @param view if set, {@link #update} yields the command's reply in place of a long value, which
    *     the transaction would otherwise keep until its end
+   * @param query that of a {@link Plan.RemoteView}
    */
-  record Read(int key, @Nullable List<ByteRange> ranges, @Nullable Function<Reading, Reply> view)
+  record Read(
+      int key,
+      @Nullable List<ByteRange> ranges,
+      @Nullable Function<Reading, Reply> view,
+      @Nullable CommandUpdate query)
       implements AtomicStep {
     public Read(int key) {
-      this(key, null, null);
+      this(key, null, null, null);
     }
 
     /** Yields the key's versions, types and times. */
     static Read ofMetadata(int key) {
-      return new Read(key, List.of(), null);
+      return new Read(key, List.of(), null, null);
     }
 
     @Override
@@ -50,6 +55,9 @@ public sealed interface AtomicStep {
 
     /** The same step for a coordinator that can leave out what is not wanted of a value. */
     public AtomicStep sliced() {
+      if (query != null) {
+        return new Write(indices(), query);
+      }
       return ranges == null ? this : new Write(indices(), new SliceQuery(ranges));
     }
 

@@ -83,6 +83,20 @@ public sealed interface Plan {
     }
   }
 
+  /**
+   * A view that needs a whole value, but shows little of it. A large value that is at other nodes
+   * stays there.
+   *
+   * @param query runs at the key's coordinator, and yields the view's reply, or else an {@link
+   *     UpdateResult.Read} for the view
+   */
+  record RemoteView(View view, CommandUpdate query) implements View {
+    @Override
+    public Reply of(Key key, Reading reading) {
+      return view.of(key, reading);
+    }
+  }
+
   /** A view that does not look at the bytes of values. */
   @FunctionalInterface
   interface MetadataView extends View {

@@ -8,7 +8,9 @@ import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.Trait;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.version.ByteRange;
 import io.cartwheel.cluster.version.Reading;
+import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.update.AsTransaction;
 import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.command.update.UpdateResult;
@@ -25,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Carries out plans. Safe for use by all threads. */
 public final class PlanExecutor {
+  /** An owner could answer a read of no range at all from the versions, without its value. */
+  private static final List<ByteRange> FIRST_BYTE = List.of(new ByteRange(0, 0));
+
   private final Coordinator coordinator;
   private final FrontMetrics metrics;
   private final Consumer<Key> onMiss;
@@ -210,9 +215,38 @@ public final class PlanExecutor {
   }
 
   private void read(Plan.Read read, Consumer<Reply> to) {
+    if (read.view() instanceof Plan.RemoteView remote) {
+      readOrQuery(read, remote.query(), to);
+      return;
+    }
     coordinator.get(
         new GetRequest(read.key(), read.r(), read.view().ranges()),
         result -> to.accept(replyToRead(read, result)));
+  }
+
+  /** A read of a range omits only a large value, and only if this node does not have it cached. */
+  private void readOrQuery(Plan.Read read, CommandUpdate query, Consumer<Reply> to) {
+    coordinator.get(
+        new GetRequest(read.key(), read.r(), FIRST_BYTE),
+        result -> {
+          if (result.failure() == null && isOmitted(result.value())) {
+            onLookedUp(read.key(), true);
+            write(new Plan.Write(read.key(), query), done -> to.accept(replyToQuery(read, done)));
+          } else {
+            to.accept(replyToRead(read, result));
+          }
+        });
+  }
+
+  private static Reply replyToQuery(Plan.Read read, Result<UpdateResult> done) {
+    UpdateResult result = Failures.orFailed(done);
+    return result instanceof UpdateResult.Read whole
+        ? read.view().of(read.key(), whole.reading())
+        : result.reply();
+  }
+
+  private static boolean isOmitted(Reading reading) {
+    return reading.exists() && reading.live().get(0).form() == Sibling.Form.OMITTED;
   }
 
   private Reply replyToRead(Plan.Read read, Result<Reading> result) {
