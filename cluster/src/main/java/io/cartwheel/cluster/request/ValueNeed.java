@@ -6,7 +6,7 @@ package io.cartwheel.cluster.request;
 public enum ValueNeed {
   /** Long values stay at their replicas. */
   NONE,
-  /** Values are loaded while memory is plentiful, and otherwise when a command reads them. */
+  /** Values are loaded if that is cheap, and otherwise when a command reads them. */
   UNKNOWN,
   /** Values are loaded with their keys. */
   ALL;

@@ -8,6 +8,7 @@ import io.cartwheel.cluster.collection.RemoteKey;
 import io.cartwheel.cluster.collection.StepTooLarge;
 import io.cartwheel.cluster.collection.tree.CacheMiss;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.message.TransactionMessages;
 import io.cartwheel.cluster.request.RequestEvents;
 import io.cartwheel.cluster.request.Trait;
@@ -153,11 +154,20 @@ final class Workspace {
   long maxValueBytes(WorkspaceKey key) {
     return switch (key.need()) {
       case NONE -> SHORT_VALUE_BYTES;
-      case UNKNOWN ->
-          Math.max(
-              SHORT_VALUE_BYTES, memory.speculativeBytes() / Math.max(1, keys.size() - loadedKeys));
+      case UNKNOWN -> Math.max(SHORT_VALUE_BYTES, speculativeBytes(key));
       case ALL -> Long.MAX_VALUE;
     };
+  }
+
+  /**
+   * The longest value to load before a command asks for it. From another node, a longer one would
+   * cost more than the round trip that it may save.
+   */
+  private long speculativeBytes(WorkspaceKey key) {
+    long share = memory.speculativeBytes() / Math.max(1, keys.size() - loadedKeys);
+    return key.source() == WorkspaceKey.Source.OWN_REPLICA
+        ? share
+        : Math.min(share, ByteBudget.SMALL_BYTES);
   }
 
   /**
