@@ -313,12 +313,12 @@ public final class Draft {
     value.markAsIncrement(shown, original.context());
   }
 
-  /** As {@link #set} or {@link #increment}, for a string that shares blocks with the one here. */
-  public void edit(BlockString string, long stringExpiryMillis, boolean isIncrement) {
+  /** As {@link #set} or {@link #increment}, for a value that shares blocks with the one here. */
+  public void edit(BlockString blocks, byte type, long valueExpiryMillis, boolean isIncrement) {
     Sibling shown = isIncrement ? reading().single() : null;
     boolean wasReplaced = isReplaced;
     delete();
-    value.set(string, stringExpiryMillis);
+    value.set(blocks, type, valueExpiryMillis);
     if (isIncrement) {
       isReplaced = wasReplaced;
       value.markAsIncrement(shown, original.context());

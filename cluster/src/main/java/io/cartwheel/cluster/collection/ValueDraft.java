@@ -45,8 +45,8 @@ final class ValueDraft {
     set(stamped(value, type, expiryMillis));
   }
 
-  void set(BlockString string, long expiryMillis) {
-    set(stamped(Element.NO_VALUE, Sibling.STRING, expiryMillis).holding(string));
+  void set(BlockString blocks, byte type, long expiryMillis) {
+    set(stamped(Element.NO_VALUE, type, expiryMillis).holding(blocks));
   }
 
   private Sibling stamped(byte[] value, byte type, long expiryMillis) {

@@ -113,17 +113,17 @@ public interface Update<R> {
         long expiryMillis = RelativeExpiry.resolve(put.expiryMillis, nowMillis);
         return new Put(put.value, put.type, expiryMillis, put.isIncrement);
       } else if (change instanceof Edit edit && RelativeExpiry.isRelative(edit.expiryMillis)) {
-        return new Edit(
-            edit.value, RelativeExpiry.resolve(edit.expiryMillis, nowMillis), edit.isIncrement);
+        long expiryMillis = RelativeExpiry.resolve(edit.expiryMillis, nowMillis);
+        return new Edit(edit.value, edit.type, expiryMillis, edit.isIncrement);
       }
       return change;
     }
 
     /** Keeps what was read, with another expiry. */
     static Change expiring(Sibling current, long expiryMillis) {
-      return current.type() == Sibling.STRING
-          ? new Edit(current.blocks(), expiryMillis, true)
-          : new Put(current.value(), current.type(), expiryMillis, !current.isCollection());
+      return current.isCollection()
+          ? new Put(current.value(), current.type(), expiryMillis)
+          : new Edit(current.blocks(), current.type(), expiryMillis, true);
     }
 
     /** The key stays as it is. */
@@ -149,12 +149,14 @@ public interface Update<R> {
     }
 
     /**
-     * A {@link Put} of a string that shares blocks with the one that was read. Only for a
+     * A {@link Put} of a string or document that shares blocks with the one that was read. Only for a
      * read-modify-write.
      */
-    record Edit(BlockString value, long expiryMillis, boolean isIncrement) implements Change {
+    record Edit(BlockString value, byte type, long expiryMillis, boolean isIncrement)
+        implements Change {
+      /** Sets a string. */
       public Edit(BlockString value, long expiryMillis) {
-        this(value, expiryMillis, false);
+        this(value, Sibling.STRING, expiryMillis, false);
       }
     }
 
@@ -171,7 +173,7 @@ public interface Update<R> {
       if (!keepsCount && next instanceof Put last) {
         return new Put(last.value, last.type, last.expiryMillis);
       } else if (!keepsCount && next instanceof Edit last) {
-        return new Edit(last.value, last.expiryMillis);
+        return new Edit(last.value, last.type, last.expiryMillis, false);
       }
       return next instanceof None ? first : next;
     }

@@ -156,7 +156,7 @@ public final class WorkingSet {
     if (change instanceof Change.Put put) {
       value = unversioned(put.type(), put.expiryMillis()).holding(put.value());
     } else if (change instanceof Change.Edit edit) {
-      value = unversioned(Sibling.STRING, edit.expiryMillis()).holding(edit.value());
+      value = unversioned(edit.type(), edit.expiryMillis()).holding(edit.value());
     } else {
       return List.of();
     }
@@ -176,7 +176,7 @@ public final class WorkingSet {
     } else if (change instanceof Change.Put put) {
       put(drafts().get(key), put);
     } else if (change instanceof Change.Edit edit) {
-      drafts().get(key).edit(edit.value(), edit.expiryMillis(), edit.isIncrement());
+      drafts().get(key).edit(edit.value(), edit.type(), edit.expiryMillis(), edit.isIncrement());
     } else if (change instanceof Change.Delete) {
       drafts().get(key).delete();
     }

@@ -72,6 +72,28 @@ class LargeDocumentReadsTest {
         "[\"" + TEXT + "\",\"" + TEXT + "\"]", "JSON.GET", "k", "$[\"text\",\"text\"]");
   }
 
+  /** EXPIRE sends a patch, and splits the document on disk as it would a string. */
+  @ParameterizedTest
+  @EnumSource(Consistency.class)
+  void documentWithAnotherExpiry_staysADocument_alsoAfterARestart(Consistency level) {
+    start(level);
+    simulation.query("EXPIRE", "k", 100_000);
+    simulation.query(
+        Call.transaction(List.of(new Call("PERSIST", "k"), new Call("JSON.TYPE", "k"))));
+    simulation.query("EXPIREAT", "k", 4_000_000_000L);
+    simulation.awaitConvergence();
+    for (SimulatedNode node : simulation.nodes) {
+      node.kill();
+      node.start();
+      simulation.awaitConvergence();
+    }
+
+    assertEverywhere(DOCUMENT, "JSON.GET", "k");
+    simulation.query("JSON.SET", "k", "$.few", "7");
+    assertEverywhere("[7]", "JSON.GET", "k", "$.few");
+    assertEverywhere("4000000000", "EXPIRETIME", "k");
+  }
+
   private void start(Consistency level) {
     simulation = Simulation.startSteady(4, 1, level, directory);
     simulation.query("JSON.SET", "k", "$", DOCUMENT);

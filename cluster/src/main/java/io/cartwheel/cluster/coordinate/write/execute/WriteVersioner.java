@@ -385,7 +385,7 @@ final class WriteVersioner {
     } else if (change instanceof Update.Change.Edit edit) {
       hasEdited = true;
       return new DotAllocator.NewValue(
-          null, Sibling.STRING, edit.expiryMillis(), write.request(), computed, edit.value());
+          null, edit.type(), edit.expiryMillis(), write.request(), computed, edit.value());
     }
     return new DotAllocator.NewValue(
         null, Sibling.STRING, Sibling.NO_EXPIRY, write.request(), computed);
