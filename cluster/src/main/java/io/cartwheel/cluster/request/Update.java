@@ -149,8 +149,8 @@ public interface Update<R> {
     }
 
     /**
-     * A {@link Put} of a string or document that shares blocks with the one that was read. Only for a
-     * read-modify-write.
+     * A {@link Put} of a string or document that shares blocks with the one that was read. Only for
+     * a read-modify-write.
      */
     record Edit(BlockString value, byte type, long expiryMillis, boolean isIncrement)
         implements Change {

@@ -229,7 +229,8 @@ final class TransactionWorkload implements Update.Decoder {
     } else if (request.appends) {
       draft.edit(
           SplitStrings.edited(draft.reading().single(), appended(entries, request)),
-          Sibling.STRING, Sibling.NO_EXPIRY,
+          Sibling.STRING,
+          Sibling.NO_EXPIRY,
           false);
     }
     return entries;

@@ -388,8 +388,7 @@ public final class InMemoryCoordinator implements Coordinator {
     }
     if (change instanceof Update.Change.Edit edit) {
       DotAllocator.NewValue value =
-          new DotAllocator.NewValue(
-              null, edit.type(), edit.expiryMillis(), id, rmw, edit.value());
+          new DotAllocator.NewValue(null, edit.type(), edit.expiryMillis(), id, rmw, edit.value());
       StoredRow stamped = dots.stamp(held, past, value, clock);
       return edit.isIncrement() ? DotAllocator.counted(stamped, reading(key)) : stamped;
     }

@@ -17,13 +17,15 @@ enum Cliff {
       matching(".*/(RENAME|RENAMENX|MOVE) .*")),
 
   TRANSACTION(
-      "using the bytes or changing the expiry of a large value in a transaction",
+      "a command on a large string, document or element in a transaction, other than `STRLEN`,"
+          + " `TTL`, `EXISTS`, `SET`, `DEL` and the like",
       "the value's length",
-      "One node executes the transaction, and any witness must be able to finish its commit alone.",
+      "The client's node executes it on whole values, and its commit record must suffice to"
+          + " finish it.",
       (subject, route) ->
           subject.section().hasLargeValue()
-              && (route.mode() == Mode.ACROSS_SLOTS
-                  || (route.level().isTransactional() && subject.spec().isWrite()))),
+              && isTransaction(subject, route)
+              && !leavesLargeValueAlone(subject)),
 
   JSON_EDIT(
       "an edit of a JSON document",
@@ -66,6 +68,25 @@ enum Cliff {
 
   String row() {
     return "| " + what + " | " + growsWith + " | " + reason + " |";
+  }
+
+  private static boolean isTransaction(GrowthCase subject, Route route) {
+    return route.mode() == Mode.ACROSS_SLOTS
+        || (route.level().isTransactional()
+            && (subject.spec().isWrite()
+                || subject.spec().name().equals("eval")
+                || subject.spec().name().equals("json.mget")));
+  }
+
+  /** Whether the case needs only a string's metadata, or only the elements beside a large one. */
+  private static boolean leavesLargeValueAlone(GrowthCase subject) {
+    return Stream.of(
+            "(string|long-text)/(STRLEN|P?TTL|P?EXPIRETIME|EXISTS|TOUCH|TYPE|TXN) .*",
+            "string/([MP]?SET(NX|EX)?|DEL|UNLINK) .*",
+            "long-field/H[GS]ET k short.*",
+            "long-item/(LLEN|LINDEX|LPOP) .*",
+            "long-entry/X(LEN|PENDING|CLAIM|AUTOCLAIM|INFO|ADD) .*")
+        .anyMatch(subject.toString()::matches);
   }
 
   private static BiPredicate<GrowthCase, Route> matching(String regex) {

@@ -171,7 +171,6 @@ class CostGrowthTest {
             }
           }
         });
-    violations.removeIf(OpenCliffs::has);
     violations.forEach(line -> System.out.println("Cliff: " + line));
     assertTrue(
         violations.isEmpty(), () -> violations.size() + " cliffs, the first: " + violations.get(0));
@@ -182,9 +181,9 @@ class CostGrowthTest {
    * Neither matters beside the work of a linear command on a large key.
    */
   private static Map<Count, Long> measure(GrowthRig rig, GrowthTrial trial, int size) {
-    boolean isLinear = trial.mayBeLinear();
-    boolean warmsUp = !trial.subject().destroys() && !(isLinear && size == trial.largeSize());
-    return rig.measure(trial, warmsUp ? 1 : 0, isLinear ? 1 : 3);
+    GrowthCase subject = trial.subject();
+    boolean warmsUp = !subject.destroys() && !(subject.isLinear() && size == trial.largeSize());
+    return rig.measure(trial, warmsUp ? 1 : 0, trial.mayBeLinear() ? 1 : 3);
   }
 
   private static List<String> violations(
