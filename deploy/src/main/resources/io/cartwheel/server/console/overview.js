@@ -83,6 +83,7 @@ function mainFigures(cluster) {
   const up = all.filter((node) => node.reachable).length;
   const total = (/** @type {(node: ClusterNode) => number} */ value) => sum(all, value);
   const hints = sum(cluster.hints, (backlog) => backlog.pending);
+  const conflicts = conflictCount(cluster);
   /** @type {(label: string, value: string, detail: string, page: string) => HTMLElement} */
   const figure = (label, value, detail, page) =>
     h("a", { class: "figure", href: `#/${page}` }, muted(label), h("strong", {}, value), muted(detail));
@@ -98,8 +99,8 @@ function mainFigures(cluster) {
     ),
     figure("Keys", cluster.keys === null ? "–" : shortCount(cluster.keys), "in all databases", "keys"),
     figure("Data", size(total((n) => n.bytes)), "on all nodes' disks", "ring"),
-    figure("Conflicts", count(conflictCount(cluster)), "keys with siblings", "conflicts"),
-    figure("Hints", shortCount(hints), "writes to hand over", "ring"),
+    figure("Conflicts", count(conflicts), `${conflicts === 1 ? "key" : "keys"} with siblings`, "conflicts"),
+    figure("Hints", shortCount(hints), `${hints === 1 ? "write" : "writes"} to hand over`, "ring"),
   ];
 }
 
