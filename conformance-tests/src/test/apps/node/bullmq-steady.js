@@ -1,6 +1,6 @@
 // A BullMQ producer and a worker at each node of NODE_PORTS, for TransactionalFailoverTest. They retry nothing.
 // At the end of the input, every job must have run exactly once, without any error.
-const { appendFileSync } = require('fs');
+const { appendFileSync } = require('node:fs');
 const { Queue, Worker } = require('bullmq');
 const { host, sleep, range, same, until } = require('./common');
 
@@ -11,7 +11,7 @@ const queue = new Queue('jobs', { connection: connections[0] }).on('error', repo
 for (const connection of connections) {
   new Worker('jobs', async job => {
     runs.push(job.data.number);
-    appendFileSync('worked.txt', job.data.number + '\n');
+    appendFileSync('worked.txt', `${job.data.number}\n`);
   }, { connection }).on('error', report);
 }
 
