@@ -66,6 +66,7 @@ public final class Plot {
   public static Plot shares(String title, double stepMinutes, Map<String, List<Double>> series) {
     XYChart chart = new XYChart(WIDTH, HEIGHT);
     chart.getStyler().setYAxisMin(0.0);
+    chart.getStyler().setXAxisDecimalPattern("0.#");
     chart.setXAxisTitle("minutes");
     chart.setYAxisTitle("share of the median");
     Map<String, List<Double>> shares = new LinkedHashMap<>();

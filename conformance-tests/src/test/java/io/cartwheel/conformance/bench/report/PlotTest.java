@@ -27,10 +27,11 @@ class PlotTest {
 
     report.plot("bars", "Bars", Plot.bars("a", List.of("a", "b", "c", "d", "e"), gaps));
     report.plot("lines", "Lines", Plot.lines("b", 0.25, gaps));
+    report.plot("shares", "Shares", Plot.shares("e", 0.5, Map.of("one", List.of(1.0, 2.0, 4.0))));
     report.plot("point", "Point", Plot.lines("c", 0.25, Map.of("one", List.of(1.0))));
     report.plot("none", "None", Plot.lines("d", 0.25, Map.of("one", List.of(Double.NaN))));
 
-    for (String file : List.of("bars.png", "lines.png", "point.png")) {
+    for (String file : List.of("bars.png", "lines.png", "shares.png", "point.png")) {
       assertTrue(report.page().contains("](" + file + ")"), report.page());
       assertEquals(1_200, ImageIO.read(directory.resolve(file).toFile()).getWidth());
     }
