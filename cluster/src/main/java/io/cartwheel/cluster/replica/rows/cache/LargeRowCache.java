@@ -8,9 +8,7 @@ import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.LinkedHashSet;
-import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
@@ -50,7 +48,7 @@ public final class LargeRowCache implements CacheStats {
   private final BlockLayout layout;
   private final long rowCacheBytes;
   private final CacheMemory memory;
-  private final Map<EntryId, Entry> entries = new ConcurrentHashMap<>();
+  private final SharedIndex<Entry> entries;
 
   /** The next to be evicted comes first. Guarded by this. */
   private final Set<Entry> clock = new LinkedHashSet<>();
@@ -65,6 +63,8 @@ public final class LargeRowCache implements CacheStats {
     this.layout = layout;
     this.rowCacheBytes = rowCacheBytes;
     this.memory = memory;
+    this.entries =
+        new SharedIndex<>(rowCacheBytes / SHARE / (ENTRY_BYTES + layout.thresholdBytes()));
   }
 
   BlockLayout layout() {
@@ -83,7 +83,7 @@ public final class LargeRowCache implements CacheStats {
   }
 
   boolean contains(EntryId id) {
-    return sizeBytes > 0 && entries.containsKey(id);
+    return sizeBytes > 0 && entries.get(id) != null;
   }
 
   /**
@@ -124,7 +124,7 @@ public final class LargeRowCache implements CacheStats {
       remove(id);
       if (entry.bytes <= limitBytes) {
         evictDownTo(limitBytes - entry.bytes);
-        entries.put(id, entry);
+        entries.add(id, entry);
         clock.add(entry);
         sizeBytes += entry.bytes;
       }
@@ -148,8 +148,9 @@ public final class LargeRowCache implements CacheStats {
   void remove(EntryId id) {
     if (contains(id)) {
       synchronized (this) {
-        Entry entry = entries.remove(id);
+        Entry entry = entries.get(id);
         if (entry != null) {
+          entries.remove(id);
           clock.remove(entry);
           sizeBytes -= entry.bytes;
         }
