@@ -69,11 +69,16 @@ record ClockVotes(long ownMillis, Collection<PeerClock> peers, int members, long
 
   /** The cluster times of the peers that have this source, in ascending order. */
   List<Long> peerTimes(TimeSource source) {
+    return peerTimes(source, ownMillis);
+  }
+
+  /** The same, with {@code likelyMillis} for each peer whose heartbeats do not rule that out. */
+  List<Long> peerTimes(TimeSource source, long likelyMillis) {
     List<Long> times = new ArrayList<>();
     for (PeerClock peer : peers) {
       ClockBounds time = peer.timeFrom(source);
       if (time != null) {
-        times.add(time.orEarliest(ownMillis));
+        times.add(time.orEarliest(likelyMillis));
       }
     }
     times.sort(null);

@@ -132,7 +132,8 @@ final class TimeKeeper {
    * heartbeats carry no cluster time, a peer's step forward shows in the hybrid clock.
    */
   private boolean hasPeerStepped(ClockVotes votes, long target, long hybridMillis) {
-    List<Long> times = votes.peerTimes(TimeSource.AGREED);
+    // After a long round trip, a peer's bounds can include both the running time and the target.
+    List<Long> times = votes.peerTimes(TimeSource.AGREED, offsetMillis);
     if (times.isEmpty()) {
       return target > offsetMillis && hasReached(hybridMillis, target);
     }
