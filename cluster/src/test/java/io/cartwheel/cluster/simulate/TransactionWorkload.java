@@ -20,6 +20,7 @@ import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.request.TransactionRequest;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.version.BlockString;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Sibling;
 import java.nio.ByteBuffer;
@@ -228,7 +229,7 @@ final class TransactionWorkload implements Update.Decoder {
               : List.of("" + request.number));
     } else if (request.appends) {
       draft.edit(
-          SplitStrings.edited(draft.reading().single(), appended(entries, request)),
+          edited(draft.reading(), appended(entries, request)),
           Sibling.STRING,
           Sibling.NO_EXPIRY,
           false);
@@ -285,6 +286,11 @@ final class TransactionWorkload implements Update.Decoder {
         .flatMap(value -> Stream.of(History.text(value.value()).split(" ")))
         .distinct()
         .toList();
+  }
+
+  /** A value that resolves siblings shares no block with them. */
+  private static BlockString edited(Reading old, byte[] bytes) {
+    return SplitStrings.edited(old.isConflict() ? null : old.single(), bytes);
   }
 
   private byte[] appended(List<String> entries, LoggedRequest request) {
@@ -416,8 +422,7 @@ final class TransactionWorkload implements Update.Decoder {
       return new TestUpdate.Decision(
           List.of(
               new Update.Change.Edit(
-                  SplitStrings.edited(current.get(0).single(), appended(entries, request)),
-                  Sibling.NO_EXPIRY)),
+                  edited(current.get(0), appended(entries, request)), Sibling.NO_EXPIRY)),
           History.bytes(String.join(" ", entries)));
     }
 
