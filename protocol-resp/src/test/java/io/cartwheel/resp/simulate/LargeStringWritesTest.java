@@ -6,12 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.version.BlockLayout;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Commands that edit a string of 512 KB, on three owners and one other node. */
 class LargeStringWritesTest {
@@ -24,6 +28,7 @@ class LargeStringWritesTest {
   void start(@TempDir Path directory) {
     simulation = Simulation.prepare(new Setup(1, 4, 1, Set.of(), true), directory);
     simulation.nodes.forEach(SimulatedNode::makeDiskFallible);
+    simulation.nodes.forEach(node -> node.config.maxValueSizeBytes = 4 << 20);
     simulation.nodes.forEach(SimulatedNode::start);
     simulation.awaitConvergence();
     simulation.query("SET", "k", "x".repeat(LENGTH));
@@ -52,6 +57,35 @@ class LargeStringWritesTest {
       assertCheap(
           node,
           Call.transaction(List.of(new Call("APPEND", "k", "text"), new Call("PERSIST", "k"))));
+    }
+  }
+
+  /** The commands are short and their keys are new, so only their results show what they take. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void manyWritesFarBehindTheEnd_takeTurns(boolean isScript) {
+    int length = 3 << 20;
+    String script = "return redis.call('SETRANGE', KEYS[1], ARGV[1], 'x')";
+    List<Call> calls =
+        IntStream.range(0, 8)
+            .mapToObj(i -> "{k}" + i)
+            .map(
+                key ->
+                    isScript
+                        ? new Call("EVAL", script, 1, key, length - 1)
+                        : new Call("SETRANGE", key, length - 1, "x"))
+            .toList();
+    List<Call> ended = new ArrayList<>();
+    for (Call call : calls) {
+      new Connection(simulation, simulation.nodes.get(0), 100_000, 0)
+          .send(call, () -> ended.add(call));
+    }
+    simulation.await("all replies", () -> ended.size() == calls.size());
+
+    calls.forEach(call -> assertEquals(List.of("" + length), call.texts()));
+    for (SimulatedNode node : simulation.nodes) {
+      int largest = node.disk().largestBatchBytes;
+      assertTrue(largest < 4 * length, node + " has committed " + largest + " bytes at once");
     }
   }
 

@@ -22,6 +22,7 @@ final class VolatileDisk implements StorageEngine {
   boolean isCold;
   boolean isStalled;
   long writtenBytes;
+  int largestBatchBytes;
 
   VolatileDisk(StorageEngine engine) {
     this.engine = engine;
@@ -70,6 +71,7 @@ final class VolatileDisk implements StorageEngine {
           new Undo(change.table(), change.key(), engine.get(change.table(), change.key())));
     }
     writtenBytes += batch.end();
+    largestBatchBytes = Math.max(largestBatchBytes, batch.end());
     engine.write(batch, durability);
     if (durability == Durability.SYNCED) {
       sync();

@@ -26,6 +26,7 @@ public final class PendingWrite extends PendingRequest {
   private long forwardedDigest = Forward.NO_DIGEST;
   private boolean removesElements;
   private boolean isOnPack;
+  private long paddedBytes;
   private boolean isExecuted;
   private boolean hasRows;
   private @Nullable Runnable publishEvents;
@@ -99,6 +100,15 @@ public final class PendingWrite extends PendingRequest {
   /** It overwrites a collection that may have arrived in part, and must start again on drafts. */
   public void onRemovesElements() {
     removesElements = true;
+  }
+
+  /** The length of the strings that it would pad, while it waits for room for them; else 0. */
+  public long paddedBytes() {
+    return paddedBytes;
+  }
+
+  public void setPaddedBytes(long bytes) {
+    paddedBytes = bytes;
   }
 
   /** Whether its result tells what is stored, so that it must hear from a read quorum. */

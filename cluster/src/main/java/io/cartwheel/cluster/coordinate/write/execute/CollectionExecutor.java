@@ -126,11 +126,15 @@ final class CollectionExecutor extends CollectionOperation<PendingWrite> {
   private @Nullable AttemptResult refusalOfRows(PendingWrite write, List<List<Draft.Made>> made) {
     long bytes = 0;
     long sharedBytes = 0;
+    long bytesBeforeEdits = 0;
     boolean takesSpace = false;
     for (List<Draft.Made> ofKey : made) {
       for (Draft.Made one : ofKey) {
         bytes += KeyedRow.sizeOf(one.id(), one.after().row());
-        sharedBytes += one.after().row().hasBlocks() ? one.after().row().sizeBytes() : 0;
+        if (one.after().row().hasBlocks()) {
+          sharedBytes += one.after().row().sizeBytes();
+          bytesBeforeEdits += one.before().row().sizeBytes();
+        }
         takesSpace |= one.after().row().hasValueBeside(one.before().row());
       }
     }
@@ -138,7 +142,9 @@ final class CollectionExecutor extends CollectionOperation<PendingWrite> {
       return AttemptResult.TOO_LARGE;
     }
     AttemptResult noSpace = takesSpace ? operation.noSpace(write) : null;
-    if (noSpace != null || !write.requester().reserveReply()) {
+    if (noSpace != null
+        || (sharedBytes > 0 && !operation.mayPad(write, bytesBeforeEdits, sharedBytes))
+        || !write.requester().reserveReply()) {
       return noSpace != null ? noSpace : AttemptResult.BUSY;
     }
     // A message has a key's own row once, however many writes of the step have replaced it.
@@ -194,6 +200,8 @@ final class CollectionExecutor extends CollectionOperation<PendingWrite> {
         && write.write().kind() == Write.Kind.PLAIN
         && write.entries().size() == 1) {
       PartialDelete.runBefore(write, ownWrites, () -> operation.startAgainLater(write));
+    } else if (write.paddedBytes() > 0) {
+      operation.startAgain(write);
     } else {
       write.end(why);
     }

@@ -71,6 +71,19 @@ final class PipelineState {
     return true;
   }
 
+  /**
+   * Adds to a reservation if that needs no waiting.
+   *
+   * @param ownBytes what the caller has reserved and not used yet; if that is all there is, it may
+   *     exceed the limit
+   */
+  boolean tryReserveMore(long bytes, long ownBytes) {
+    boolean hasRoom =
+        rewriteBytes == ownBytes || (waiters.isEmpty() && rewriteBytes + bytes <= REWRITE_BYTES);
+    rewriteBytes += hasRoom ? bytes : 0;
+    return hasRoom;
+  }
+
   void releaseRewrite(long bytes) {
     rewriteBytes -= bytes;
     while (!waiters.isEmpty() && fits(waiters.element().bytes)) {

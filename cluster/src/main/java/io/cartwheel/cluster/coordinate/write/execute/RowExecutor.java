@@ -163,7 +163,7 @@ final class RowExecutor {
       } else if (write.isLate(machineNanos, hybridTime)) {
         refusal = AttemptResult.refused(Outcome.LATE);
       } else {
-        refusal = versioner.execute(write, operation.noSpace(write));
+        refusal = versioner.execute(write, operation.noSpace(write), operation::mayPad);
       }
       if (refusal != null) {
         onRefused(write, refusal);
@@ -244,7 +244,7 @@ final class RowExecutor {
 
   private void onRefused(PendingWrite write, AttemptResult why) {
 
-    if (write.usesElements()) {
+    if (write.usesElements() || write.paddedBytes() > 0) {
       defer(() -> operation.startAgain(write));
     } else if (why.outcome() == Outcome.UNREAD
         && !write.needsRead()

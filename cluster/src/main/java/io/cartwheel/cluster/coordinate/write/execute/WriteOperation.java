@@ -9,6 +9,7 @@ import io.cartwheel.cluster.coordinate.write.ForwardedDigest;
 import io.cartwheel.cluster.coordinate.write.PendingWrite;
 import io.cartwheel.cluster.coordinate.write.replicate.Mutation;
 import io.cartwheel.cluster.coordinate.write.replicate.ReplicatedWrites;
+import io.cartwheel.cluster.environment.ByteBudget;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,9 @@ final class WriteOperation {
 
   private boolean hasRewrittenLargeString;
   private long reservedBytes;
+
+  /** The part of those that {@link #mayPad} has handed out. */
+  private long paddedBytes;
 
   WriteOperation(RequestShard shard, PipelineState pipeline, KeyQueues.Group<PendingWrite> group) {
     this.shard = shard;
@@ -133,6 +137,36 @@ final class WriteOperation {
           reservedBytes = 0;
           refuseAll(AttemptResult.LOCKED);
         });
+  }
+
+  /** As {@link #reserveRewrite}, for the writes that {@link #mayPad} has turned away before. */
+  boolean reservePadding(Runnable resume) {
+    long bytes = 0;
+    for (int i = 0; i < group.requests().size(); i++) {
+      bytes = Math.max(bytes, group.requests().get(i).paddedBytes());
+      group.requests().get(i).setPaddedBytes(0);
+    }
+    return bytes == 0 || reserveRewrite(bytes, resume);
+  }
+
+  /**
+   * Whether a write may store the strings that it has edited; if not, it has to start again. A
+   * SETBIT far behind the end makes megabytes that neither admission nor the old row has counted.
+   */
+  boolean mayPad(PendingWrite write, long bytesBefore, long bytesAfter) {
+    if (bytesAfter - bytesBefore - write.requester().update().valueBytes()
+        <= ByteBudget.SMALL_BYTES) {
+      return true;
+    }
+    long unusedBytes = reservedBytes - paddedBytes;
+    long moreBytes = Math.max(0, bytesAfter - unusedBytes);
+    if (moreBytes > 0 && !pipeline.tryReserveMore(moreBytes, unusedBytes)) {
+      write.setPaddedBytes(bytesAfter);
+      return false;
+    }
+    reservedBytes += moreBytes;
+    paddedBytes += bytesAfter;
+    return true;
   }
 
   /**

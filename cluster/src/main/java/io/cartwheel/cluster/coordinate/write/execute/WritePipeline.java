@@ -163,6 +163,13 @@ public final class WritePipeline {
       return;
     }
     WriteOperation operation = new WriteOperation(shard, state, group);
+    if (operation.reservePadding(() -> start(operation))) {
+      start(operation);
+    }
+  }
+
+  private void start(WriteOperation operation) {
+    KeyQueues.Group<PendingWrite> group = operation.group();
     AttemptResult refusal = operation.refusal(group.requests());
     if (refusal != null) {
       operation.refuseAll(refusal);

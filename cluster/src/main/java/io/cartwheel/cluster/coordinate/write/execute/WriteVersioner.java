@@ -61,6 +61,11 @@ final class WriteVersioner {
    */
   record Known(StoredRow own, Row learned, boolean isRead, boolean newest, long completeTime) {}
 
+  /** As {@link WriteOperation#mayPad}. */
+  interface Padding {
+    boolean admits(PendingWrite write, long bytesBefore, long bytesAfter);
+  }
+
   /** Live and dead siblings together may number this many times the limit for live ones. */
   private static final int DEAD_FACTOR = 2;
 
@@ -127,7 +132,8 @@ final class WriteVersioner {
    * @return why it is refused, or null if it has been executed. {@code NO_QUORUM} means that an
    *     earlier attempt has been, and that its result is lost
    */
-  @Nullable AttemptResult execute(PendingWrite pending, @Nullable AttemptResult noSpace) {
+  @Nullable AttemptResult execute(
+      PendingWrite pending, @Nullable AttemptResult noSpace, Padding padding) {
     Write write = pending.write();
     long nowMillis = clock.expiry().nowMillis();
     Reading[] readings = new Reading[stored.length];
@@ -158,6 +164,9 @@ final class WriteVersioner {
       pending.onRemovesElements();
       return AttemptResult.BUSY;
     }
+    if (!found && !admitsEdits(padding, pending, changes)) {
+      return AttemptResult.BUSY;
+    }
     if (found && !pending.requester().recallEarlierResult()) {
       return onResultLost(write);
     }
@@ -165,6 +174,18 @@ final class WriteVersioner {
       return AttemptResult.BUSY;
     }
     return stored.length == 1 ? stampAll(pending, changes) : stampAllOrNone(pending, changes);
+  }
+
+  private boolean admitsEdits(Padding padding, PendingWrite pending, WorkingSet changes) {
+    long before = 0;
+    long after = 0;
+    for (int k = 0; k < stored.length; k++) {
+      if (changes.change(k) instanceof Update.Change.Edit edit) {
+        before += known[k].sizeBytes();
+        after += edit.value().length();
+      }
+    }
+    return after == 0 || padding.admits(pending, before, after);
   }
 
   private void deleteHidden(WorkingSet changes) {
