@@ -172,6 +172,26 @@ public final class BlockString {
     }
   }
 
+  /** How many bits are set in the bytes from one index to another, exclusive. */
+  long countOnes(int from, int to) {
+    long ones = 0;
+    for (int next = from; next < to; ) {
+      int step = Math.min(to - next, blockBytes() - next % blockBytes());
+      Node edited = find(next / blockBytes());
+      byte[] source = edited == null ? base.bytes : edited.bytes;
+      int at = edited == null ? next : next % blockBytes();
+      int end = Math.min(at + step, source.length);
+      for (; at + Long.BYTES <= end; at += Long.BYTES) {
+        ones += Long.bitCount((long) ByteWriter.LONGS.get(source, at));
+      }
+      for (; at < end; at++) {
+        ones += Integer.bitCount(source[at] & 0xff);
+      }
+      next += step;
+    }
+    return ones;
+  }
+
   /** Writes the bytes and nothing else, without making one array of them first. */
   void writeTo(ByteWriter out) {
     int at = out.size();

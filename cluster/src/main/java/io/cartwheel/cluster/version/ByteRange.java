@@ -16,12 +16,15 @@ public record ByteRange(long start, long end, Want want) {
     /** Only the first one that has a bit set, if there is one. */
     FIRST_WITH_ONE,
     /** Only the first one that has a bit cleared, if there is one. */
-    FIRST_WITH_ZERO
+    FIRST_WITH_ZERO,
+
+    /** None, but the number of bits that are set; see {@link ValueSlice#count}. */
+    COUNT_OF_ONES
   }
 
   /** A constant is written as its place here, which never changes. */
   private static final List<Want> WANTS =
-      List.of(Want.ALL, Want.FIRST_WITH_ONE, Want.FIRST_WITH_ZERO);
+      List.of(Want.ALL, Want.FIRST_WITH_ONE, Want.FIRST_WITH_ZERO, Want.COUNT_OF_ONES);
 
   public ByteRange(long start, long end) {
     this(start, end, Want.ALL);
@@ -30,14 +33,31 @@ public record ByteRange(long start, long end, Want want) {
   /** What a value holds there; no bytes if the range lies beyond its end. */
   public ValueSlice cut(BlockString value) {
     int length = value.length();
-    int from = (int) Math.min(length, indexOf(start, length));
-    int to = (int) Math.min(length - 1L, indexOf(end, length)) + 1;
+    int from = from(length);
+    int to = to(length);
+    if (want == Want.COUNT_OF_ONES) {
+      return ValueSlice.ofCount(from, value.countOnes(from, to));
+    }
     if (want != Want.ALL) {
       from = skip(value, want == Want.FIRST_WITH_ONE ? 0 : -1, from, to);
       to = Math.min(to, from + 1);
     }
     int count = Math.max(0, to - from);
     return new ValueSlice(from, count == length ? value.toBytes() : value.read(from, count));
+  }
+
+  /** How many bytes of a value of this length were searched or counted to {@link #cut} a slice. */
+  public int scannedBytes(int length, ValueSlice slice) {
+    int until = want == Want.COUNT_OF_ONES ? to(length) : slice.offset();
+    return Math.max(0, until - from(length));
+  }
+
+  private int from(int length) {
+    return (int) Math.min(length, indexOf(start, length));
+  }
+
+  private int to(int length) {
+    return (int) Math.min(length - 1L, indexOf(end, length)) + 1;
   }
 
   private static long indexOf(long given, int length) {

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.version;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -20,6 +21,15 @@ public record ValueSlice(int offset, byte[] bytes) {
       slices.add(ranges.get(i).cut(whole.blocks()));
     }
     return slices;
+  }
+
+  static ValueSlice ofCount(int offset, long count) {
+    return new ValueSlice(offset, ByteBuffer.allocate(Long.BYTES).putLong(count).array());
+  }
+
+  /** What a slice for {@link ByteRange.Want#COUNT_OF_ONES} has in place of the value's bytes. */
+  public long count() {
+    return ByteBuffer.wrap(bytes).getLong();
   }
 
   /** About what these take in a message, slightly overestimated. */

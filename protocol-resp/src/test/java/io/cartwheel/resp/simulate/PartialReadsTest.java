@@ -37,6 +37,7 @@ class PartialReadsTest {
           new Read("1", "GETBIT", KEY, 4_000_001),
           new Read("aaz", "GETRANGE", KEY, -3, -1),
           new Read("30", "BITCOUNT", KEY, 500_000, 500_009),
+          new Read("" + (3 * LENGTH + 2), "BITCOUNT", KEY),
           new Read("1", "BITPOS", KEY, 1),
           new Read("83", "BITPOS", KEY, 0, 81, -1, "BIT"),
           new Read("97 122", "BITFIELD_RO", KEY, "GET", "u8", 0, "GET", "u8", 8 * LENGTH - 8));

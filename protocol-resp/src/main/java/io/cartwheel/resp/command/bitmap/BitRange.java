@@ -45,9 +45,14 @@ record BitRange(long start, long end, int unitBits) {
     throw new ReplyException(Arguments.SYNTAX_ERROR);
   }
 
-  /** The bytes in which the part lies. */
-  ByteRange bytes() {
-    return new ByteRange(byteOf(start), byteOf(end));
+  /** The count over the bytes in which the part lies, and the first and the last of these. */
+  List<ByteRange> counting() {
+    long first = byteOf(start);
+    long last = byteOf(end);
+    return List.of(
+        new ByteRange(first, last, ByteRange.Want.COUNT_OF_ONES),
+        new ByteRange(first, first),
+        new ByteRange(last, last));
   }
 
   /**

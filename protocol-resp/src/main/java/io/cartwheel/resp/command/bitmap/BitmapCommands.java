@@ -109,17 +109,21 @@ public final class BitmapCommands {
       throw new ReplyException(Arguments.SYNTAX_ERROR);
     }
     BitRange range = BitRange.of(call.argv(), 2, false);
-    return read(
-        call, List.of(range.bytes()), (length, slices) -> count(slices.get(0), length, range));
+    return read(call, range.counting(), (length, slices) -> count(slices, length, range));
   }
 
-  private static Reply count(ValueSlice slice, int length, BitRange range) {
+  private static Reply count(List<ValueSlice> slices, int length, BitRange range) {
     if (length == StringViews.MISSING || (range.start() < 0 && range.end() < range.start())) {
       return Reply.ZERO;
     }
-    long first = 8L * slice.offset();
-    return Reply.integer(
-        Bits.count(slice.bytes(), range.fromBit(length) - first, range.toBit(length) - first));
+    long from = range.fromBit(length);
+    long to = range.toBit(length);
+    if (from >= to) {
+      return Reply.ZERO;
+    }
+    long before = Bits.count(slices.get(1).bytes(), 0, from & 7);
+    long behind = Bits.count(slices.get(2).bytes(), ((to - 1) & 7) + 1, 8);
+    return Reply.integer(slices.get(0).count() - before - behind);
   }
 
   private static Plan bitPos(Call call) throws ReplyException {

@@ -39,6 +39,10 @@ public record TransactionUpdate(List<AtomicStep> steps, long maxBytes) implement
       }
       results.add(result);
       resultBytes += results().sizeOf(result);
+      if (step instanceof AtomicStep.Write write && write.update() instanceof SliceQuery query) {
+        // A count or a search has a short result, however long it holds up the loop.
+        resultBytes += query.scannedBytes(result);
+      }
       if (Math.max(resultBytes, keys.putBytes()) > maxBytes) {
         throw new StepTooLarge();
       }
