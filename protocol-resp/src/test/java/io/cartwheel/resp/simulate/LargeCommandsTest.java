@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.node.NodeSettings;
 import io.cartwheel.cluster.ring.Consistency;
+import io.cartwheel.resp.protocol.Reply;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -154,6 +155,16 @@ class LargeCommandsTest {
     simulation.await("both pops", () -> large.reply != null && small.reply != null);
     assertEquals(COUNT, large.texts().size());
     assertEquals(element(COUNT - 1), small.texts().get(1));
+  }
+
+  @Test
+  void blockingPopThatExceedsAStepWhileItFindsNothing_timesOut() {
+    start(Consistency.EVENTUAL);
+    List<String> keys = IntStream.range(0, 25).mapToObj(i -> "{t}" + element(i)).toList();
+
+    Call inVain = waitFor(0, new Call("BLPOP", keys, "0.05"));
+    simulation.time.advanceMillis(300);
+    assertEquals(Reply.NULL, inVain.reply);
   }
 
   private Call waitFor(int node, Call pop) {

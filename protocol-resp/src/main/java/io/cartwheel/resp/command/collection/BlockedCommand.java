@@ -67,6 +67,9 @@ final class BlockedCommand {
    */
   private static final long CHECK_IN_MILLIS = LEAST_QUEUED_MILLIS / 2;
 
+  /** A client that could not queue tries again after so long. */
+  private static final long RETRY_MILLIS = 100;
+
   private final Call call;
   private final List<Key> keys;
   private final Action.Parser parser;
@@ -86,6 +89,7 @@ final class BlockedCommand {
   private @Nullable Reply lastWord;
 
   private boolean wasPassed;
+  private boolean lacksPlace;
   private boolean isTrying;
   private boolean isAnswered;
 
@@ -167,6 +171,10 @@ final class BlockedCommand {
     } else if (survey == null || !survey.tryTakePlaces(this::proceedUnlessOver)) {
       if (wait == null) {
         beginWait(demand.timeoutMillis());
+      }
+      if (lacksPlace) {
+        lacksPlace = false;
+        Objects.requireNonNull(wait).after(RETRY_MILLIS, member::retry);
       }
       member.park();
     }
@@ -289,7 +297,27 @@ final class BlockedCommand {
       return;
     }
     Request pop = taking(attempt);
-    submit(new Request(pop.keys, new AsTransaction(pop.update)), taken -> onTaken(attempt, taken));
+    submit(
+        new Request(pop.keys, new AsTransaction(pop.update)),
+        taken -> {
+          if (taken instanceof UpdateResult.Blocked) {
+            waitWithoutPlace(attempt, taken);
+          } else {
+            onTaken(attempt, taken);
+          }
+        });
+  }
+
+  /**
+   * Neither the refused attempt nor the transaction has taken a place in the queues. The next
+   * attempt may be too large again, even if it finds nothing, so it is made only after a pause.
+   */
+  private void waitWithoutPlace(Waiter.Attempt attempt, UpdateResult blocked) {
+    BitSet open = new BitSet();
+    open.set(0, attempt.keys().size());
+    member.onAnswered(true, open);
+    lacksPlace = true;
+    onResult(blocked);
   }
 
   /** A wave has said that it is the turn of this client and others. */
