@@ -158,13 +158,18 @@ class LargeCommandsTest {
   }
 
   @Test
-  void blockingPopThatExceedsAStepWhileItFindsNothing_timesOut() {
+  void blockingPopThatExceedsAStepWhileItFindsNothing_timesOut_orIsServedLater() {
     start(Consistency.EVENTUAL);
     List<String> keys = IntStream.range(0, 25).mapToObj(i -> "{t}" + element(i)).toList();
 
     Call inVain = waitFor(0, new Call("BLPOP", keys, "0.05"));
     simulation.time.advanceMillis(300);
     assertEquals(Reply.NULL, inVain.reply);
+
+    Call served = waitFor(0, new Call("BLPOP", keys, 0));
+    simulation.query("RPUSH", keys.get(7), "job");
+    simulation.time.advanceMillis(500);
+    assertEquals(List.of(keys.get(7), "job"), served.texts());
   }
 
   private Call waitFor(int node, Call pop) {
@@ -184,6 +189,28 @@ class LargeCommandsTest {
     assertEquals(before, transactions());
     assertEquals(List.of("0"), simulation.query("EXISTS", "{t}a").texts());
     assertEquals(List.of(ALL), simulation.query("LLEN", "{t}c").texts());
+  }
+
+  @Test
+  void largeBloomFilter_isRenamedAndCopied_withItsExpiry() {
+    start(Consistency.EVENTUAL);
+    List<Integer> items = IntStream.range(0, 1_000).boxed().toList();
+    simulation.query("BF.RESERVE", "{t}a", "0.001", 1_000_000);
+    simulation.query("BF.MADD", "{t}a", items);
+    simulation.query("EXPIRE", "{t}a", 1_000);
+    List<String> expiry = simulation.query("PEXPIRETIME", "{t}a").texts();
+
+    assertTransaction(List.of("OK"), simulation.nodes.get(0), new Call("RENAME", "{t}a", "{t}b"));
+    assertEquals(List.of("1"), simulation.query("COPY", "{t}b", "{t}c").texts());
+
+    assertEquals(List.of("0"), simulation.query("EXISTS", "{t}a").texts());
+    for (String key : List.of("{t}b", "{t}c")) {
+      assertEquals(expiry, simulation.query("PEXPIRETIME", key).texts());
+      assertEquals(List.of("1000"), simulation.query("BF.CARD", key).texts());
+      assertEquals(
+          Collections.nCopies(items.size(), "1"),
+          simulation.query("BF.MEXISTS", key, items).texts());
+    }
   }
 
   @Test
