@@ -13,6 +13,7 @@ import io.cartwheel.cluster.message.ForwardMessages;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.ReadMessages;
 import io.cartwheel.cluster.node.SimulatedCluster.Machine;
+import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.version.StoredRow;
@@ -207,6 +208,22 @@ class PackSwapTest extends OneCollection {
 
     assertTrue(total(DIFFERING) > 0);
     assertMatchAgain();
+  }
+
+  /**
+   * Repair packs the key at the first owner, while it is too large to be packed again elsewhere.
+   */
+  @Test
+  void recordsMatchAgain_afterARepairOfAKeyThatHasShrunk() {
+    startFilled(3);
+    fill(0, 40);
+    remove(IntStream.range(20, 40).toArray());
+    cluster.time.advanceMillis(4 * GRACE_MILLIS);
+    whileDown(0, nodes.get(0)::loseDisk);
+
+    assertMatchAgain();
+    assertEquals(20, size(1));
+    assertEquals(0, stored(1, NodeStore.PAGES));
   }
 
   private void evictEverywhere() {

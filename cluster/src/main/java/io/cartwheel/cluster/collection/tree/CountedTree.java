@@ -113,6 +113,37 @@ public final class CountedTree {
     return abandoned;
   }
 
+  /**
+   * Moves all items into the root, which must be able to hold them, and removes the other pages.
+   *
+   * @return false if pages are being fetched; nothing has changed then
+   */
+  public boolean tryCollapse() {
+    if (isOnePage()) {
+      return true;
+    }
+    List<LeafRun> leaves = new ArrayList<>();
+    if (!collect(root, 0, size(), leaves)) {
+      return false;
+    }
+    Page all = Page.emptyRoot(true);
+    for (Item item : LeafRun.itemsOf(leaves)) {
+      applyToLeaf(all, all.search(item.key()), item);
+    }
+    discardChildren(root);
+    root = all;
+    pages.onCleared();
+    return true;
+  }
+
+  private void discardChildren(Page page) {
+    for (int i = 0; i < page.size() && !page.isLeaf(); i++) {
+      Page child = childOf(page, i);
+      discardChildren(child);
+      pages.discard(child);
+    }
+  }
+
   /** Whether the key can be looked up or changed at once; if not, a page is being fetched. */
   public boolean isResident(byte[] key) {
     return leafOf(key, pages::find) != null;

@@ -17,6 +17,11 @@ public interface Pages {
   /** A page goes; it has been {@linkplain #edit edited}, unless nobody can want it any more. */
   void remove(long number);
 
+  /** A page that was just found goes unchanged. */
+  default void discard(Page page) {
+    remove(page.number());
+  }
+
   /**
    * A page that has been edited has got other children, or given items to a new page. It must be
    * stored together with those that are added and removed; any other may be stored later, see
@@ -27,7 +32,10 @@ public interface Pages {
   /** An item has been put under a key, or with null removed; after the pages have been edited. */
   default void onChanged(byte[] key, @Nullable Item item) {}
 
-  /** The tree has forgotten all items, and uses none of the present pages again. */
+  /**
+   * The tree has forgotten all items or moved them to its root, and uses none of the present pages
+   * again.
+   */
   default void onCleared() {}
 
   /** Pages that are as those of {@code base} until they are changed; it stays as it is. */

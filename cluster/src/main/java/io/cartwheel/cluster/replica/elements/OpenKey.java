@@ -391,11 +391,6 @@ final class OpenKey {
     onFetched();
   }
 
-  /** Whether the index has no page but its root, no journal, and no abandoned pages. */
-  boolean isRootAlone(ElementIndex known) {
-    return known.tree().isOnePage() && !pages.hasJournal() && known.abandonedPages() == 0;
-  }
-
   /** As {@link KeyLayout#repack}. */
   void repack(Pack all) {
     index().keepInOnePage(ports.packing().elements());
@@ -411,7 +406,9 @@ final class OpenKey {
     }
     ElementIndex known = index();
     PageJournal.Range journal = pages.addChangesTo(batch);
-    if (!layout.write(isRootAlone(known), known.context().floor())) {
+    boolean isRootAlone =
+        known.tree().isOnePage() && journal == null && known.abandonedPages() == 0;
+    if (!layout.write(isRootAlone, known.context().floor())) {
       known.keepInOnePage(0);
       root.write(batch, known, journal);
     } else if (layout.isRepacking()) {

@@ -249,6 +249,12 @@ final class PageFile implements Pages {
     gone.add(number);
   }
 
+  @Override
+  public void discard(Page page) {
+    beforeChange.accept(page);
+    remove(page.number());
+  }
+
   /** As {@link PageTable#keep}. */
   void keep(LeafRun run, byte[] @Nullable [] values) {
     resident.keep(run, values);

@@ -69,8 +69,12 @@ final class WholePacks {
     Stored stored = records.read(key, Stored::of);
     long known = stored != null ? stored.fingerprint : records.evictedFingerprint(key);
     long own = holdsAllRows(key, known) ? known : PackRecord.UNKNOWN;
+    boolean fits = ports.packing().admit(swap.next().pack());
+    if (fits && own == PackRecord.UNKNOWN && keys.closedOrOpen(key) == null) {
+      keys.openUncounted(key).repacker.onPackedAtPeer();
+    }
     boolean differs = own == PackRecord.UNKNOWN ? keys.isUnpacked(key) : own != swap.base();
-    if (differs || !ports.packing().admit(swap.next().pack())) {
+    if (differs || !fits) {
       metrics.differingPacks.inc();
       return false;
     }
