@@ -44,6 +44,9 @@ class ClientCachesTest {
     try (TestCluster cluster = TestCluster.start(3);
         Driver jedis = connect(Library.JEDIS, cluster.node(0));
         Driver nodeRedis = connect(Library.NODE_REDIS, cluster.node(1))) {
+      // Writes around a kill can be concurrent, and the libraries expect one value from a GET.
+      assertEquals(
+          "+OK", cluster.node(0).ask("RING", "KEYSPACE", "SET", "default", "CONFLICTS", "newest"));
       List<Driver> caches = List.of(jedis, nodeRedis);
       TestNode victim = cluster.node(2);
       for (Runnable fault :
@@ -124,6 +127,26 @@ class ClientCachesTest {
     return client.call("INFO", "commandstats").replaceAll("(?s).*cmdstat_get:(calls=\\d+).*", "$1");
   }
 
+  private static int invalidationsWhileReading(RawClient reader, List<List<String>> pages)
+      throws IOException {
+    int pushes = 0;
+    for (List<String> page : pages) {
+      pushes += pushesBefore(":1000", reader, words("EXISTS", page));
+    }
+    return pushes + pushesBefore("+PONG", reader, "PING");
+  }
+
+  private static int pushesBefore(String reply, RawClient client, String... command)
+      throws IOException {
+    int pushes = 0;
+    String frame = client.call(command);
+    for (; frame.startsWith(">"); frame = client.read()) {
+      pushes++;
+    }
+    assertEquals(reply, RawClient.shown(frame));
+    return pushes;
+  }
+
   private static String[] words(String command, List<String> arguments) {
     return Stream.concat(Stream.of(command), arguments.stream()).toArray(String[]::new);
   }
@@ -151,9 +174,12 @@ class ClientCachesTest {
         for (RawClient reader : List.of(first, second)) {
           reader.call("HELLO", "3");
           reader.call("CLIENT", "TRACKING", "ON");
-          for (List<String> page : pages) {
-            assertEquals(":1000", reader.ask(words("EXISTS", page)), "no invalidation comes first");
-          }
+          // A key is also invalidated if an owner is slow to confirm it; a full table never
+          // settles.
+          Await.until(
+              "all keys are read without an invalidation",
+              2 * PATIENCE_MILLIS,
+              () -> invalidationsWhileReading(reader, pages) == 0);
         }
 
         String info = cluster.node(0).ask("INFO", "stats");
