@@ -12,6 +12,7 @@ import io.cartwheel.cluster.message.EventMessages;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.SiteMessages;
 import io.cartwheel.cluster.replica.ReplicaService;
+import io.cartwheel.cluster.replica.elements.ElementUpkeep;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.request.ClusterBus;
 import io.cartwheel.cluster.request.RequestEvents;
@@ -60,7 +61,12 @@ public final class NodeBus implements ClusterBus {
       RowStore rows = replica.rows(shard.index());
       ShardNotices part =
           new ShardNotices(
-              shard, rows, streams, memory.newAccount(MemoryUse.TRACKING), shards.size());
+              shard,
+              rows,
+              replica.elements(shard.index()).upkeep(),
+              streams,
+              memory.newAccount(MemoryUse.TRACKING),
+              shards.size());
       rows.listen(part);
       parts.add(part);
     }
@@ -178,7 +184,12 @@ public final class NodeBus implements ClusterBus {
     private final BlockedClients lines;
 
     ShardNotices(
-        Shard shard, RowStore rows, EventStreams streams, MemoryAccount trackedMemory, int shards) {
+        Shard shard,
+        RowStore rows,
+        ElementUpkeep upkeep,
+        EventStreams streams,
+        MemoryAccount trackedMemory,
+        int shards) {
       long budgetBytes = settings.budgetBytes / shards;
       this.shard = shard;
       this.streams = streams;
@@ -193,7 +204,13 @@ public final class NodeBus implements ClusterBus {
       this.expiries = new Expiries(shard, interests, events, budgetBytes / 4);
       this.tracked =
           new TrackedKeys(
-              shard, rows, interests, streams, trackedMemory, settings.trackedBytes / shards);
+              shard,
+              rows,
+              upkeep,
+              interests,
+              streams,
+              trackedMemory,
+              settings.trackedBytes / shards);
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.cartwheel.cluster.memory.MemoryAccount;
 import io.cartwheel.cluster.message.ClusterEvent;
 import io.cartwheel.cluster.message.EventMessages;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.replica.elements.ElementUpkeep;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
@@ -49,6 +50,7 @@ final class TrackedKeys {
 
   private final Shard shard;
   private final RowStore rows;
+  private final ElementUpkeep upkeep;
   private final Interests interests;
   private final EventStreams streams;
   private final Alarms alarms;
@@ -69,12 +71,14 @@ final class TrackedKeys {
   TrackedKeys(
       Shard shard,
       RowStore rows,
+      ElementUpkeep upkeep,
       Interests interests,
       EventStreams streams,
       MemoryAccount memory,
       long maxBytes) {
     this.shard = shard;
     this.rows = rows;
+    this.upkeep = upkeep;
     this.interests = interests;
     this.streams = streams;
     this.alarms = new Alarms(shard, alarm -> tell(alarm.entry(), alarm.atMillis(), null));
@@ -90,16 +94,41 @@ final class TrackedKeys {
 
   private void track(NodeName from, EventMessages.Track asked, Row row) {
     Message refusal = shard.ring().refusal(from, asked);
-    if (refusal == null) {
-      changing.remove(asked.entry(), false);
-      Readers readers = remember(asked.entry(), Lifetimes.nextMillis(row, asked.nowMillis()));
-      if (!askers.contains(from)) {
-        askers.add(from);
-      }
-      readers.nodes |= bitOf(askers.indexOf(from));
-      makeRoom();
+    if (refusal != null) {
+      shard.send(from, refusal);
+      return;
     }
-    shard.send(from, refusal == null ? new EventMessages.Tracked(asked.id()) : refusal);
+    changing.remove(asked.entry(), false);
+    Readers readers = remember(asked.entry(), Lifetimes.nextMillis(row, asked.nowMillis()));
+    if (!askers.contains(from)) {
+      askers.add(from);
+    }
+    readers.nodes |= bitOf(askers.indexOf(from));
+    makeRoom();
+    Runnable confirm = () -> shard.send(from, new EventMessages.Tracked(asked.id()));
+    if (isHash(row)) {
+      watchFields(Key.of(asked.entry()), confirm);
+    } else {
+      confirm.run();
+    }
+  }
+
+  private static boolean isHash(Row row) {
+    return !row.elements().isEmpty()
+        && row.siblings().stream().anyMatch(head -> head.type() == Sibling.HASH);
+  }
+
+  /** The write that removes an expired field may come much later, as after a node's failure. */
+  private void watchFields(Key key, Runnable done) {
+    upkeep.findNextExpiry(
+        key,
+        millis -> {
+          if (tracked.containsKey(key)) {
+            Readers unused = remember(key, millis);
+            makeRoom();
+          }
+          done.run();
+        });
   }
 
   private static long bitOf(int asker) {
@@ -114,7 +143,9 @@ final class TrackedKeys {
     long nowMillis = shard.hybrid().expiry().nowMillis();
     if (!before.context().covers(after.context())
         || before.liveCount(nowMillis) != after.liveCount(nowMillis)) {
-      tell(id, after.latestTime(), onlyWriter(before, after));
+      // A request that only reads a hash may still remove its expired fields, which NOLOOP must not
+      // hide: the reader's tracking ends here.
+      tell(id, after.latestTime(), isOverdue(id, nowMillis) ? null : onlyWriter(before, after));
       if (!after.elements().isEmpty()) {
         onChanging(id, false);
       }
@@ -129,6 +160,11 @@ final class TrackedKeys {
       // It had no alarm if it was written before its prefix was wanted.
       tell(id, 0, null);
     }
+  }
+
+  private boolean isOverdue(EntryId id, long nowMillis) {
+    Readers readers = tracked.get(id);
+    return readers != null && readers.alarm != null && readers.alarm.atMillis() <= nowMillis;
   }
 
   /**

@@ -23,7 +23,10 @@ public final class CommandKeys {
 
   private static void add(AccessedKeys accessed, CommandSpec spec, byte[][] argv, List<Key> keys) {
     if (spec.has("readonly")) {
-      keys.forEach(key -> accessed.add(key, Access.READ));
+      // No client could tell which replies the key of a SORT pattern concerns. So the sorted key
+      // counts as changed, which keeps the reply out of the cache.
+      boolean readsOthers = spec.orderOf(argv) == CommandSpec.Order.ALONE;
+      keys.forEach(key -> accessed.add(key, readsOthers ? Access.READ_AFTER_WRITE : Access.READ));
     } else if (spec.isWrite() && (keys.size() < 2 || spec.acrossDatabases() != null)) {
       keys.forEach(key -> accessed.add(key, Access.WRITTEN));
     } else if (spec.isWrite()) {

@@ -22,6 +22,9 @@ final class Reader {
   /** Of a connection: how often it and its calls occur in the table. */
   long items;
 
+  /** Of a connection: how often {@link Trackers#stopSparing} has been called for it. */
+  long doubts;
+
   Reader(long id, Tracker tracker) {
     this.id = id;
     this.connection = this;

@@ -180,6 +180,17 @@ public final class Tracker {
     }
   }
 
+  /**
+   * A read may miss the connection's earlier writes. Its old value would stay cached if they went
+   * untold when they arrive. From any thread.
+   */
+  public void onOwnWritesInDoubt() {
+    Reader connection = reader;
+    if (connection != null) {
+      board.trackers().stopSparing(connection);
+    }
+  }
+
   /** A call is being answered: its client must not find the old values in its cache next. */
   public void onWritten(AccessedKeys keys) {
     if (isNoLoop()) {

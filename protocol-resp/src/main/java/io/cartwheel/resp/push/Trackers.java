@@ -46,11 +46,14 @@ public final class Trackers {
     }
   }
 
+  /** A write that its connection is not told of, as long as {@link Reader#doubts} stays so. */
+  private record OwnWrite(Reader connection, long doubts) {}
+
   private final Limits limits;
   private final TrackingTable table;
   private final Map<Reader, Tracker> connections = new LinkedHashMap<>();
   private final Map<Reader, TrackingMode> broadcasts = new LinkedHashMap<>();
-  private final Map<RequestId, Reader> writers = new LinkedHashMap<>();
+  private final Map<RequestId, OwnWrite> writers = new LinkedHashMap<>();
   private long lastReaderId;
 
   public Trackers(Limits limits, MemoryAccount memory) {
@@ -74,7 +77,7 @@ public final class Trackers {
     table.leave(connection);
     connections.remove(connection);
     broadcasts.remove(connection);
-    writers.values().removeIf(connection::equals);
+    writers.values().removeIf(write -> write.connection == connection);
   }
 
   /** A reader that is told nothing: {@link #settle} shows what has changed. */
@@ -138,10 +141,20 @@ public final class Trackers {
 
   /** A connection is not to be told of what this request changes. */
   synchronized void spare(Reader connection, RequestId request) {
-    writers.put(request, connection);
+    writers.put(request, new OwnWrite(connection, connection.doubts));
     if (writers.size() > MAX_WRITES) {
       writers.remove(writers.keySet().iterator().next());
     }
+  }
+
+  /** The connection is to be told of its earlier requests after all. */
+  synchronized void stopSparing(Reader connection) {
+    connection.doubts++;
+  }
+
+  private @Nullable Reader sparedBy(@Nullable RequestId request) {
+    OwnWrite write = writers.get(request);
+    return write != null && write.doubts == write.connection.doubts ? write.connection : null;
   }
 
   /** Each connection gets its share of these changes at once. */
@@ -149,7 +162,7 @@ public final class Trackers {
     Outbox outbox = new Outbox();
     synchronized (this) {
       for (Change change : changes) {
-        Reader spared = writers.get(change.writer());
+        Reader spared = sparedBy(change.writer());
         take(change.key(), spared, outbox);
         broadcasts.forEach(
             (connection, mode) -> {
@@ -180,6 +193,8 @@ public final class Trackers {
     synchronized (this) {
       all = List.copyOf(connections.values());
       table.clear();
+      // A hint may yet bring an own write, after its connection has read the old value again.
+      writers.clear();
     }
     all.forEach(Tracker::invalidateAll);
   }

@@ -9,6 +9,7 @@ import io.cartwheel.cluster.version.Frontier;
 import io.cartwheel.cluster.version.Row;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.ObjLongConsumer;
 
 /**
@@ -40,6 +41,22 @@ public final class ElementUpkeep {
   /** Tells the listener of keys that may have to be settled, and from when; 0 for now. */
   public void listen(ObjLongConsumer<Key> listener) {
     onDue = listener;
+  }
+
+  /**
+   * Finds out when a key's first element expires, or did; {@link Long#MAX_VALUE} if none does. It
+   * also schedules the removal, which a node that has taken the key over may not have done.
+   */
+  public void findNextExpiry(Key key, LongConsumer then) {
+    opener
+        .apply(key)
+        .open
+        .read(
+            ElementIndex::nextExpiryMillis,
+            millis -> {
+              onNextExpiry(key, millis);
+              then.accept(millis);
+            });
   }
 
   void onUnsettled(Key key) {

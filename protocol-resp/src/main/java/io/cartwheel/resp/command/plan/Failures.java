@@ -23,6 +23,11 @@ public final class Failures {
     return new Reply.Error(error.text() + "; earlier steps of the command have taken effect");
   }
 
+  /** Whether this is the error of a write that may take effect later. */
+  public static boolean isUnsure(Reply reply) {
+    return reply instanceof Reply.Error error && error.text().contains(UNSURE);
+  }
+
   /** The result of an update, or its failure as one. */
   public static UpdateResult orFailed(Result<UpdateResult> result) {
     Failure failure = result.failure();

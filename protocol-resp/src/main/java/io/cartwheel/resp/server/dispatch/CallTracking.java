@@ -2,6 +2,7 @@ package io.cartwheel.resp.server.dispatch;
 
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.CommandKeys;
+import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.plan.Fanout;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.update.ScriptReport;
@@ -82,6 +83,9 @@ final class CallTracking {
   void onAnswered(PendingCall call, Reply reply) {
     if (call.isRead()) {
       return;
+    }
+    if (Failures.isUnsure(reply)) {
+      tracker.onOwnWritesInDoubt();
     }
     AccessedKeys accessed = new AccessedKeys();
     List<ParsedCommand> commands = commandsOf(call);

@@ -7,14 +7,11 @@ import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.CommandSpec.Order;
 import io.cartwheel.resp.command.plan.Plan;
-import io.cartwheel.resp.command.plan.Plans;
 import io.cartwheel.resp.command.session.Transaction;
-import io.cartwheel.resp.command.update.NoLoopUpdate;
 import io.cartwheel.resp.command.update.ScriptReport;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.protocol.RespLimits;
 import io.cartwheel.resp.push.TentativeReads;
-import io.cartwheel.resp.push.Tracker;
 import io.cartwheel.resp.server.control.NodeServices;
 import io.cartwheel.resp.server.dispatch.Authorization.Stage;
 import java.util.List;
@@ -164,10 +161,7 @@ abstract class ParsedCommand extends Ticket implements Call, Transaction.Command
       editNotes().auditSequence = auditSequence;
     }
     Plan plan = spec().plan(this);
-    Tracker tracker = client.tracker();
-    return tracker.isNoLoop()
-        ? Plans.mapWrites(plan, write -> write.with(new NoLoopUpdate(write.update(), tracker)))
-        : plan;
+    return client.tracker().isNoLoop() ? NoLoop.applyTo(plan, this) : plan;
   }
 
   /** Not to be changed. */
