@@ -296,18 +296,21 @@ class StreamTest {
     Machine emptied = loseDiskBesideOneSource();
     List<String> synced = new ArrayList<>();
     emptied.disk.onSync = () -> synced.addAll(emptied.storedKeys());
-    awaitPagedRows(ROWS * 4 / 10);
-    byte[] cursors = storedCursors(emptied);
-    cluster.await(() -> !Arrays.equals(cursors, storedCursors(emptied)), "further cursors");
-    emptied.kill();
-    List<String> lost = new ArrayList<>(emptied.storedKeys());
-    lost.removeAll(new TreeSet<>(synced));
-    try (WriteBatch batch = emptied.disk.newBatch()) {
-      lost.forEach(key -> batch.delete(RowProbe.ROWS, RowProbe.rowKey(TestUpdates.key(key))));
-      emptied.disk.write(batch, Durability.SYNCED);
-    }
+    // Twice, since a periodic sync can coincide with one save.
+    for (int tenths : List.of(2, 5)) {
+      awaitPagedRows(ROWS * tenths / 10);
+      byte[] cursors = storedCursors(emptied);
+      cluster.await(() -> !Arrays.equals(cursors, storedCursors(emptied)), "further cursors");
+      emptied.kill();
+      List<String> lost = new ArrayList<>(emptied.storedKeys());
+      lost.removeAll(new TreeSet<>(synced));
+      try (WriteBatch batch = emptied.disk.newBatch()) {
+        lost.forEach(key -> batch.delete(RowProbe.ROWS, RowProbe.rowKey(TestUpdates.key(key))));
+        emptied.disk.write(batch, Durability.SYNCED);
+      }
 
-    emptied.start();
+      emptied.start();
+    }
     awaitSync();
 
     assertEquals(ROWS, emptied.storedKeys().size());
