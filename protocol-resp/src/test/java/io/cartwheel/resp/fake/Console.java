@@ -8,6 +8,7 @@ import io.cartwheel.cluster.memory.MemoryUse;
 import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.request.Coordinator;
+import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
@@ -78,7 +79,10 @@ public final class Console implements Services {
   private final CommandTable commands = Commands.table();
   private final int version;
 
-  /** Speaks RESP2, and has the keyspaces {@code newest:} and {@code brief:} (10 s to live). */
+  /**
+   * Speaks RESP2, and has the keyspaces {@code newest:}, {@code brief:} (10 s to live) and {@code
+   * transactional:}.
+   */
   public Console() {
     this(2);
   }
@@ -92,7 +96,9 @@ public final class Console implements Services {
                 List.of(
                     keyspace("", Keyspace.Conflicts.SIBLINGS, 0),
                     keyspace("newest:", Keyspace.Conflicts.NEWEST, 0),
-                    keyspace("brief:", Keyspace.Conflicts.SIBLINGS, 10_000))),
+                    keyspace("brief:", Keyspace.Conflicts.SIBLINGS, 10_000),
+                    keyspace("transactional:", Keyspace.Conflicts.SIBLINGS, 0)
+                        .atLevel(Consistency.TRANSACTIONAL))),
             clock,
             3);
     this.faults = new PartlyFailing(coordinator);

@@ -91,7 +91,9 @@ public final class PlanExecutor {
   }
 
   private void runFirst(Plan.Steps steps, Recipient to) {
+    // A query is no transaction at any level, so it cannot do more than a step at once.
     if (!steps.beginsAsInTransaction()
+        && !(steps.atOnce() instanceof Plan.Write whole && whole.update().isQuery())
         && coordinator.consistencyOf(steps.atOnce().keys()).isTransactional()) {
       runSingle(steps.atOnce(), to);
     } else if (steps.first() instanceof Plan.Write write) {

@@ -86,6 +86,15 @@ class BloomCommandsTest {
   }
 
   @Test
+  void longLookUp_takesSeveralSteps_alsoWhereWritesAreTransactions() {
+    console.line("BF.ADD transactional:k item39999");
+
+    assertEquals(
+        "*40000\r\n" + ":0\r\n".repeat(39_999) + ":1\r\n",
+        console.line("BF.MEXISTS transactional:k " + items(0, 40_000)));
+  }
+
+  @Test
   void fullFilter_endsTheReply_whateverSlicesFollow() {
     console.line("BF.RESERVE k 0.0000001 2 EXPANSION 0");
     assertEquals(
