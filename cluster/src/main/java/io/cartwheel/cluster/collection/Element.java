@@ -98,12 +98,30 @@ public final class Element {
     byte[] union = NO_VALUE;
     for (Sibling sibling : row.siblings()) {
       if (sibling.form() == Sibling.Form.VALUE) {
-        byte[] bits = sibling.value();
-        union = Arrays.copyOf(union, Math.max(union.length, bits.length));
-        for (int i = 0; i < bits.length; i++) {
-          union[i] |= bits[i];
-        }
+        union = unionOf(union, sibling.value());
       }
+    }
+    return union;
+  }
+
+  /** For a kind that {@link ElementKind#isUnited}: with the bits of another value too. */
+  Element unitedWith(Element other) {
+    return new Element(name, unionOf(other.value(), value()));
+  }
+
+  /** The second bit set itself, if it has all bits of the first. */
+  private static byte[] unionOf(byte[] first, byte[] second) {
+    int covered = 0;
+    while (covered < Math.min(first.length, second.length)
+        && (first[covered] & ~second[covered]) == 0) {
+      covered++;
+    }
+    if (covered == first.length) {
+      return second;
+    }
+    byte[] union = Arrays.copyOf(second, Math.max(first.length, second.length));
+    for (int i = covered; i < first.length; i++) {
+      union[i] |= first[i];
     }
     return union;
   }

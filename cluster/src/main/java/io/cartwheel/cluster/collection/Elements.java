@@ -75,7 +75,11 @@ public final class Elements {
 
   /** The same for those that are only going to be put. */
   public void expectPuts(List<byte[]> names) {
-    expect(names, Use.OVERWRITE);
+    expect(names, useToPut());
+  }
+
+  private Use useToPut() {
+    return kind.isUnited() ? Use.READ : Use.OVERWRITE;
   }
 
   /** The same for those that are going to be removed. */
@@ -93,14 +97,16 @@ public final class Elements {
 
   /**
    * Overwrites all known values of a name. Also to put the same again is a write: it wins over a
-   * concurrent remove.
+   * concurrent remove. A bit set keeps the bits that it has, so that a copy in several steps undoes
+   * no write that came between them.
    *
    * @return whether there was none
    */
   public boolean put(Element element) {
-    Edits.Known known = edits.get(kind.stored(element.name()), Use.OVERWRITE);
+    Edits.Known known = edits.get(kind.stored(element.name()), useToPut());
     boolean isNew = !Element.isIn(known.row());
-    edits.put(known, asStored(element));
+    Element kept = kind.isUnited() ? known.element() : null;
+    edits.put(known, asStored(kept == null ? element : element.unitedWith(kept)));
     return isNew;
   }
 

@@ -25,6 +25,12 @@ import org.jspecify.annotations.Nullable;
 public final class FilterElements {
   private static final byte[] ZEROS = new byte[BLOCK_BYTES];
 
+  /** About so many copies of a dump are in memory while it is encoded. */
+  private static final int DUMP_COPIES = 4;
+
+  private static final Reply NO_DUMP =
+      Reply.err("the filter is too large for DUMP; use BF.SCANDUMP");
+
   private final Parts parts;
   private final Queue<Element> ahead = new ArrayDeque<>();
   private @Nullable Layer layer;
@@ -75,6 +81,9 @@ public final class FilterElements {
       return Reply.NULL;
     }
     FilterHeader header = filter.header();
+    if (header.sizeBytes() > key.execution().coordinator().maxBytes() / DUMP_COPIES) {
+      return NO_DUMP;
+    }
     // Blocks that are zero are not read, so the step's limit on reads does not cover them.
     key.execution().onShown(header.sizeBytes());
     byte[] bytes = new byte[Math.toIntExact(header.sizeBytes())];

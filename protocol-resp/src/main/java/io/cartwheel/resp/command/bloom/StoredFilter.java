@@ -43,6 +43,9 @@ final class StoredFilter {
   /** About what a block's row takes in a message, besides its key. */
   private static final int BLOCK_ROW_BYTES = BLOCK_BYTES + 128;
 
+  /** A transaction does not limit its items, and each has the probes of all layers. */
+  private static final int MAX_PREFETCHED_PROBES = 1 << 16;
+
   private final Draft key;
   private final Elements counts;
   private final Elements blocks;
@@ -55,6 +58,9 @@ final class StoredFilter {
   private long lastCount = -1;
 
   private long probes;
+
+  /** The position of the layer that was probed last; the layers after it need no prefetch. */
+  private int probed;
 
   /** The key is a filter, or does not exist. */
   StoredFilter(Draft key) {
@@ -135,6 +141,7 @@ final class StoredFilter {
   }
 
   private boolean contains(int position, ItemHash item) {
+    probed = position;
     Layer layer = layers.get(position);
     boolean mayBeChanged = position == layers.size() - 1 && !changed.isEmpty();
     for (int probe = 0; probe < layer.probes(); probe++) {
@@ -160,6 +167,7 @@ final class StoredFilter {
     if (contains(item)) {
       return false;
     }
+    probed = layers.size() - 1;
     lastCount = lastCount >= 0 ? lastCount : countIn(counts.get(FilterNames.of(last())));
     if (lastCount >= last().capacity()) {
       grow();
@@ -190,6 +198,7 @@ final class StoredFilter {
       throw new ReplyException(Reply.err("the filter is full: " + e.text()));
     }
     flush();
+    probed = layers.size();
     layers.add(next);
     lastCount = 0;
   }
@@ -205,12 +214,16 @@ final class StoredFilter {
     }
   }
 
-  /** Begins to fetch the blocks of some items together, up to about so many. */
-  void prefetch(List<byte[]> items, long maxBlocks) {
+  /**
+   * After a miss at the first of these items, begins to fetch the blocks of about so many further
+   * probes together.
+   */
+  void prefetch(List<byte[]> items, long maxProbes) {
+    long most = Math.min(maxProbes, MAX_PREFETCHED_PROBES);
     List<byte[]> names = new ArrayList<>();
-    for (int i = 0; i < items.size() && names.size() < maxBlocks; i++) {
+    for (int i = 0; i < items.size() && names.size() < most; i++) {
       ItemHash item = ItemHash.of(items.get(i));
-      for (int at = layers.size() - 1; at >= 0 && names.size() < maxBlocks; at--) {
+      for (int at = i == 0 ? probed : layers.size() - 1; at >= 0 && names.size() < most; at--) {
         Layer layer = layers.get(at);
         for (int probe = 0; probe < layer.probes(); probe++) {
           int number = FilterNames.blockAt(item.bit(layer, probe) / Byte.SIZE);
@@ -236,26 +249,24 @@ final class StoredFilter {
 
   /** Sets the bits that are set in some bytes, from an offset in a layer on. It clears none. */
   void unite(Layer layer, long offset, byte[] bytes) {
-    Map<Integer, byte[]> united = new LinkedHashMap<>();
+    List<Element> united = new ArrayList<>();
     for (int i = 0; i < bytes.length; ) {
       int at = (int) ((offset + i) % BLOCK_BYTES);
       int count = Math.min(BLOCK_BYTES - at, bytes.length - i);
       if (!FilterElements.isZero(bytes, i, i + count)) {
-        byte[] block = new byte[BLOCK_BYTES];
+        int number = FilterNames.blockAt(offset + i);
+        byte[] block = emptyBlock(layer, number);
         System.arraycopy(bytes, i, block, at, count);
-        united.put(FilterNames.blockAt(offset + i), block);
+        united.add(new Element(FilterNames.ofBlock(layer, number), block));
       }
       i += count;
     }
-    blocks.expect(united.keySet().stream().map(one -> FilterNames.ofBlock(layer, one)).toList());
-    united.forEach(
-        (number, bits) -> {
-          byte[] block = copyOfBlock(layer, number);
-          for (int i = 0; i < block.length; i++) {
-            block[i] |= bits[i];
-          }
-          blocks.put(new Element(FilterNames.ofBlock(layer, number), block));
-        });
+    if (!united.isEmpty()) {
+      blocks.expectPuts(united.stream().map(Element::name).toList());
+      united.forEach(blocks::put);
+      // Otherwise a concurrent delete would leave a key that has blocks, but is no filter.
+      counts.increment(elementOf(layer, countIn(counts.get(FilterNames.of(layer)))));
+    }
   }
 
   private Layer last() {
@@ -269,9 +280,11 @@ final class StoredFilter {
 
   private byte[] copyOfBlock(Layer layer, int number) {
     byte[] stored = storedBlock(layer, number);
-    return stored != null
-        ? stored.clone()
-        : new byte[(int) Math.min(BLOCK_BYTES, layer.sizeBytes() - (long) number * BLOCK_BYTES)];
+    return stored != null ? stored.clone() : emptyBlock(layer, number);
+  }
+
+  private static byte[] emptyBlock(Layer layer, int number) {
+    return new byte[(int) Math.min(BLOCK_BYTES, layer.sizeBytes() - (long) number * BLOCK_BYTES)];
   }
 
   private static int byteInBlock(long bit) {

@@ -3,7 +3,12 @@ package io.cartwheel.resp.command.bloom;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.request.Coordinator.WriteRequest;
+import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.resp.fake.Console;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -13,6 +18,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 class BloomCommandsTest {
   private static final String OK = "+OK\r\n";
   private static final String LIMIT = "a Bloom filter may have up to 512 MB and 1000 layers\r\n";
+
+  private static final String NO_DUMP =
+      "-ERR the filter is too large for DUMP; use BF.SCANDUMP\r\n";
 
   private final Console console = new Console();
 
@@ -55,11 +63,54 @@ class BloomCommandsTest {
   }
 
   @Test
-  void largestFilter_isUsedAtOnce_butNotDumpedInOneStep() {
+  void largestFilter_isUsedAtOnce_butNotDumped() {
     assertEquals(OK, console.line("BF.RESERVE k 0.01 389000000"));
     assertEquals(":1\r\n", console.line("BF.ADD k a"));
     assertEquals("*2\r\n:1\r\n:0\r\n", console.line("BF.MEXISTS k a b"));
-    assertTrue(console.line("DUMP k").startsWith("-ERR too large for one step"));
+    assertEquals(NO_DUMP, console.line("DUMP k"));
+  }
+
+  @Test
+  void dump_ofAnEmptyFilter_cannotFillTheHeap() {
+    console.line("BF.RESERVE k 0.01 13000000");
+
+    String reply = console.line("DUMP k");
+
+    assertEquals(NO_DUMP, reply.substring(0, Math.min(reply.length(), 200)));
+  }
+
+  @Test
+  void coldLayers_areFetchedTogether() {
+    Console cold = coldReplicaOfManyLayers();
+
+    assertEquals(":1\r\n", cold.line("BF.EXISTS k item0"));
+
+    assertTrue(cold.coordinator.runsOnDrafts.get() < 20);
+  }
+
+  @Test
+  void transaction_withManyItemsAndLayers_readsAheadInBoundedMemory() {
+    Console cold = coldReplicaOfManyLayers();
+    console.coordinator.failWith(new Failure.Defect());
+    console.line("BF.MADD k" + " item0".repeat(3_000));
+    WriteRequest<?> add = console.coordinator.lastWrite;
+    List<Object> failures = new ArrayList<>();
+
+    cold.coordinator.write(
+        new WriteRequest<>(add.entries(), add.kind(), add.update().inTransaction(), add.past(), 2),
+        result -> failures.add(result.failure()));
+
+    assertEquals(Collections.singletonList(null), failures);
+  }
+
+  /** Its 300 layers have 47,000 probes together. */
+  private Console coldReplicaOfManyLayers() {
+    console.line("BF.RESERVE k 0.01 1 EXPANSION 1");
+    console.line("BF.MADD k " + items(0, 300));
+    Console cold = new Console();
+    cold.coordinator.restartAs(2);
+    cold.coordinator.learnFrom(console.coordinator);
+    return cold;
   }
 
   @Test

@@ -106,6 +106,45 @@ class BloomDumpTest {
   }
 
   @Test
+  void chunk_survivesAConcurrentRemoval_withItsLayer() {
+    console.line("BF.RESERVE k 0.01 100");
+    Console other = new Console();
+    other.coordinator.restartAs(2);
+    other.coordinator.learnFrom(console.coordinator);
+
+    console.run("BF.LOADCHUNK", "k", "145", "\377".repeat(144));
+    other.line("RENAME k {k}gone");
+    console.coordinator.learnFrom(other.coordinator);
+
+    assertEquals(":1\r\n", console.line("EXISTS k"));
+    assertEquals(":1\r\n", console.line("BF.EXISTS k anything"));
+  }
+
+  @Test
+  void itemAddedBetweenTheStepsOfACopy_isKept() throws FilterException {
+    console.maxValueBytes = 16 << 20;
+    Layer layer = Layer.first(7_000_000, 0.01, GROWTH);
+    byte[] bytes = new byte[(int) layer.sizeBytes()];
+    for (int i = 0; i < bytes.length; i += FilterNames.BLOCK_BYTES) {
+      bytes[i] = 1;
+    }
+    console.run(
+        "BF.LOADCHUNK", "k", "1", text(new FilterHeader(List.of(layer), List.of(7L)).encode()));
+    console.run("BF.LOADCHUNK", "k", "" + (bytes.length + 1), text(bytes));
+    console.faults.beforeWrite =
+        keys -> {
+          if (keys.size() == 2 && console.line("BF.CARD {k}copy").equals(":7\r\n")) {
+            assertEquals(":1\r\n", console.line("BF.ADD {k}copy early"));
+          }
+        };
+
+    assertEquals(":1\r\n", console.line("COPY k {k}copy"));
+
+    assertEquals(":8\r\n", console.line("BF.CARD {k}copy"));
+    assertEquals(":1\r\n", console.line("BF.EXISTS {k}copy early"));
+  }
+
+  @Test
   void header_canBeRepeated_butReplacesNoOtherFilter() {
     console.line("BF.ADD k a");
     console.line("BF.RESERVE other 0.1 9");
