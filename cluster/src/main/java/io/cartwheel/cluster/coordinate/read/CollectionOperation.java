@@ -192,6 +192,19 @@ public abstract class CollectionOperation<T extends PendingRequest> extends Oper
     return 0;
   }
 
+  /** Whether no further request may run until {@link #awaitNextStep} says so. */
+  protected boolean isStepFull() {
+    return stepElements >= STEP_ELEMENTS || stepBytes() >= STEP_BYTES;
+  }
+
+  /** Runs the task once the requests that are left may be tried again. */
+  protected void awaitNextStep(Runnable task) {
+    keys.pin().whenFetched(task);
+  }
+
+  /** A request that has just been executed keeps a result of this size. */
+  protected void onResult(long bytes) {}
+
   /** These requests have run in this step and were not refused; they are to be answered. */
   protected abstract void onStep(List<T> executed);
 
@@ -220,7 +233,7 @@ public abstract class CollectionOperation<T extends PendingRequest> extends Oper
       return;
     }
     setTimer(patienceNanos);
-    keys.pin().whenFetched(this::onFetched);
+    awaitNextStep(this::onFetched);
   }
 
   /** Elements may have arrived from peers meanwhile, so the read-check has its say again. */
@@ -257,7 +270,7 @@ public abstract class CollectionOperation<T extends PendingRequest> extends Oper
     List<Runnable> refusals = new ArrayList<>(0);
     boolean missTheSame = false;
     for (T request : left) {
-      if (missTheSame || stepElements >= STEP_ELEMENTS || stepBytes() >= STEP_BYTES) {
+      if (missTheSame || isStepFull()) {
         later.add(request);
         continue;
       }
@@ -314,7 +327,9 @@ public abstract class CollectionOperation<T extends PendingRequest> extends Oper
       log.error("a command on a collection has failed", defect);
       return AttemptResult.refused(Outcome.DEFECT);
     }
-    return request.requester().resultBytes() > maxBytes() ? AttemptResult.TOO_LARGE : null;
+    long bytes = request.requester().resultBytes();
+    onResult(bytes);
+    return bytes > maxBytes() ? AttemptResult.TOO_LARGE : null;
   }
 
   /** Asks for maintenance of those keys whose heads disagree with their elements. */

@@ -68,6 +68,7 @@ public final class Queries {
   private final Update.Decoder decoder;
   private final KeyQueues<Pending> queues;
   private final RecentAttempts probes;
+  private final LongResults longResults = new LongResults();
   private boolean isBeginDue;
 
   public Queries(RequestShard shard, Update.Decoder decoder) {
@@ -188,6 +189,9 @@ public final class Queries {
   private final class Run extends CollectionOperation<Pending> {
     private final KeyQueues.Group<Pending> group;
 
+    /** Of the long results in this step. */
+    private long resultBytes;
+
     Run(List<KeyReplicas> replicas, KeyQueues.Group<Pending> group) {
       super(Queries.this.shard, replicas, group.requests());
       this.group = group;
@@ -217,14 +221,47 @@ public final class Queries {
       return refusal != null || query.requester().reserveReply() ? refusal : AttemptResult.BUSY;
     }
 
+    @Override
+    protected void onResult(long bytes) {
+      resultBytes += longResults.add(bytes);
+    }
+
+    @Override
+    protected boolean isStepFull() {
+      return super.isStepFull() || longResults.isFull();
+    }
+
+    @Override
+    protected void awaitNextStep(Runnable task) {
+      longResults.whenNotFull(
+          () -> {
+            if (!isEnded()) {
+              super.awaitNextStep(task);
+            }
+          });
+    }
+
     /** They may have seen staged rows, and no reader may see what a crash could still undo. */
     @Override
     protected void onStep(List<Pending> executed) {
+      long bytes = resultBytes;
+      resultBytes = 0;
       keys.get(0)
           .whenStored(
               List.of(keys.get(0).key()),
               KeyReplicas.durability(keys.replicas()),
-              () -> executed.forEach(query -> query.end(AttemptResult.UNCHANGED)));
+              () -> {
+                executed.forEach(query -> query.end(AttemptResult.UNCHANGED));
+                longResults.remove(bytes);
+              });
+    }
+
+    /** If the step has answered nobody, only refused queries have had results. */
+    @Override
+    protected void onRefused(Pending query, AttemptResult why) {
+      super.onRefused(query, why);
+      longResults.remove(resultBytes);
+      resultBytes = 0;
     }
 
     @Override
