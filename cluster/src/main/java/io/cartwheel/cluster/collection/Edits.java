@@ -427,6 +427,8 @@ final class Edits {
       }
       for (int from = 0; from < unindexed.size(); from += RowChange.TOGETHER) {
         if (!index.tryFollow(unindexedFrom(from))) {
+          // Otherwise the command would run again for each page that the later changes miss.
+          arePagesResident(from + RowChange.TOGETHER);
           throw new CacheMiss();
         }
       }
@@ -440,15 +442,20 @@ final class Edits {
    * Makes sure that the pages which the changes concern are in memory; others are fetched together.
    */
   void requirePages() {
+    if (!unindexed.isEmpty() && stored.missesPages() && !arePagesResident(0)) {
+      throw new CacheMiss();
+    }
+  }
+
+  /** For the unindexed changes from this one on; asks for all pages that are not. */
+  private boolean arePagesResident(int first) {
     boolean areResident = true;
-    for (int from = 0;
-        from < unindexed.size() && !index.isOnePage() && stored.missesPages();
+    for (int from = first;
+        from < unindexed.size() && !index.isOnePage();
         from += RowChange.TOGETHER) {
       areResident &= index.canFollow(unindexedFrom(from));
     }
-    if (!areResident) {
-      throw new CacheMiss();
-    }
+    return areResident;
   }
 
   private List<RowChange> unindexedFrom(int from) {

@@ -84,7 +84,8 @@ public final class ExcerptReader {
 
   private void addEnds(ElementKind kind) {
     long count = index.count(kind);
-    if (count > 0 && !kind.isScattered()) {
+    // A filter's blocks are in order, but hashes choose among them.
+    if (count > 0 && !kind.isScattered() && kind != ElementKind.FILTER_BLOCK) {
       addEnds(index.rankOf(kind.code()), count);
     }
     if (count > 0 && kind.isRanked()) {

@@ -57,6 +57,12 @@ public final class RemoteKey implements StoredKey {
    */
   private static final int PAGE_ITEMS_PER_FETCH = 2_048;
 
+  /**
+   * One command may take so many fetches to descend a few paths of the index, a level at a time.
+   * That is no sign that other pages will be needed.
+   */
+  private static final int DESCENT_FETCHES = 32;
+
   private static final int MAX_WANTED = 2_048;
   private static final int MAX_WANTED_BYTES = 256 << 10;
 
@@ -87,6 +93,7 @@ public final class RemoteKey implements StoredKey {
   private boolean isChanged;
   private boolean hasNewValue;
   private int fetches;
+  private int fetchesOfCommand;
   private int nextRank;
   private long sizeBytes;
   private long elementsRead;
@@ -259,6 +266,7 @@ public final class RemoteKey implements StoredKey {
   /** A command has ended on this draft of the key. */
   public void onExecuted(Draft draft) {
     elementsRead = draft.elementsRead();
+    fetchesOfCommand = 0;
   }
 
   @Override
@@ -301,11 +309,13 @@ public final class RemoteKey implements StoredKey {
   }
 
   private void readAhead() {
-    if (!wantedPages.isEmpty() && (fetches - 1L) * PAGE_ITEMS_PER_FETCH >= grantedItems) {
+    int counted = fetches - Math.min(fetchesOfCommand, DESCENT_FETCHES);
+    if (!wantedPages.isEmpty() && (counted - 1L) * PAGE_ITEMS_PER_FETCH >= grantedItems) {
       index.tree().prefetchPages();
     }
     if (wantedRows.size() == 1) {
-      for (byte[] element : MemberReadAhead.near(wantedRows.iterator().next().element(), index)) {
+      byte[] missed = wantedRows.iterator().next().element();
+      for (byte[] element : MemberReadAhead.near(missed, index, rows.size())) {
         EntryId id = ElementId.of(key, element);
         if (!rows.containsKey(id)) {
           wantedRows.add(id);
@@ -317,6 +327,7 @@ public final class RemoteKey implements StoredKey {
   /** Takes in a part of the snapshot. What the transaction has changed stays as it is. */
   public void add(Excerpt excerpt) {
     fetches++;
+    fetchesOfCommand++;
     if (excerpt.nextRank() != Excerpt.NO_RANGE) {
       nextRank = Math.max(nextRank, excerpt.nextRank());
     }
