@@ -27,9 +27,6 @@ import java.util.Map;
  * coordinator, since Redis tells of a key's wrong type before it tells of a wrong option.
  */
 final class Combination {
-  /** ZINTERCARD with a limit looks at no fewer members at once. */
-  private static final long FIRST_CHUNK = 64;
-
   private static final Comparator<Element> BY_SCORE =
       Comparator.comparing(Element::value, Arrays::compareUnsigned)
           .thenComparing(Element::name, Arrays::compareUnsigned);
@@ -219,7 +216,8 @@ final class Combination {
     long enough = limit == 0 ? size : Math.min(limit, size);
     long found = 0;
     long from = 0;
-    for (long to = Math.max(FIRST_CHUNK, enough); found < enough && from < size; to *= 2) {
+    // Each member is a look-up in every other operand, so the first chunk is what may suffice.
+    for (long to = enough; found < enough && from < size; to *= 2) {
       found += intersection(from, to).size();
       from = to;
     }
