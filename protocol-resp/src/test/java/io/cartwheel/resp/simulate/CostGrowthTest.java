@@ -39,7 +39,7 @@ class CostGrowthTest {
   private static final String TRIALS = System.getProperty("cartwheel.cases", "");
 
   /** The sizes are this, and 10, 100 and 1,000 times as much. */
-  private static final int BASE = Integer.getInteger("cartwheel.base", Tier.size(5, 40, 40));
+  private static final int BASE = Integer.getInteger("cartwheel.base", 5);
 
   /** The logarithm of 5,000 is 2.2 times that of 50. */
   private static final double LOGARITHM = 2.2;
