@@ -67,8 +67,14 @@ final class Backlog {
   }
 
   private long firstAfterStart(long first, long last) {
-    long low = first;
-    long high = isAfterStart(first) ? first : last;
+    if (isAfterStart(first)) {
+      return first;
+    }
+    // Each probe may read another page. The order by ID tells how many entries of all writers are
+    // on either side, which leaves nothing to search if there is only one.
+    long after = stream.within(Interval.after(progress.startId())).size();
+    long low = Math.max(first, last + 1 - after);
+    long high = Math.min(last, first + stream.length() - after);
     while (low < high) {
       long middle = (low + high) >>> 1;
       if (isAfterStart(middle)) {

@@ -10,7 +10,9 @@ import io.cartwheel.resp.protocol.RedisNumbers;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 
 /** One run of XCLAIM or XAUTOCLAIM: pending entries pass to another consumer. */
@@ -35,7 +37,11 @@ final class Claim {
   private StreamId lastId = StreamId.MIN;
 
   private final List<StreamId> claimed = new ArrayList<>();
+  private final List<Ranks> claimedEntries = new ArrayList<>();
   private final List<StreamId> deleted = new ArrayList<>();
+
+  /** What {@link #finish} stores. XCLAIM may name an entry twice. */
+  private final Map<StreamId, Pending> changes = new LinkedHashMap<>();
 
   private Claim(Step step, Group group, byte[] consumer, long minIdleMillis) {
     this.step = step;
@@ -143,33 +149,38 @@ final class Claim {
   }
 
   private void take(StreamId id, Ranks entries) {
-    Pending old = group.pending().get(id);
+    Pending old = changes.containsKey(id) ? changes.get(id) : group.pending().get(id);
     if (entries.size() == 0) {
       deleted.add(id);
     } else if (old == null ? isForced : old.idleMillis(step.nowMillis()) >= minIdleMillis) {
       long counted = (old == null ? 1 : old.deliveries()) + (showsIdsOnly ? 0 : 1);
-      group
-          .pending()
-          .put(new Pending(id, consumer, deliveredMillis, deliveries < 0 ? counted : deliveries));
+      changes.put(
+          id, new Pending(id, consumer, deliveredMillis, deliveries < 0 ? counted : deliveries));
       claimed.add(id);
+      claimedEntries.add(entries);
     }
   }
 
   /** Returns what has been claimed. */
   private Reply finish() {
+    // A read after the writes would need their pages, and each miss would repeat all the writes.
+    Reply reply = showClaimed();
+    changes.values().forEach(group.pending()::put);
     group.pending().remove(deleted);
     if (claimed.isEmpty()) {
       group.onSeen(consumer, step, 0);
     } else {
       group.onActive(consumer, step, 0);
     }
+    return reply;
+  }
+
+  private Reply showClaimed() {
     if (showsIdsOnly) {
       return Replies.each(claimed, StreamId::reply);
     }
-    List<List<Entry>> entries =
-        group.stream().entriesOf(claimed.stream().map(group.stream()::withId).toList());
     return new Reply.Array(
-        entries.stream()
+        group.stream().entriesOf(claimedEntries).stream()
             .flatMap(List::stream)
             .map(entry -> entry.shown(step.execution()))
             .toList());

@@ -72,6 +72,20 @@ class StreamCommandsTest {
     assertTrue(console.line("XINFO CONSUMERS s g").contains("idle\r\n:100\r\n"));
   }
 
+  @Test
+  void claim_ofAnEntryNamedTwice_seesItsFirstClaim() {
+    fill(1);
+    console.line("XGROUP CREATE s g 0");
+    console.line("XREADGROUP GROUP g a STREAMS s >");
+    console.clock.advance(100);
+
+    assertEquals("*1\r\n$3\r\n1-0\r\n", console.line("XCLAIM s g b 100 1 1 JUSTID"));
+    console.line("XCLAIM s g c 0 1 1");
+
+    assertEquals(
+        "*1\r\n*4\r\n$3\r\n1-0\r\n$1\r\nc\r\n:0\r\n:3\r\n", console.line("XPENDING s g - + 9"));
+  }
+
   private void assertTimes(long idle, long inactive) {
     String reply = console.line("XINFO CONSUMERS s g").replace("\r\n", " ");
     assertTrue(reply.endsWith("idle :" + idle + " $8 inactive :" + inactive + " "), reply);
