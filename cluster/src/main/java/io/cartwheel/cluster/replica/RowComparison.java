@@ -3,7 +3,7 @@ package io.cartwheel.cluster.replica;
 import io.cartwheel.cluster.message.ExchangeMessages.CompareRows;
 import io.cartwheel.cluster.message.ExchangeMessages.LargeRow;
 import io.cartwheel.cluster.message.KeyedRow;
-import io.cartwheel.cluster.replica.rows.disk.Disk;
+import io.cartwheel.cluster.replica.rows.disk.RecordDecoder;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.version.Row;
@@ -62,14 +62,14 @@ public record RowComparison(
 
     RowComparison over(StorageIterator own, Predicate<EntryId> counts) {
       while (own.next()) {
-        EntryId id = Disk.entryAt(own.key());
+        EntryId id = RecordDecoder.entryAt(own.key());
         if (bytes >= MAX_BYTES || rows.size() + large.size() >= MAX_ROWS) {
           takeTheirsBefore(id);
           return new RowComparison(rows, large, wanted, StorageKey.of(id));
         }
         if (counts.test(id)) {
           takeTheirsBefore(id);
-          compare(id, Disk.decode(own.value()).row());
+          compare(id, RecordDecoder.decode(own.value()).row());
         }
       }
       takeTheirsBefore(null);

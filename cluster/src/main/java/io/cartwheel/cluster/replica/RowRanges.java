@@ -6,6 +6,7 @@ import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.message.StreamMessages.FetchPage;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
+import io.cartwheel.cluster.replica.rows.disk.RecordDecoder;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.storage.StorageIterator;
@@ -124,9 +125,10 @@ public final class RowRanges {
       if (page.size() >= MAX_ROWS || bytes >= MAX_BYTES) {
         return new Page(page, new StorageKey(range.key()));
       }
-      EntryId id = Disk.entryAt(range.key());
+      EntryId id = RecordDecoder.entryAt(range.key());
       if (counts.test(id)) {
-        KeyedRow versions = new KeyedRow(id, Disk.decode(range.value()).row().versionsOnly());
+        KeyedRow versions =
+            new KeyedRow(id, RecordDecoder.decode(range.value()).row().versionsOnly());
         page.add(versions);
         bytes += versions.sizeBytes();
       }

@@ -4,7 +4,7 @@ import com.dynatrace.hash4j.hashing.Hashing;
 import io.cartwheel.cluster.message.ExchangeMessages.LargeRow;
 import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.message.StreamMessages.FetchPage;
-import io.cartwheel.cluster.replica.rows.disk.Disk;
+import io.cartwheel.cluster.replica.rows.disk.RecordDecoder;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.version.ByteWriter;
@@ -55,8 +55,8 @@ public record StreamPage(
       }
       byte[] value = range.value();
       walkableBytes -= key.length + value.length;
-      EntryId id = Disk.entryAt(key);
-      Row row = counts.test(id) ? Disk.decode(value).row() : Row.EMPTY;
+      EntryId id = RecordDecoder.entryAt(key);
+      Row row = counts.test(id) ? RecordDecoder.decode(value).row() : Row.EMPTY;
       if (row.isEmpty()) {
         continue;
       }

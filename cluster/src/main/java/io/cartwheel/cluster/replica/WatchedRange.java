@@ -2,7 +2,7 @@ package io.cartwheel.cluster.replica;
 
 import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.replica.rows.RowStore;
-import io.cartwheel.cluster.replica.rows.disk.Disk;
+import io.cartwheel.cluster.replica.rows.disk.RecordDecoder;
 import io.cartwheel.cluster.replica.rows.disk.UnpackingIterator;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
@@ -79,7 +79,7 @@ public final class WatchedRange {
         return new Listing(listed, new StorageKey(key));
       }
       walkableBytes -= key.length + range.value().length;
-      EntryId id = Disk.entryAt(key);
+      EntryId id = RecordDecoder.entryAt(key);
       if (counts.test(id)) {
         StoredRow versions = range.row().versionsOnly();
         listed.add(new Listed(id, versions, StreamPage.fingerprint(id, versions.row(), scratch)));

@@ -5,7 +5,7 @@ import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.message.ForwardMessages.Write.Kind;
 import io.cartwheel.cluster.replica.RowProbe;
-import io.cartwheel.cluster.replica.rows.disk.Disk;
+import io.cartwheel.cluster.replica.rows.disk.RecordDecoder;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Trait;
 import io.cartwheel.cluster.request.Traits;
@@ -43,7 +43,7 @@ public record CacheWrite(int fields, int bytes) implements TestUpdate {
   public static long countedBytes(byte[] rowKey, byte[] record) {
     long bytes = 0;
     for (Map.Entry<byte[], byte[]> row : RowProbe.unpack(rowKey, record).entrySet()) {
-      EntryId id = Disk.entryAt(row.getKey());
+      EntryId id = RecordDecoder.entryAt(row.getKey());
       long values =
           RowProbe.row(row.getValue()).row().siblings().stream()
               .filter(Sibling::hasValue)

@@ -12,6 +12,7 @@ import io.cartwheel.cluster.replica.rows.RowWalk;
 import io.cartwheel.cluster.replica.rows.Walker;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
+import io.cartwheel.cluster.replica.rows.disk.RecordDecoder;
 import io.cartwheel.cluster.replica.rows.disk.StorageMetrics;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
@@ -219,7 +220,7 @@ public final class OneShard {
 
   /** What the engine holds for the key. */
   public StoredRow onDisk(Key key) {
-    return Disk.decode(engine.get(NodeStore.ROWS, StorageKey.bytesOf(key)));
+    return RecordDecoder.decode(engine.get(NodeStore.ROWS, StorageKey.bytesOf(key)));
   }
 
   /** Updates a row as a peer would; returns false if that is refused. */

@@ -4,8 +4,8 @@ import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.collection.PackCodec;
 import io.cartwheel.cluster.reap.DeadRows;
 import io.cartwheel.cluster.replica.hints.HintKey;
-import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
+import io.cartwheel.cluster.replica.rows.disk.RecordDecoder;
 import io.cartwheel.cluster.replica.rows.disk.SplitRecords;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
@@ -67,14 +67,14 @@ public final class RowProbe {
 
   /** The client's key of a stored row. */
   public static byte[] key(byte[] rowKey) {
-    return Disk.entryAt(rowKey).key();
+    return RecordDecoder.entryAt(rowKey).key();
   }
 
   /** An entry's row, packed or not, on a disk whose records are found by their keys. */
   public static StoredRow row(EntryId id, UnaryOperator<byte[]> records) {
     byte[] own = records.apply(rowKey(Key.of(id)));
     return id instanceof ElementId && isPack(own)
-        ? Disk.decodePack(own).find(id.element())
+        ? RecordDecoder.decodePack(own).find(id.element())
         : row(joined(rowKey(id), records.apply(rowKey(id)), records));
   }
 
@@ -95,13 +95,13 @@ public final class RowProbe {
     for (int i = 0; i < versions.blockCount(); i++) {
       byte[] block = records.apply(SplitRecords.placeOfBlock(place, i));
       if (block == null) {
-        throw new AssertionError(Disk.entryAt(place) + " has lost block " + i);
+        throw new AssertionError(RecordDecoder.entryAt(place) + " has lost block " + i);
       }
       bytes.writeRaw(block);
     }
     BlockString value = BlockString.of(bytes.finish(), versions.blockBytes());
     if (value.checksum() != header.checksum()) {
-      throw new AssertionError(Disk.entryAt(place) + " has a block of another version");
+      throw new AssertionError(RecordDecoder.entryAt(place) + " has a block of another version");
     }
     return RowCodec.encode(new StoredRow(versions.row().holding(value), versions.mint()));
   }
@@ -114,10 +114,10 @@ public final class RowProbe {
   public static SortedMap<byte[], byte[]> unpack(byte[] rowKey, byte[] record) {
     SortedMap<byte[], byte[]> rows = new TreeMap<>(Arrays::compareUnsigned);
     if (isPack(record)) {
-      Pack pack = Disk.decodePack(record);
+      Pack pack = RecordDecoder.decodePack(record);
       rows.put(rowKey, RowCodec.encode(pack.head()));
       for (Pack.Entry entry : pack.entries()) {
-        EntryId id = ElementId.of(Disk.entryAt(rowKey), entry.name());
+        EntryId id = ElementId.of(RecordDecoder.entryAt(rowKey), entry.name());
         rows.put(rowKey(id), RowCodec.encode(entry.row()));
       }
     } else if (record != null) {
@@ -128,7 +128,7 @@ public final class RowProbe {
 
   /** The row, absent where {@code stored} is null. */
   public static StoredRow row(byte[] stored) {
-    return Disk.decode(stored);
+    return RecordDecoder.decode(stored);
   }
 
   /** Strips all strings that will expire, as a clock far ahead would; returns how many. */

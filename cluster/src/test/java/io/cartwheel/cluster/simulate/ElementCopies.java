@@ -4,7 +4,7 @@ import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.replica.RowProbe;
-import io.cartwheel.cluster.replica.rows.disk.Disk;
+import io.cartwheel.cluster.replica.rows.disk.RecordDecoder;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
@@ -319,7 +319,7 @@ final class ElementCopies {
                 RowProbe.unpack(at, record)
                     .forEach(
                         (place, row) ->
-                            rows(node).put(Disk.entryAt(place), RowProbe.row(row).row())));
+                            rows(node).put(RecordDecoder.entryAt(place), RowProbe.row(row).row())));
     stored.values().forEach(values -> values.forEach(value -> look(node, value, how)));
   }
 

@@ -1,8 +1,8 @@
 package io.cartwheel.cluster.simulate;
 
 import io.cartwheel.cluster.replica.RowProbe;
-import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
+import io.cartwheel.cluster.replica.rows.disk.RecordDecoder;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.version.ByteWriter;
@@ -29,7 +29,7 @@ final class OrphanMarks {
   }
 
   private static void check(SimulatedDisk disk, byte[] place) {
-    Key key = Key.of(Disk.entryAt(place));
+    Key key = Key.of(RecordDecoder.entryAt(place));
     byte[] end = StorageKey.afterKeyOf(key).bytes();
     byte[] mark = new ByteWriter().writeRaw(MARKS).writeRaw(place).finish();
     if (disk.rows(RowProbe.ROWS, place, end).isEmpty()

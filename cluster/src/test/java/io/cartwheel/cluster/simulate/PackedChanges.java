@@ -2,8 +2,8 @@ package io.cartwheel.cluster.simulate;
 
 import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.replica.RowProbe;
-import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
+import io.cartwheel.cluster.replica.rows.disk.RecordDecoder;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.storage.Table;
@@ -35,7 +35,7 @@ final class PackedChanges {
     this.disk = disk;
     for (WriteBatch.Operation operation : batch) {
       if (operation.table().equals(RowProbe.ROWS)) {
-        Key key = Key.of(Disk.entryAt(operation.key()));
+        Key key = Key.of(RecordDecoder.entryAt(operation.key()));
         if (isPacked(key) || RowProbe.isPack(operation.value())) {
           keys.computeIfAbsent(
               key, any -> new Before(isPacked(key), range(RowProbe.ROWS, key).size(), rows(key)));
@@ -64,7 +64,7 @@ final class PackedChanges {
   boolean hides(WriteBatch.Operation operation) {
     return !keys.isEmpty()
         && operation.table().equals(RowProbe.ROWS)
-        && keys.containsKey(Key.of(Disk.entryAt(operation.key())));
+        && keys.containsKey(Key.of(RecordDecoder.entryAt(operation.key())));
   }
 
   /** After the batch has been applied. */

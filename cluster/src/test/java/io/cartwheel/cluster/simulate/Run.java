@@ -9,7 +9,7 @@ import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.StreamMessages;
 import io.cartwheel.cluster.node.NodeProbe;
 import io.cartwheel.cluster.replica.RowProbe;
-import io.cartwheel.cluster.replica.rows.disk.Disk;
+import io.cartwheel.cluster.replica.rows.disk.RecordDecoder;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.version.Row;
@@ -525,7 +525,7 @@ final class Run implements Disks {
     rowKeys.putIfAbsent(key, rowKey);
     Row row = RowProbe.row(after).row();
     if (log != SILENT) {
-      log.accept("n" + node + " stores " + Disk.entryAt(rowKey) + " " + row);
+      log.accept("n" + node + " stores " + RecordDecoder.entryAt(rowKey) + " " + row);
     }
     // Whoever stores knows them; when rows are lost, nobody may run who could tell them.
     ownersOf(key);
@@ -533,9 +533,9 @@ final class Run implements Disks {
       return;
     }
     if (plan.counters()) {
-      counters.onStored(Disk.entryAt(rowKey), row);
+      counters.onStored(RecordDecoder.entryAt(rowKey), row);
     } else if (plan.collections()) {
-      elements.copies.onWrite(node, Disk.entryAt(rowKey), row);
+      elements.copies.onWrite(node, RecordDecoder.entryAt(rowKey), row);
     } else {
       oracle.onStored(node, key, RowProbe.row(before).row(), row);
     }

@@ -4,7 +4,7 @@ import io.cartwheel.cluster.message.MergeAll;
 import io.cartwheel.cluster.message.MergeMessages;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.replica.RowProbe;
-import io.cartwheel.cluster.replica.rows.disk.Disk;
+import io.cartwheel.cluster.replica.rows.disk.RecordDecoder;
 import io.cartwheel.cluster.replica.rows.disk.SplitRecords;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.StorageKey;
@@ -47,7 +47,7 @@ final class SplitStrings {
                 SplitRecords.isBlock(operation.key())
                     || SplitRecords.isHeader(operation.value())
                     || SplitRecords.isHeader(stored.get(operation.key())))
-        .map(operation -> Key.of(Disk.entryAt(operation.key())))
+        .map(operation -> Key.of(RecordDecoder.entryAt(operation.key())))
         .distinct()
         .forEach(key -> follow(key, stored, ofRows));
   }
@@ -58,7 +58,7 @@ final class SplitStrings {
         new TreeMap<>(stored.subMap(head, StorageKey.afterKeyOf(key).bytes()));
     joinedByHeader.put(records.get(head), RowProbe.joined(head, records.get(head), records::get));
     for (WriteBatch.Operation operation : batch) {
-      if (Key.of(Disk.entryAt(operation.key())).equals(key)) {
+      if (Key.of(RecordDecoder.entryAt(operation.key())).equals(key)) {
         records.compute(operation.key(), (place, old) -> operation.value());
       }
     }
@@ -91,9 +91,9 @@ final class SplitStrings {
       byte[] place = record.getKey();
       if (!SplitRecords.isBlock(place) && SplitRecords.isHeader(record.getValue())) {
         RowProbe.joined(place, record.getValue(), records::get);
-        blocksLeft = Disk.decodeVersions(record.getValue()).blockCount();
+        blocksLeft = RecordDecoder.decodeVersions(record.getValue()).blockCount();
       } else if (SplitRecords.isBlock(place) && blocksLeft-- <= 0) {
-        throw new Violation("a block of " + Key.of(Disk.entryAt(place)) + " is left over");
+        throw new Violation("a block of " + Key.of(RecordDecoder.entryAt(place)) + " is left over");
       }
     }
   }

@@ -8,7 +8,7 @@ import io.cartwheel.cluster.node.Node;
 import io.cartwheel.cluster.node.NodeProbe;
 import io.cartwheel.cluster.replica.RowProbe;
 import io.cartwheel.cluster.replica.rows.RowStore;
-import io.cartwheel.cluster.replica.rows.disk.Disk;
+import io.cartwheel.cluster.replica.rows.disk.RecordDecoder;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.StorageKey;
@@ -106,7 +106,9 @@ final class SwapOracle implements RowStore.Listener {
     records.forEach(
         (at, record) ->
             RowProbe.unpack(at, record)
-                .forEach((place, row) -> rows.put(Disk.entryAt(place), RowProbe.row(row).row())));
+                .forEach(
+                    (place, row) ->
+                        rows.put(RecordDecoder.entryAt(place), RowProbe.row(row).row())));
     return rows;
   }
 }

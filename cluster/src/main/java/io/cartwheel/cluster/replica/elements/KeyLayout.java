@@ -5,6 +5,7 @@ import io.cartwheel.cluster.collection.PackCodec;
 import io.cartwheel.cluster.replica.rows.PackedRecords;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
+import io.cartwheel.cluster.replica.rows.disk.RecordDecoder;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
@@ -133,7 +134,7 @@ final class KeyLayout {
   private void onRead(Optional<byte[]> record) {
     Pack found;
     try {
-      found = record.map(Disk::decodePack).orElse(null);
+      found = record.map(RecordDecoder::decodePack).orElse(null);
     } catch (StorageException damaged) {
       ports.disk().fail(damaged);
       return;

@@ -2,7 +2,7 @@ package io.cartwheel.cluster.replica.elements;
 
 import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.replica.rows.RowWalk;
-import io.cartwheel.cluster.replica.rows.disk.Disk;
+import io.cartwheel.cluster.replica.rows.disk.RecordDecoder;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.StorageKey;
@@ -43,11 +43,11 @@ record Slice(List<RowWalk.Found> found, byte[] until, int rowsRead) {
     long bytes = 0;
     int rows = 0;
     for (; range.next(); rows++) {
-      EntryId id = Disk.entryAt(range.key());
+      EntryId id = RecordDecoder.entryAt(range.key());
       if (rows == MAX_ROWS || bytes >= MAX_BYTES) {
         return new Slice(found, id.element(), rows);
       }
-      StoredRow stored = Disk.decode(range.value());
+      StoredRow stored = RecordDecoder.decode(range.value());
       bytes += KeyedRow.sizeOf(id, stored.row());
       if (wanted.test(stored.row())) {
         found.add(new RowWalk.Found(id, stored));

@@ -1,7 +1,7 @@
 package io.cartwheel.cluster.replica.eviction;
 
-import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
+import io.cartwheel.cluster.replica.rows.disk.RecordDecoder;
 import io.cartwheel.cluster.replica.rows.disk.SummaryStore;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
@@ -46,7 +46,8 @@ public final class CheckpointCaches {
           while (from == null && range.next()) {
             byte[] key = range.key();
             if (isReplicatedCache(
-                keyspaces.of(Disk.entryAt(Arrays.copyOf(key, key.length - suffixBytes))))) {
+                keyspaces.of(
+                    RecordDecoder.entryAt(Arrays.copyOf(key, key.length - suffixBytes))))) {
               batch.delete(table, key);
             }
             from = batch.size() < BATCH_ROWS ? null : key;

@@ -3,6 +3,7 @@ package io.cartwheel.cluster.replica.eviction;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
+import io.cartwheel.cluster.replica.rows.disk.RecordDecoder;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.StorageKey;
@@ -68,9 +69,11 @@ public final class CollectionSizes {
     // This range begins at no element, so it is one iterator, which any thread may create.
     try (StorageIterator range = disk.snapshot(StorageKey.of(key), StorageKey.afterKeyOf(key))) {
       while (bytes < SAMPLE_BYTES && range.next()) {
-        EntryId id = Disk.entryAt(range.key());
+        EntryId id = RecordDecoder.entryAt(range.key());
         long rowBytes =
-            id instanceof Key ? 0 : bytesOf.applyAsLong(id, Disk.decode(range.value()).row());
+            id instanceof Key
+                ? 0
+                : bytesOf.applyAsLong(id, RecordDecoder.decode(range.value()).row());
         elements += Long.signum(rowBytes);
         bytes += rowBytes;
       }

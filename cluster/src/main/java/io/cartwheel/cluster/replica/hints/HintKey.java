@@ -1,6 +1,6 @@
 package io.cartwheel.cluster.replica.hints;
 
-import io.cartwheel.cluster.replica.rows.disk.Disk;
+import io.cartwheel.cluster.replica.rows.disk.RecordDecoder;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.StorageKey;
@@ -45,7 +45,7 @@ public final class HintKey {
 
   public static EntryId id(byte[] stored) {
     int length = stored[0] & 0xff;
-    return Disk.entryAt(Arrays.copyOfRange(stored, 1 + length, stored.length));
+    return RecordDecoder.entryAt(Arrays.copyOfRange(stored, 1 + length, stored.length));
   }
 
   static byte[] value(Hint hint) {

@@ -2,6 +2,7 @@ package io.cartwheel.cluster.replica.rows;
 
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
+import io.cartwheel.cluster.replica.rows.disk.RecordDecoder;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.ring.StorageKey;
@@ -231,8 +232,8 @@ public final class RowSurvey {
         count++;
         keyBytes += key.length;
         bytes += key.length + value.length;
-        EntryId id = Disk.entryAt(key);
-        Row row = Disk.decode(value).row();
+        EntryId id = RecordDecoder.entryAt(key);
+        Row row = RecordDecoder.decode(value).row();
         for (int i = 0; i < summaries.size(); i++) {
           summaries.get(i).add(id, row);
         }

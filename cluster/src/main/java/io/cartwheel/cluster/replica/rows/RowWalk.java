@@ -3,6 +3,7 @@ package io.cartwheel.cluster.replica.rows;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.replica.rows.disk.Orphans;
+import io.cartwheel.cluster.replica.rows.disk.RecordDecoder;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.StorageKey;
@@ -133,8 +134,8 @@ public final class RowWalk {
       try (StorageIterator at =
           disk.snapshot(
               StorageKey.startOf(positions[next]), StorageKey.endOf(positions[next] + 1))) {
-        if (at.next() && Disk.entryAt(at.key()) instanceof Key key) {
-          StoredRow stored = Disk.decode(at.value());
+        if (at.next() && RecordDecoder.entryAt(at.key()) instanceof Key key) {
+          StoredRow stored = RecordDecoder.decode(at.value());
           if (wanted.test(stored)) {
             found.add(new Found(key, stored));
             bytes += key.bytes().length + stored.row().sizeBytes();
@@ -154,10 +155,10 @@ public final class RowWalk {
     while (range.next()) {
       byte[] key = range.key();
       byte[] value = range.value();
-      StoredRow row = Disk.decode(value);
+      StoredRow row = RecordDecoder.decode(value);
       rows++;
       bytes += key.length + value.length;
-      EntryId id = Disk.entryAt(key);
+      EntryId id = RecordDecoder.entryAt(key);
       if (wanted.test(row)) {
         found.add(new Found(id, row));
       }

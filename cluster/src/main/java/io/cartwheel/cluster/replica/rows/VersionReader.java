@@ -2,6 +2,7 @@ package io.cartwheel.cluster.replica.rows;
 
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
+import io.cartwheel.cluster.replica.rows.disk.RecordDecoder;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.ArrayList;
@@ -101,7 +102,7 @@ public final class VersionReader implements RowStore.Listener {
   }
 
   private StoredRow load(Read read) {
-    return Disk.decodeVersions(disk.record(read.id));
+    return RecordDecoder.decodeVersions(disk.record(read.id));
   }
 
   private void deliver(List<Read> portion, List<StoredRow> loaded, List<Read> queued) {

@@ -3,8 +3,8 @@ package io.cartwheel.cluster.replica.salvage;
 import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.collection.PackCodec;
 import io.cartwheel.cluster.replica.rows.disk.BulkWriter;
-import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
+import io.cartwheel.cluster.replica.rows.disk.RecordDecoder;
 import io.cartwheel.cluster.replica.rows.disk.SplitRecords;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
@@ -79,7 +79,7 @@ public final class OlderRows {
     Key key = null;
     try (StorageIterator rows = older.iterate(NodeStore.ROWS, range.from(), range.to())) {
       while (rows.next()) {
-        EntryId entry = Disk.entryAt(rows.key());
+        EntryId entry = RecordDecoder.entryAt(rows.key());
         if (key == null || !Key.of(entry).equals(key)) {
           key = Key.of(entry);
           unpack(key);
@@ -92,7 +92,7 @@ public final class OlderRows {
           mergeRow(entry, joined(older, entry));
         } else if (isPack(record) && hasNoRows(key)) {
           writer.batch().put(NodeStore.ROWS, rows.key(), record);
-          changedRows += 1 + Disk.decodePack(record).entries().size();
+          changedRows += 1 + RecordDecoder.decodePack(record).entries().size();
         } else {
           forEachRow(entry, record, this::mergeRow);
         }
@@ -131,7 +131,8 @@ public final class OlderRows {
   private void mergeRow(EntryId entry, StoredRow older) {
     byte[] place = StorageKey.bytesOf(entry);
     byte[] record = engine.get(NodeStore.ROWS, place);
-    StoredRow present = SplitRecords.isHeader(record) ? joined(engine, entry) : Disk.decode(record);
+    StoredRow present =
+        SplitRecords.isHeader(record) ? joined(engine, entry) : RecordDecoder.decode(record);
     StoredRow merged = present.merge(older.row());
     if (!merged.equals(present)) {
       writer.batch().put(NodeStore.ROWS, place, RowCodec.encode(merged));
@@ -141,9 +142,9 @@ public final class OlderRows {
 
   private static void forEachRow(
       EntryId entry, byte[] record, BiConsumer<EntryId, StoredRow> action) {
-    action.accept(entry, Disk.decode(record));
+    action.accept(entry, RecordDecoder.decode(record));
     if (isPack(record)) {
-      for (Pack.Entry element : Disk.decodePack(record).entries()) {
+      for (Pack.Entry element : RecordDecoder.decodePack(record).entries()) {
         action.accept(ElementId.of(entry, element.name()), element.row());
       }
     }

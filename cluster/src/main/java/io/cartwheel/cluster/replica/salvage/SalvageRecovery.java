@@ -5,9 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.cartwheel.cluster.collection.PackCodec;
 import io.cartwheel.cluster.replica.elements.IndexBuilder;
 import io.cartwheel.cluster.replica.rows.disk.BulkWriter;
-import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.replica.rows.disk.Orphans;
+import io.cartwheel.cluster.replica.rows.disk.RecordDecoder;
 import io.cartwheel.cluster.replica.rows.disk.SplitRecords;
 import io.cartwheel.cluster.replica.rows.disk.SummaryStore;
 import io.cartwheel.cluster.ring.EntryId;
@@ -166,20 +166,21 @@ public final class SalvageRecovery {
     try (StorageIterator rows =
         engine.iterate(NodeStore.ROWS, range.from().bytes(), range.to().bytes())) {
       while (rows.next()) {
-        EntryId entry = Disk.entryAt(rows.key());
+        EntryId entry = RecordDecoder.entryAt(rows.key());
         if (key == null || !Key.of(entry).equals(key)) {
           finish(index);
           key = Key.of(entry);
           byte[] record = entry instanceof Key ? unlessBroken(key, rows.value()) : null;
           index = record != null ? onHead(key, record) : onMissingHead(key);
-          blocksLeft = SplitRecords.isHeader(record) ? Disk.decodeVersions(record).blockCount() : 0;
+          blocksLeft =
+              SplitRecords.isHeader(record) ? RecordDecoder.decodeVersions(record).blockCount() : 0;
         }
         if (SplitRecords.isBlock(rows.key())) {
           if (blocksLeft-- <= 0) {
             writer.batch().delete(NodeStore.ROWS, rows.key());
           }
         } else if (!(entry instanceof Key) && index != null) {
-          index.add(entry, Disk.decode(rows.value()).row());
+          index.add(entry, RecordDecoder.decode(rows.value()).row());
         } else if (!(entry instanceof Key)) {
           writer.batch().delete(NodeStore.ROWS, rows.key());
         }
@@ -215,7 +216,7 @@ public final class SalvageRecovery {
   private @Nullable IndexBuilder onHead(Key key, byte[] record) {
     return PackCodec.isPack(record, 0, record.length)
         ? null
-        : new IndexBuilder(engine, writer, key, Disk.decodeVersions(record));
+        : new IndexBuilder(engine, writer, key, RecordDecoder.decodeVersions(record));
   }
 
   /** Only the head's floor tells which elements have been deleted, so they go with it. */

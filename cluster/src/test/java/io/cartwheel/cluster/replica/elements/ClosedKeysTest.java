@@ -14,7 +14,7 @@ import io.cartwheel.cluster.message.ElementState;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.ReadMessages;
 import io.cartwheel.cluster.replica.ReplicaService;
-import io.cartwheel.cluster.replica.rows.disk.Disk;
+import io.cartwheel.cluster.replica.rows.disk.RecordDecoder;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
@@ -183,7 +183,7 @@ class ClosedKeysTest {
   }
 
   private Pack stored() {
-    return Disk.decodePack(one.disk.record(KEY));
+    return RecordDecoder.decodePack(one.disk.record(KEY));
   }
 
   private static EntryId field(int number) {

@@ -8,6 +8,7 @@ import io.cartwheel.cluster.environment.ReadLimiter;
 import io.cartwheel.cluster.kit.OneShard;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
+import io.cartwheel.cluster.replica.rows.disk.RecordDecoder;
 import io.cartwheel.cluster.replica.rows.disk.StorageMetrics;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.StorageKey;
@@ -67,7 +68,8 @@ class RowStoreThreadsTest {
         updateAll(engine, round, metrics);
         for (int k = 0; k < KEYS; k++) {
           byte[] stored = engine.get(NodeStore.ROWS, StorageKey.bytesOf(OneShard.key("k" + k)));
-          assertEquals(expected.toString(), OneShard.text(Disk.decode(stored)), "round " + round);
+          assertEquals(
+              expected.toString(), OneShard.text(RecordDecoder.decode(stored)), "round " + round);
         }
         assertTrue(
             round == 0 || metrics.histogram("storage.read.cold").getCount() > 0,

@@ -35,7 +35,7 @@ public final class KeyIterator implements AutoCloseable {
   public boolean next() {
     int passed = 0;
     while (range.next()) {
-      EntryId id = Disk.entryAt(range.key());
+      EntryId id = RecordDecoder.entryAt(range.key());
       if (id instanceof Key next) {
         key = next;
         return true;
@@ -71,7 +71,9 @@ public final class KeyIterator implements AutoCloseable {
   /** What the key's own entry holds; the value of a split string is left out. */
   public StoredRow row() {
     byte[] record = range.value();
-    return SplitRecords.isHeader(record) ? Disk.decodeVersions(record) : Disk.decode(record);
+    return SplitRecords.isHeader(record)
+        ? RecordDecoder.decodeVersions(record)
+        : RecordDecoder.decode(record);
   }
 
   @Override

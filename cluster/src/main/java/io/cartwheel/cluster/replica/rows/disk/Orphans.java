@@ -35,7 +35,8 @@ public final class Orphans {
     try (StorageIterator marks = disk.snapshotOfPages(markAt(from), markAt(to))) {
       while (keys.size() < most && marks.next()) {
         byte[] mark = marks.key();
-        keys.add(Key.of(Disk.entryAt(Arrays.copyOfRange(mark, PREFIX.length, mark.length))));
+        keys.add(
+            Key.of(RecordDecoder.entryAt(Arrays.copyOfRange(mark, PREFIX.length, mark.length))));
       }
     }
     return keys;

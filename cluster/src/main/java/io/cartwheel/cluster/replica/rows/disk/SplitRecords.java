@@ -81,14 +81,15 @@ public final class SplitRecords {
         byte[] block = Arrays.equals(place, placeOfBlock(head, index)) ? records.value() : null;
         int offset = index * blockBytes;
         if (block == null || block.length != Math.min(blockBytes, bytes.length - offset)) {
-          throw new MalformedException(Disk.entryAt(head) + " lacks block " + index);
+          throw new MalformedException(RecordDecoder.entryAt(head) + " lacks block " + index);
         }
         System.arraycopy(block, 0, bytes, offset, block.length);
         index++;
       }
       BlockString value = BlockString.of(bytes, blockBytes);
       if (value.checksum() != checksum) {
-        throw new MalformedException("the blocks of " + Disk.entryAt(head) + " fail its checksum");
+        throw new MalformedException(
+            "the blocks of " + RecordDecoder.entryAt(head) + " fail its checksum");
       }
       return new StoredRow(versions.row().holding(value), versions.mint(), blockBytes);
     }

@@ -102,9 +102,9 @@ public final class UnpackingIterator implements StorageIterator {
     try {
       SplitRecords.Header header = SplitRecords.Header.decode(record);
       limiter.admit(header.length());
-      return header.join(records, (place, element) -> queue(place, Disk.decode(element)));
+      return header.join(records, (place, element) -> queue(place, RecordDecoder.decode(element)));
     } catch (MalformedException damaged) {
-      throw Disk.failure(damaged);
+      throw RecordDecoder.failure(damaged);
     }
   }
 
@@ -113,7 +113,7 @@ public final class UnpackingIterator implements StorageIterator {
     if (!PackCodec.isPack(record, 0, record.length)) {
       return null;
     }
-    Pack pack = Disk.decodePack(record);
+    Pack pack = RecordDecoder.decodePack(record);
     for (Pack.Entry entry : pack.entries()) {
       byte[] place = Arrays.copyOf(headKey, headKey.length + entry.name().length);
       System.arraycopy(entry.name(), 0, place, headKey.length, entry.name().length);
@@ -143,7 +143,7 @@ public final class UnpackingIterator implements StorageIterator {
 
   /** The current row. Unlike its {@link #value}, this tells whether it is split. */
   public StoredRow row() {
-    return row != null ? row : Disk.decode(value);
+    return row != null ? row : RecordDecoder.decode(value);
   }
 
   @Override

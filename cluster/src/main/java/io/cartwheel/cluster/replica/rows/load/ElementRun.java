@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.replica.rows.load;
 
 import io.cartwheel.cluster.replica.rows.disk.Disk;
+import io.cartwheel.cluster.replica.rows.disk.RecordDecoder;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.StorageKey;
@@ -51,7 +52,7 @@ final class ElementRun implements AutoCloseable {
       stepsLeft--;
       place = walk.next() ? walk.key() : StorageKey.END.bytes();
     }
-    return Disk.decode(Arrays.equals(place, wanted) ? walk.value() : null);
+    return RecordDecoder.decode(Arrays.equals(place, wanted) ? walk.value() : null);
   }
 
   @Override

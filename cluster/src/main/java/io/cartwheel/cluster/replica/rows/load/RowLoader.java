@@ -6,6 +6,7 @@ import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.environment.EventLoop.Phase;
 import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
+import io.cartwheel.cluster.replica.rows.disk.RecordDecoder;
 import io.cartwheel.cluster.replica.rows.disk.SplitRecords;
 import io.cartwheel.cluster.replica.rows.disk.StorageMetrics;
 import io.cartwheel.cluster.ring.EntryId;
@@ -47,7 +48,7 @@ public final class RowLoader {
   public record Found(StoredRow row, byte @Nullable [] pack) {
     private static Found in(byte @Nullable [] record) {
       boolean isPack = record != null && PackCodec.isPack(record, 0, record.length);
-      return new Found(Disk.decode(record), isPack ? record : null);
+      return new Found(RecordDecoder.decode(record), isPack ? record : null);
     }
   }
 

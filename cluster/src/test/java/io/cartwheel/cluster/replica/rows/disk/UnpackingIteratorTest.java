@@ -58,7 +58,7 @@ class UnpackingIteratorTest {
     put(unpacked, key, RowCodec.encode(whole));
     addBoundsAround(key);
     for (int i = 0; i < value.blockCount(); i++) {
-      EntryId block = Disk.entryAt(SplitRecords.placeOfBlock(StorageKey.bytesOf(key), i));
+      EntryId block = RecordDecoder.entryAt(SplitRecords.placeOfBlock(StorageKey.bytesOf(key), i));
       put(packed, block, value.block(i));
       addBoundsAround(block);
     }
