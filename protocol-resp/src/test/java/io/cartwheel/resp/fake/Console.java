@@ -158,6 +158,16 @@ public final class Console implements Services {
     return call.reply;
   }
 
+  /** What the handler of a {@link #line} plans; nothing is run. */
+  public Plan plan(String line) {
+    byte[][] argv =
+        Stream.of(line.split(" ", -1))
+            .map(word -> word.getBytes(ISO_8859_1))
+            .toArray(byte[][]::new);
+    CommandSpec spec = commands.resolve(argv);
+    return spec.plan(new ConsoleCall(argv, spec));
+  }
+
   /** The token in the array that GET key CONTEXT answers. */
   public String token(String key) {
     Reply.Array array =

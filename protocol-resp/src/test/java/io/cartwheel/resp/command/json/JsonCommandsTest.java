@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.rdb.DumpPayload;
 import io.cartwheel.resp.rdb.Part;
 import io.cartwheel.resp.rdb.ValueKind;
@@ -275,6 +276,28 @@ class JsonCommandsTest {
       assertTrue(reply.startsWith("-ERR JSON needs cluster version 2"), reply);
     }
     json.expect("JSON.GET k -> nil");
+  }
+
+  /** A coordinator of an earlier release could not decode the query. */
+  @Test
+  void paths_runAtTheCoordinator_onlyFromClusterVersion4On() {
+    json.expect("JSON.SET k $ {\"a\":[1]} -> +OK");
+
+    for (int version : List.of(3, 4)) {
+      json.console.coordinator.clusterVersion = version;
+      Plan.Each mget = (Plan.Each) json.console.plan("JSON.MGET k $.a");
+      for (Plan plan :
+          List.of(
+              json.console.plan("JSON.GET k $.a"),
+              json.console.plan("JSON.ARRLEN k $.a"),
+              mget.parts().get(0))) {
+        assertEquals(
+            version == 4,
+            ((Plan.Read) plan).view() instanceof Plan.RemoteView,
+            "at version " + version);
+      }
+      json.expect("JSON.GET k $.a -> [[1]]");
+    }
   }
 
   private String restore(String key, String text) {
