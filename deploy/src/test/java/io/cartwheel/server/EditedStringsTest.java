@@ -15,7 +15,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A large string that is stored in blocks, on real engines and in backups. */
-@Tag("long")
 class EditedStringsTest extends BackupFixture {
   private final StringBuilder expected = new StringBuilder();
 
@@ -24,6 +23,7 @@ class EditedStringsTest extends BackupFixture {
   }
 
   @ParameterizedTest
+  @Tag("long")
   @Tag("storage")
   @ValueSource(strings = {"rocksdb", "bdb", "mvstore", "jdbc", "memory-log"})
   void everyEngine_keepsTheEditsAcrossRestarts(String engine) throws IOException {
@@ -44,6 +44,7 @@ class EditedStringsTest extends BackupFixture {
   }
 
   @Test
+  @Tag("long")
   @Tag("backup")
   void backup_andAnIncrementalOne_restoreTheEdits() throws IOException {
     RedisConnection node = node();

@@ -211,6 +211,9 @@ public final class FakeRows implements LocalRows {
       reply.accept(
           new ReadMessages.RowRead(
               read.id(), current, read.versionsOnly() ? row.versionsOnly() : row));
+    } else if (request instanceof ReadMessages.ReadSlices read) {
+      // As a replica answers if no value is large.
+      reply.accept(new ReadMessages.RowRead(read.id(), current, get(read.entry()).row()));
     } else if (request instanceof ReadMessages.CheckRow check) {
       boolean same = get(check.entry()).row().holdsOnly(check.actor(), check.counter());
       reply.accept(new ReadMessages.RowChecked(check.id(), current, same));
