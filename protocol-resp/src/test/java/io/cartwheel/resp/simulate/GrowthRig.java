@@ -106,6 +106,8 @@ final class GrowthRig implements AutoCloseable {
       if (runs > 1 && isBuilt && cluster.meter.diskWork().rowsRead() > 0) {
         // It may have met the periodic pass over all rows, which the next run must not meet too.
         awaitRest(LONG_REST_MILLIS);
+        // A key that has rested writes whole pages of its index, and a busy one a journal.
+        runOnce(trial);
       }
     }
     Map<Count, Long> medians = new EnumMap<>(Count.class);
