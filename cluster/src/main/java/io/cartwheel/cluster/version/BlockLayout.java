@@ -7,7 +7,8 @@ package io.cartwheel.cluster.version;
  * @param thresholdBytes a value of up to this length is one array, and an edit copies it whole
  */
 public record BlockLayout(int blockBytes, int thresholdBytes) {
-  public static final BlockLayout DEFAULT = new BlockLayout(4 << 10, 16 << 10);
+  public static final BlockLayout DEFAULT =
+      new BlockLayout(BlockString.DEFAULT_BLOCK_BYTES, 16 << 10);
 
   public BlockLayout {
     if (blockBytes < 1 || thresholdBytes < blockBytes) {

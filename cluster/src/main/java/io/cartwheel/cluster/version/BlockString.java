@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * blocks and their paths in the tree. Whatever neither holds reads as zeros.
  */
 public final class BlockString {
+  static final int DEFAULT_BLOCK_BYTES = 4 << 10;
+
   public static final BlockString EMPTY = of(new byte[0]);
 
   private static final int FANOUT_BITS = 5;
@@ -99,7 +101,7 @@ public final class BlockString {
 
   /** Wraps an array, which must not change afterwards, with blocks of the default size. */
   public static BlockString of(byte[] bytes) {
-    return of(bytes, BlockLayout.DEFAULT.blockBytes());
+    return of(bytes, DEFAULT_BLOCK_BYTES);
   }
 
   /** The same with blocks of this size. */

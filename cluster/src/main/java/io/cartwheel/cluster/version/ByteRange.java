@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.version;
 
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -44,6 +45,15 @@ public record ByteRange(long start, long end, Want want) {
     }
     int count = Math.max(0, to - from);
     return new ValueSlice(from, count == length ? value.toBytes() : value.read(from, count));
+  }
+
+  /** A slice of a sibling's value for each range. */
+  public static List<ValueSlice> cutEach(Sibling whole, List<ByteRange> ranges) {
+    List<ValueSlice> slices = new ArrayList<>(ranges.size());
+    for (int i = 0; i < ranges.size(); i++) {
+      slices.add(ranges.get(i).cut(whole.blocks()));
+    }
+    return slices;
   }
 
   /** How many bytes of a value of this length were searched or counted to {@link #cut} a slice. */

@@ -48,7 +48,7 @@ public record Reading(
 
   /** What the one live value holds in the ranges that the read has asked for. */
   public List<ValueSlice> slicesOf(List<ByteRange> ranges) {
-    return slices != null ? slices : ValueSlice.of(live.get(0), ranges);
+    return slices != null ? slices : ByteRange.cutEach(live.get(0), ranges);
   }
 
   /** The same without its values, but for their lengths and these ranges of a single one. */

@@ -35,7 +35,7 @@ public record SlicedRow(Row row, List<Value> values) {
     for (int i = 0; i < row.count(); i++) {
       Sibling one = row.sibling(i);
       if (isLarge(one, layout)) {
-        values.add(new Value(one.dot(), one.storedBytes(), ValueSlice.of(one, ranges)));
+        values.add(new Value(one.dot(), one.storedBytes(), ByteRange.cutEach(one, ranges)));
       }
     }
     return new SlicedRow(

@@ -1,7 +1,6 @@
 package io.cartwheel.cluster.version;
 
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -13,15 +12,6 @@ import java.util.List;
 public record ValueSlice(int offset, byte[] bytes) {
   /** More than its offset and its length take in a message. */
   private static final int FIELD_BYTES = 10;
-
-  /** A slice of a sibling's value for each range. */
-  public static List<ValueSlice> of(Sibling whole, List<ByteRange> ranges) {
-    List<ValueSlice> slices = new ArrayList<>(ranges.size());
-    for (int i = 0; i < ranges.size(); i++) {
-      slices.add(ranges.get(i).cut(whole.blocks()));
-    }
-    return slices;
-  }
 
   static ValueSlice ofCount(int offset, long count) {
     return new ValueSlice(offset, ByteBuffer.allocate(Long.BYTES).putLong(count).array());

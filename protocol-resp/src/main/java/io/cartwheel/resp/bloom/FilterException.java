@@ -10,7 +10,7 @@ public final class FilterException extends Exception {
     DAMAGED,
     /** It hashes or sizes its layers in another way. */
     UNSUPPORTED,
-    /** It exceeds the limits in {@link FilterHeader}. */
+    /** It exceeds the limits in {@link FilterLimits}. */
     TOO_LARGE
   }
 

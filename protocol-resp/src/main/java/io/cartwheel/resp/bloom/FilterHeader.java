@@ -25,29 +25,11 @@ public record FilterHeader(List<Layer> layers, List<Long> counts) {
   /** The cursor that goes with the header. */
   public static final long CURSOR = 1;
 
-  /** Of all layers together. It bounds what a few bytes of a command or a dump can stand for. */
-  public static final long MAX_BYTES = 512 << 20;
-
-  /** A look-up visits every layer. */
-  public static final int MAX_LAYERS = 1_000;
-
   /** So that no sum of counts overflows. */
   private static final long MAX_ITEMS = 1L << 48;
 
   private static final int TOTALS_BYTES = 20;
   private static final int LAYER_BYTES = 53;
-
-  public static void requireWithinLimits(long layers, long bytes) throws FilterException {
-    if (layers > MAX_LAYERS || bytes > MAX_BYTES) {
-      throw tooLarge();
-    }
-  }
-
-  static FilterException tooLarge() {
-    return new FilterException(
-        FilterException.Reason.TOO_LARGE,
-        "a Bloom filter may have up to " + (MAX_BYTES >> 20) + " MB and " + MAX_LAYERS + " layers");
-  }
 
   /** Checks a number of items that was read from a dump. */
   public static long checkedCount(long items) throws FilterException {
@@ -77,7 +59,7 @@ public record FilterHeader(List<Layer> layers, List<Long> counts) {
       layers.add(layer.checked());
     }
     FilterHeader header = new FilterHeader(layers, counts);
-    requireWithinLimits(layerCount, header.sizeBytes());
+    FilterLimits.require(layerCount, header.sizeBytes());
     requireSound(items == header.items(), "contradictory numbers of items");
     return header;
   }

@@ -40,7 +40,7 @@ public record Layer(
   /** The layer that a scaling filter adds when this one is full. */
   public Layer next() throws FilterException {
     if (capacity > Long.MAX_VALUE / growth.expansion()) {
-      throw FilterHeader.tooLarge();
+      throw FilterLimits.tooLarge();
     }
     return sized(index + 1, capacity * growth.expansion(), error / 2, growth);
   }
@@ -50,7 +50,7 @@ public record Layer(
     // StrictMath, because nodes that grow a filter concurrently must create the same layer.
     double bitsPerItem = -StrictMath.log(error) / LN_2_SQUARED;
     long wanted = (long) (capacity * bitsPerItem);
-    FilterHeader.requireWithinLimits(index + 1, wanted / Byte.SIZE);
+    FilterLimits.require(index + 1, wanted / Byte.SIZE);
     long bits = (wanted + Long.SIZE - 1) / Long.SIZE * Long.SIZE;
     int probes = (int) Math.ceil(LN_2 * bitsPerItem);
     return new Layer(index, capacity, error, probes, bitsPerItem, bits, growth);
@@ -59,7 +59,7 @@ public record Layer(
   /** Checks a layer that was read from a dump. */
   public Layer checked() throws FilterException {
     requireSound(bits > 0 && bits % Byte.SIZE == 0, "an impossible number of bits");
-    FilterHeader.requireWithinLimits(index + 1, sizeBytes());
+    FilterLimits.require(index + 1, sizeBytes());
     requireSound(capacity > 0 && capacity <= bits, "an impossible capacity");
     requireSound(error > 0 && error < 1, "an impossible error rate");
     requireSound(

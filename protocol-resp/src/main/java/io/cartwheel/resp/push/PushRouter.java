@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Joins the connections of this node to what all nodes tell. Safe for use by all threads. */
 public final class PushRouter implements ClusterBus.Listener {
+  /** In place of the instant of a read that has yet to begin. */
+  static final long NOW = Long.MAX_VALUE;
+
   /**
    * Owners compare every key that changes with the prefixes: rather than more than so many, all
    * changes are asked for.
@@ -109,7 +112,7 @@ public final class PushRouter implements ClusterBus.Listener {
   void track(Reader reader, Key key, long readMillis, Runnable done) {
     TrackingTable.Entry entry = trackers.remember(reader, key);
     // After an earlier read, the key may have expired before the owners made their promise.
-    if (entry == null || (entry.isConfirmed && readMillis == Tracker.NOW)) {
+    if (entry == null || (entry.isConfirmed && readMillis == NOW)) {
       done.run();
       return;
     }

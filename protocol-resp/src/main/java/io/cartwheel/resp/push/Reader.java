@@ -17,7 +17,7 @@ final class Reader {
   final Reader[] alone = {this};
 
   /** Who gets the invalidations. Null for tentative reads, and once the connection has left. */
-  @Nullable Tracker tracker;
+  @Nullable ClientCache cache;
 
   /** Of a connection: how often it and its calls occur in the table. */
   long items;
@@ -25,10 +25,10 @@ final class Reader {
   /** Of a connection: how often {@link Trackers#stopSparing} has been called for it. */
   long doubts;
 
-  Reader(long id, Tracker tracker) {
+  Reader(long id, ClientCache cache) {
     this.id = id;
     this.connection = this;
-    this.tracker = tracker;
+    this.cache = cache;
   }
 
   Reader(long id, Reader connection) {
@@ -37,6 +37,6 @@ final class Reader {
   }
 
   boolean hasLeft() {
-    return connection.tracker == null;
+    return connection.cache == null;
   }
 }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -28,12 +29,16 @@ public final class TentativeReads {
   /** Keys whose next change the connection hears of anyway, after the call's reply. */
   private final Set<Key> watched = new HashSet<>();
 
-  TentativeReads(
-      PushRouter router, Tracker tracker, Reader reader, TrackingMode mode, boolean holdsPushes) {
-    this.router = router;
+  /**
+   * On the connection's loop, and only while its tracking is on.
+   *
+   * @param holdsPushes whether all invalidations wait for the call's reply
+   */
+  public TentativeReads(Tracker tracker, boolean holdsPushes) {
+    this.router = tracker.router();
     this.tracker = tracker;
-    this.reader = reader;
-    this.mode = mode;
+    this.reader = tracker.newTentativeReader();
+    this.mode = Objects.requireNonNull(tracker.mode());
     this.holdsPushes = holdsPushes;
   }
 
@@ -46,7 +51,7 @@ public final class TentativeReads {
     synchronized (this) {
       early.add(key);
     }
-    trackSince(key, Tracker.NOW, done);
+    trackSince(key, PushRouter.NOW, done);
   }
 
   /** Whether a key that the call has read still needs {@link #trackSince}. */

@@ -17,7 +17,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** CLIENT TRACKING of one connection. On its loop, unless said otherwise. */
-public final class Tracker {
+public final class Tracker implements ClientCache {
   private static final Reply INVALIDATE = Reply.bulk("invalidate");
   private static final Reply MESSAGE = Reply.bulk("message");
   private static final Reply CHANNEL = Reply.bulk("__redis__:invalidate");
@@ -31,9 +31,6 @@ public final class Tracker {
 
   /** What a key takes in a message that waits, besides its bytes. */
   private static final int KEY_OVERHEAD_BYTES = 40;
-
-  /** In place of the instant of a read that has yet to begin. */
-  static final long NOW = Long.MAX_VALUE;
 
   private final PushRouter board;
   private final Receiver own;
@@ -131,7 +128,7 @@ public final class Tracker {
    * @param done run on any loop when it may be
    */
   public void track(Key key, Runnable done) {
-    trackSince(key, NOW, done);
+    trackSince(key, PushRouter.NOW, done);
   }
 
   void trackSince(Key key, long readMillis, Runnable done) {
@@ -147,14 +144,13 @@ public final class Tracker {
     }
   }
 
-  /**
-   * For a call whose reads only its end shows. Only while tracking is on.
-   *
-   * @param holdsPushes whether all invalidations wait for the call's reply
-   */
-  public TentativeReads newTentativeReads(boolean holdsPushes) {
-    Reader tentative = board.trackers().newTentativeReader(Objects.requireNonNull(reader));
-    return new TentativeReads(board, this, tentative, Objects.requireNonNull(mode), holdsPushes);
+  PushRouter router() {
+    return board;
+  }
+
+  /** Only while tracking is on. */
+  Reader newTentativeReader() {
+    return board.trackers().newTentativeReader(Objects.requireNonNull(reader));
   }
 
   /** Whether the next change of this key will be told. From any thread. */
@@ -200,8 +196,8 @@ public final class Tracker {
     board.trackers().onWritten(keys.written(), isNoLoop() ? reader : null);
   }
 
-  /** From any thread. */
-  void invalidate(List<? extends EntryId> keys) {
+  @Override
+  public void invalidate(List<? extends EntryId> keys) {
     TrackingMode now = mode;
     if (now != null && now.isBroadcast()) {
       byPrefix(keys, now).forEach(this::push);
@@ -224,8 +220,8 @@ public final class Tracker {
     return names.values();
   }
 
-  /** From any thread. */
-  void invalidateAll() {
+  @Override
+  public void invalidateAll() {
     own.push(0, () -> route(Reply.NULL, 0));
   }
 

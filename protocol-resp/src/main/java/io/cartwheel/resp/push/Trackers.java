@@ -35,14 +35,14 @@ public final class Trackers {
 
   /** Invalidations by connection. They are collected under the lock, and sent outside it. */
   private static final class Outbox {
-    private final Map<Tracker, List<EntryId>> keys = new LinkedHashMap<>(2);
+    private final Map<ClientCache, List<EntryId>> keys = new LinkedHashMap<>(2);
 
-    void add(Tracker tracker, EntryId key) {
-      keys.computeIfAbsent(tracker, any -> new ArrayList<>(1)).add(key);
+    void add(ClientCache cache, EntryId key) {
+      keys.computeIfAbsent(cache, any -> new ArrayList<>(1)).add(key);
     }
 
     void send() {
-      keys.forEach(Tracker::invalidate);
+      keys.forEach(ClientCache::invalidate);
     }
   }
 
@@ -51,7 +51,7 @@ public final class Trackers {
 
   private final Limits limits;
   private final TrackingTable table;
-  private final Map<Reader, Tracker> connections = new LinkedHashMap<>();
+  private final Map<Reader, ClientCache> connections = new LinkedHashMap<>();
   private final Map<Reader, TrackingMode> broadcasts = new LinkedHashMap<>();
   private final Map<RequestId, OwnWrite> writers = new LinkedHashMap<>();
   private long lastReaderId;
@@ -62,9 +62,9 @@ public final class Trackers {
   }
 
   /** A connection begins to track. */
-  synchronized Reader enter(Tracker tracker) {
-    Reader connection = new Reader(++lastReaderId, tracker);
-    connections.put(connection, tracker);
+  synchronized Reader enter(ClientCache cache) {
+    Reader connection = new Reader(++lastReaderId, cache);
+    connections.put(connection, cache);
     return connection;
   }
 
@@ -166,10 +166,8 @@ public final class Trackers {
         take(change.key(), spared, outbox);
         broadcasts.forEach(
             (connection, mode) -> {
-              if (connection != spared
-                  && connection.tracker != null
-                  && mode.follows(change.key())) {
-                outbox.add(connection.tracker, change.key());
+              if (connection != spared && connection.cache != null && mode.follows(change.key())) {
+                outbox.add(connection.cache, change.key());
               }
             });
       }
@@ -189,18 +187,18 @@ public final class Trackers {
   }
 
   void onLost() {
-    List<Tracker> all;
+    List<ClientCache> all;
     synchronized (this) {
       all = List.copyOf(connections.values());
       table.clear();
       // A hint may yet bring an own write, after its connection has read the old value again.
       writers.clear();
     }
-    all.forEach(Tracker::invalidateAll);
+    all.forEach(ClientCache::invalidateAll);
   }
 
   private void take(EntryId key, @Nullable Reader spared, Outbox outbox) {
-    table.take(key, spared, tracker -> outbox.add(tracker, key));
+    table.take(key, spared, cache -> outbox.add(cache, key));
   }
 
   /** Those of all connections, each once. */

@@ -101,7 +101,7 @@ final class TrackingTable {
    *     write. They get a new entry, because the owners have kept their promise
    * @param toTell takes the other connections
    */
-  void take(EntryId key, @Nullable Reader spared, Consumer<Tracker> toTell) {
+  void take(EntryId key, @Nullable Reader spared, Consumer<ClientCache> toTell) {
     Entry entry = entries.remove(key);
     if (entry == null) {
       return;
@@ -112,15 +112,15 @@ final class TrackingTable {
       count(reader, -1);
       if (reader.connection == spared && !reader.hasLeft()) {
         add(key, reader);
-      } else if (reader.tracker != null) {
-        toTell.accept(reader.tracker);
+      } else if (reader.cache != null) {
+        toTell.accept(reader.cache);
       }
     }
   }
 
   /** The connection tracks no more. */
   void leave(Reader connection) {
-    connection.tracker = null;
+    connection.cache = null;
     leftItems += connection.items;
     if (leftItems > items / 2) {
       removeEverywhere(Reader::hasLeft);

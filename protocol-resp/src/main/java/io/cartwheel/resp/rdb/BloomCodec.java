@@ -4,6 +4,7 @@ import static io.cartwheel.resp.bloom.FilterException.requireSound;
 
 import io.cartwheel.resp.bloom.FilterException;
 import io.cartwheel.resp.bloom.FilterHeader;
+import io.cartwheel.resp.bloom.FilterLimits;
 import io.cartwheel.resp.bloom.Growth;
 import io.cartwheel.resp.bloom.Layer;
 import java.io.IOException;
@@ -141,7 +142,7 @@ final class BloomCodec implements ModuleCodec {
       long count = readUnsigned();
       Growth growth = Growth.of(readUnsigned(), readUnsigned());
       requireSound(count > 0, "no layers");
-      FilterHeader.requireWithinLimits(count, 0);
+      FilterLimits.require(count, 0);
       return new Part.FilterTotals(total, (int) count, growth);
     }
 
@@ -153,7 +154,7 @@ final class BloomCodec implements ModuleCodec {
           new Layer(layers++, capacity, error, probes, readDouble(), readUnsigned(), growth)
               .checked();
       sizeBytes += layer.sizeBytes();
-      FilterHeader.requireWithinLimits(layers, sizeBytes);
+      FilterLimits.require(layers, sizeBytes);
       requireSound(readUnsigned() == 0, "contradictory sizes");
       requireTag(ModuleData.STRING);
       bytes = new LongString(in);

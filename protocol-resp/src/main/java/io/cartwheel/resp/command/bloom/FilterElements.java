@@ -23,8 +23,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Converts between a filter's elements and the parts of the RDB format. */
 public final class FilterElements {
-  private static final byte[] ZEROS = new byte[BLOCK_BYTES];
-
   /** About so many copies of a dump are in memory while it is encoded. */
   private static final int DUMP_COPIES = 4;
 
@@ -62,16 +60,11 @@ public final class FilterElements {
   private void addBlocks(Layer owner, byte[] bytes) {
     for (int from = 0; from < bytes.length; from += BLOCK_BYTES, nextBlock++) {
       int to = Math.min(bytes.length, from + BLOCK_BYTES);
-      if (!isZero(bytes, from, to)) {
+      if (!StoredFilter.isZero(bytes, from, to)) {
         byte[] name = ElementKind.FILTER_BLOCK.stored(FilterNames.ofBlock(owner, nextBlock));
         ahead.add(new Element(name, Arrays.copyOfRange(bytes, from, to)));
       }
     }
-  }
-
-  /** For a range of at most one block. */
-  static boolean isZero(byte[] bytes, int from, int to) {
-    return Arrays.equals(bytes, from, to, ZEROS, 0, to - from);
   }
 
   /** What DUMP answers for a filter. */

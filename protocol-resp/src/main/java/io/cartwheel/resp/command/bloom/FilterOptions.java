@@ -2,6 +2,7 @@ package io.cartwheel.resp.command.bloom;
 
 import io.cartwheel.resp.bloom.FilterException;
 import io.cartwheel.resp.bloom.FilterHeader;
+import io.cartwheel.resp.bloom.FilterLimits;
 import io.cartwheel.resp.bloom.Growth;
 import io.cartwheel.resp.bloom.Layer;
 import io.cartwheel.resp.command.Args;
@@ -79,7 +80,7 @@ record FilterOptions(long capacity, double error, Growth growth, boolean creates
   FilterHeader emptyFilter() throws ReplyException {
     try {
       Layer first = Layer.first(capacity, error, growth);
-      FilterHeader.requireWithinLimits(1, first.sizeBytes());
+      FilterLimits.require(1, first.sizeBytes());
       return new FilterHeader(List.of(first), List.of(0L));
     } catch (FilterException e) {
       throw new ReplyException(Reply.err(e.text()));

@@ -11,6 +11,7 @@ import io.cartwheel.cluster.collection.Ranking;
 import io.cartwheel.cluster.version.KeyType;
 import io.cartwheel.resp.bloom.FilterException;
 import io.cartwheel.resp.bloom.FilterHeader;
+import io.cartwheel.resp.bloom.FilterLimits;
 import io.cartwheel.resp.bloom.ItemHash;
 import io.cartwheel.resp.bloom.Layer;
 import io.cartwheel.resp.command.FeatureGate;
@@ -20,6 +21,7 @@ import io.cartwheel.resp.command.update.KeyUpdate;
 import io.cartwheel.resp.protocol.RedisNumbers;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +47,8 @@ final class StoredFilter {
 
   /** A transaction does not limit its items, and each has the probes of all layers. */
   private static final int MAX_PREFETCHED_PROBES = 1 << 16;
+
+  private static final byte[] ZEROS = new byte[BLOCK_BYTES];
 
   private final Draft key;
   private final Elements counts;
@@ -192,7 +196,7 @@ final class StoredFilter {
     Layer next;
     try {
       next = last().next();
-      FilterHeader.requireWithinLimits(
+      FilterLimits.require(
           layers.size() + 1L, layers.stream().mapToLong(Layer::sizeBytes).sum() + next.sizeBytes());
     } catch (FilterException e) {
       throw new ReplyException(Reply.err("the filter is full: " + e.text()));
@@ -253,7 +257,7 @@ final class StoredFilter {
     for (int i = 0; i < bytes.length; ) {
       int at = (int) ((offset + i) % BLOCK_BYTES);
       int count = Math.min(BLOCK_BYTES - at, bytes.length - i);
-      if (!FilterElements.isZero(bytes, i, i + count)) {
+      if (!isZero(bytes, i, i + count)) {
         int number = FilterNames.blockAt(offset + i);
         byte[] block = emptyBlock(layer, number);
         System.arraycopy(bytes, i, block, at, count);
@@ -285,6 +289,11 @@ final class StoredFilter {
 
   private static byte[] emptyBlock(Layer layer, int number) {
     return new byte[(int) Math.min(BLOCK_BYTES, layer.sizeBytes() - (long) number * BLOCK_BYTES)];
+  }
+
+  /** For a range of at most one block. */
+  static boolean isZero(byte[] bytes, int from, int to) {
+    return Arrays.equals(bytes, from, to, ZEROS, 0, to - from);
   }
 
   private static int byteInBlock(long bit) {

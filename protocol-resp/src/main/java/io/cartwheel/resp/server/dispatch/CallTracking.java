@@ -34,7 +34,7 @@ final class CallTracking {
   void onArrived(PendingCall call) {
     if (tracker.tracksNext()) {
       if (runsScript(call) || (call.mayBlock() && call.spec().has("readonly"))) {
-        TentativeReads reads = tracker.newTentativeReads(!call.mayBlock());
+        TentativeReads reads = new TentativeReads(tracker, !call.mayBlock());
         call.editNotes().reads = reads;
         call.queued().forEach(command -> command.editNotes().reads = reads);
         call.moveTo(State.UNTRACKED);

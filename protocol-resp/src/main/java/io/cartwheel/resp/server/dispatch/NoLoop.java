@@ -2,6 +2,8 @@ package io.cartwheel.resp.server.dispatch;
 
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
+import io.cartwheel.resp.command.Call;
+import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.CompoundHandler;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.Plans;
@@ -17,15 +19,14 @@ final class NoLoop {
   private NoLoop() {}
 
   /** For a command that is about to run. */
-  static Plan applyTo(Plan plan, ParsedCommand command) {
-    Tracker tracker = command.client().tracker();
-    if (!command.spec().isWrite() || command.spec().handler() instanceof CompoundHandler) {
+  static Plan applyTo(Plan plan, Call command, CommandSpec spec, Tracker tracker) {
+    if (!spec.isWrite() || spec.handler() instanceof CompoundHandler) {
       int r = plan instanceof Plan.Read read ? read.r() : 0;
       if (command.keys().stream().anyMatch(key -> !overlap(command, key, r, 0))) {
         tracker.onOwnWritesInDoubt();
       }
     }
-    return command.spec().has("readonly")
+    return spec.has("readonly")
         ? plan
         : Plans.mapWrites(
             plan,
@@ -36,7 +37,7 @@ final class NoLoop {
   }
 
   /** A quorum of 0 stands for that of the key's keyspace. */
-  private static boolean overlap(ParsedCommand command, Key key, int r, int w) {
+  private static boolean overlap(Call command, Key key, int r, int w) {
     Keyspace keyspace = command.keyspaceOf(key);
     return (r == 0 ? keyspace.r() : r) + (w == 0 ? keyspace.w() : w) > keyspace.n();
   }

@@ -12,6 +12,7 @@ import io.cartwheel.resp.command.update.ScriptReport;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.protocol.RespLimits;
 import io.cartwheel.resp.push.TentativeReads;
+import io.cartwheel.resp.push.Tracker;
 import io.cartwheel.resp.server.control.NodeServices;
 import io.cartwheel.resp.server.dispatch.Authorization.Stage;
 import java.util.List;
@@ -161,7 +162,8 @@ abstract class ParsedCommand extends Ticket implements Call, Transaction.Command
       editNotes().auditSequence = auditSequence;
     }
     Plan plan = spec().plan(this);
-    return client.tracker().isNoLoop() ? NoLoop.applyTo(plan, this) : plan;
+    Tracker tracker = client.tracker();
+    return tracker.isNoLoop() ? NoLoop.applyTo(plan, this, spec(), tracker) : plan;
   }
 
   /** Not to be changed. */

@@ -81,7 +81,7 @@ public final class SplitRecords {
         byte[] block = Arrays.equals(place, placeOfBlock(head, index)) ? records.value() : null;
         int offset = index * blockBytes;
         if (block == null || block.length != Math.min(blockBytes, bytes.length - offset)) {
-          throw new MalformedException(RecordDecoder.entryAt(head) + " lacks block " + index);
+          throw new MalformedException(StorageKey.entryAt(head) + " lacks block " + index);
         }
         System.arraycopy(block, 0, bytes, offset, block.length);
         index++;
@@ -89,7 +89,7 @@ public final class SplitRecords {
       BlockString value = BlockString.of(bytes, blockBytes);
       if (value.checksum() != checksum) {
         throw new MalformedException(
-            "the blocks of " + RecordDecoder.entryAt(head) + " fail its checksum");
+            "the blocks of " + StorageKey.entryAt(head) + " fail its checksum");
       }
       return new StoredRow(versions.row().holding(value), versions.mint(), blockBytes);
     }
