@@ -103,7 +103,8 @@ final class GrowthRig implements AutoCloseable {
     List<Map<Count, Long>> samples = new ArrayList<>();
     for (int run = 0; run < warmUps + runs; run++) {
       samples.add(runOnce(trial));
-      if (runs > 1 && isBuilt && cluster.meter.diskWork().rowsRead() > 0) {
+      // RANDOMKEY reads a row itself, and equal rests would put all its runs on the same timer.
+      if (runs > 1 && isBuilt && cluster.meter.diskWork().rowsRead() > 1) {
         // It may have met the periodic pass over all rows, which the next run must not meet too.
         awaitRest(LONG_REST_MILLIS);
         // A key that has rested writes whole pages of its index, and a busy one a journal.
