@@ -273,7 +273,12 @@ public final class CoordinatorShard implements ShardService {
 
   /** Returns what tells whether all requests that are under way now have ended. */
   public BooleanSupplier watchRequests() {
-    return shard.underWay().watchAll(Operation.class);
+    return shard.underWay().watchAll(Operation.class, any -> true);
+  }
+
+  /** The same without the recovery of linearizable locks, which lasts as long as a disk stalls. */
+  BooleanSupplier watchBoundedRequests() {
+    return shard.underWay().watchAll(Operation.class, Operation::isBounded);
   }
 
   /**
@@ -287,7 +292,11 @@ public final class CoordinatorShard implements ShardService {
             () ->
                 loop()
                     .schedule(
-                        1, () -> await(shard.underWay().watchAll(ReplicationRound.class), task)));
+                        1,
+                        () ->
+                            await(
+                                shard.underWay().watchAll(ReplicationRound.class, any -> true),
+                                task)));
   }
 
   void await(BooleanSupplier condition, Runnable task) {

@@ -52,6 +52,6 @@ public record RemoteWrites(CoordinatorShard coordinator, WriteHold hold) {
         .execute(
             () ->
                 coordinator.await(
-                    coordinator.watchRequests(), () -> coordinator.whenReplicated(task)));
+                    coordinator.watchBoundedRequests(), () -> coordinator.whenReplicated(task)));
   }
 }

@@ -19,11 +19,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Element;
+import io.cartwheel.cluster.kit.LastingFault;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.membership.Restore;
 import io.cartwheel.cluster.message.SiteMessages;
 import io.cartwheel.cluster.message.StreamMessages;
 import io.cartwheel.cluster.message.SystemMessages;
+import io.cartwheel.cluster.message.TransactionMessages;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.Database;
@@ -33,6 +35,7 @@ import io.cartwheel.cluster.site.SiteAdmin;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -136,6 +139,33 @@ class SiteAdminTest extends TwoSites {
     }
 
     assertEquals(List.of("100"), east.values(0, "queue:n"));
+  }
+
+  @Test
+  void wait_isNotHeldUpByALinearizableLockAtAStalledDisk() {
+    link(3);
+    sites.all.forEach(site -> setOption(site, KeyspaceOptions.CONSISTENCY, "linearizable"));
+    assertNull(home(east, east, false));
+    List<SimulatedCluster.Machine> owners = east.preferenceList("queue:n");
+    List<Result<byte[]>> results = new ArrayList<>();
+
+    // The disk stalls between the lock and the commit.
+    List<Runnable> faults = new ArrayList<>();
+    sites.isLostLocally =
+        message -> {
+          if (message instanceof TransactionMessages.StoreRecord && faults.isEmpty()) {
+            faults.add(
+                sites.impair(
+                    east, owners.get(1), LastingFault.STALLED_DISK, new SplittableRandom(1)));
+          }
+          return false;
+        };
+    sites.begin(owners.get(0), List.of("queue:n"), increment(1), results::add);
+    pass(5_000);
+
+    assertNull(results.get(0).failure());
+    assertEquals(1, await(east, 1, 20_000));
+    assertEquals(List.of("1"), west.values(0, "queue:n"));
   }
 
   @Test

@@ -5,6 +5,7 @@ import io.cartwheel.cluster.ring.NodeName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,9 +54,9 @@ public final class InFlightRequests {
   }
 
   /** Returns what tells whether all operations of a kind that are under way now have ended. */
-  public BooleanSupplier watchAll(Class<?> kind) {
+  public <T> BooleanSupplier watchAll(Class<T> kind, Predicate<T> counts) {
     List<Running> left = new ArrayList<>(running);
-    left.removeIf(one -> !kind.isInstance(one));
+    left.removeIf(one -> !(kind.isInstance(one) && counts.test(kind.cast(one))));
     return () -> {
       left.removeIf(one -> !isUnderWay(one));
       return left.isEmpty();

@@ -34,6 +34,11 @@ public abstract class Operation extends InFlightRequests.Running implements Merg
     return ended;
   }
 
+  /** Whether it ends even while a fault lasts. */
+  public boolean isBounded() {
+    return true;
+  }
+
   protected final Predicate<NodeName> reachable() {
     return shard.reachable();
   }

@@ -80,6 +80,11 @@ final class StrictRecovery extends Operation {
   }
 
   @Override
+  public boolean isBounded() {
+    return false;
+  }
+
+  @Override
   protected void onTimer() {
     setTimer(shard.settings().replicaTimeoutNanos());
     long silentTimeouts =
