@@ -74,7 +74,9 @@ class CommandMutantTest {
   @Test
   @Tag("long")
   void bloom_passesWithPartitions() throws IOException {
-    run("bloom");
+    for (int seed = 0; seed < SEEDS; seed++) {
+      BloomRun.run(seed, Files.createTempDirectory(directory, "seed"), false);
+    }
   }
 
   @Test
