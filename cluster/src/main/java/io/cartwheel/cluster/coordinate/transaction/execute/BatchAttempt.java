@@ -46,6 +46,7 @@ final class BatchAttempt implements Run.Host {
   private final ExecutorMemory.Account memory;
   private final Listener listener;
   private final Attempt attempt;
+  private final KeySources sources;
   private final Workspace workspace;
   private final WorkspaceLoader loader;
   private final Plan plan;
@@ -95,7 +96,7 @@ final class BatchAttempt implements Run.Host {
                     peers.isEmpty() ? List.of(shard.self()) : peers));
     this.plan = plan;
     this.merges = new WitnessMerges(shard);
-    KeySources sources = new KeySources(executor, attempt, plan.isOptimistic, plan.suspects);
+    this.sources = new KeySources(executor, attempt, plan.isOptimistic, plan.suspects);
     this.workspace =
         new Workspace(sources, memory, new AttemptClock(shard.hybrid(), plan.lateAttempts));
     this.loader = new WorkspaceLoader(new LockScope(sources, workspace, asked));
@@ -228,7 +229,14 @@ final class BatchAttempt implements Run.Host {
                   shard.ring(), List.of(key.replicas()), w.size(), key.coordinator())
               : null;
       if (noSpace != null) {
-        workspace.abort(new Abort(Abort.Cause.NO_SPACE, null, null, noSpace));
+        // The coordinator's disk may have filled up since it was chosen.
+        boolean hasOtherCoordinator =
+            !noSpace.tooFewHaveSpace()
+                && !shard.ring().isDiskLow(sources.coordinatorOf(key.replicas().owners()));
+        workspace.abort(
+            hasOtherCoordinator
+                ? Abort.of(Abort.Cause.FAULT)
+                : new Abort(Abort.Cause.NO_SPACE, null, null, noSpace));
         return;
       }
       replicas.add(key.replicas());
