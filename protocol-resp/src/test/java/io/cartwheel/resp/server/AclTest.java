@@ -301,6 +301,13 @@ class AclTest {
   }
 
   @Test
+  void nodeInARingWithoutACopyOfTheUsers_letsAClientQuit() throws IOException {
+    server.system.setState(false, true);
+
+    admin.call("QUIT").expect("+OK\r\n").expectClosed();
+  }
+
+  @Test
   void recoveryPassword_letsAnOperatorInWhoIsLockedOut() throws IOException {
     set("default off -@all");
     server.config.recoveryPassword = "rescue";

@@ -220,7 +220,8 @@ abstract class ParsedCommand extends Ticket implements Call, Transaction.Command
   /** Why its user may not run it now; null if it may. */
   Reply.@Nullable Error refusal(Stage stage) {
     Permissions permissions = account.permissions();
-    if (client.services().acl().store().isMissing()) {
+    // QUIT needs no right, and its client may wait for the connection to close.
+    if (client.services().acl().store().isMissing() && !name().equals("quit")) {
       return Authorization.NO_USERS;
     } else if (permissions == checkedAgainst) {
       return null;
