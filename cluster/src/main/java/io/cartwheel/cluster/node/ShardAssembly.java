@@ -43,6 +43,7 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.Promises;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.shard.ShardService;
+import io.cartwheel.cluster.site.RoomQueue;
 import io.cartwheel.cluster.site.ShardPorts;
 import io.cartwheel.cluster.stream.StreamMeter;
 import io.cartwheel.cluster.stream.StreamPorts;
@@ -295,6 +296,7 @@ record ShardAssembly(
       IntPredicate isAnyHandingOn,
       NodeMemory memory) {
     ByteBudget budget = memory.newBudget(MemoryUse.SENT, NodeBudgets.ofSites(settings.limits()));
+    RoomQueue roomQueue = new RoomQueue(budget);
     return each(
         shard ->
             new ShardPorts(
@@ -306,6 +308,7 @@ record ShardAssembly(
                 streams.get(shard.index()),
                 isAnyHandingOn,
                 budget,
+                roomQueue,
                 settings.repair().maxRowAgeMillis(),
                 settings.repair().siteRepairIntervalMillis()));
   }
