@@ -151,7 +151,7 @@ final class NodeUpgrade implements UpgradeAdmin {
 
   private void await(int target, int leftMillis, Consumer<@Nullable String> done) {
     if (lacking(members(), known -> known.stored().active() >= target).isEmpty()) {
-      done.accept(null);
+      announce(() -> done.accept(null));
     } else if (leftMillis > 0) {
       control.schedule(LOOK_MILLIS, () -> await(target, leftMillis - LOOK_MILLIS, done));
     } else {
@@ -160,6 +160,18 @@ final class NodeUpgrade implements UpgradeAdmin {
               + target
               + " is not active on all members yet; it will be once all"
               + " run a build that supports it, see RING UPGRADE STATUS");
+    }
+  }
+
+  /**
+   * Programs use the new features right after the last site's command. If this write fails, the
+   * site repeats it by itself.
+   */
+  private void announce(Runnable done) {
+    if (sites != null && linked.isLinked()) {
+      sites.announceVersion(refusal -> done.run());
+    } else {
+      done.run();
     }
   }
 

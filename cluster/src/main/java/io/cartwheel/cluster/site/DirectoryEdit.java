@@ -104,6 +104,12 @@ record DirectoryEdit(
             SiteDirectory.putSeeds(SiteDirectory.seedsEntry(site.id()), site.seeds()));
   }
 
+  List<Change> announceVersion() {
+    return directory.own() == null
+        ? List.of()
+        : directory.versions().due(directory.ownId(), clusterVersion, directory.others());
+  }
+
   void requireNewest(boolean allowsSiblings) {
     for (Keyspace keyspace : keyspaces.all()) {
       require(

@@ -68,6 +68,9 @@ public interface SiteAdmin {
   /** Null if all nodes of the other sites are known to support a cluster version. */
   @Nullable UpgradeObstacle obstacleTo(int version);
 
+  /** Records this site's active version, and with it the shared one if no other site is behind. */
+  void announceVersion(Consumer<@Nullable String> done);
+
   /** Lets a cluster join; for one that is a site already, replaces its seeds. */
   void add(
       String name,

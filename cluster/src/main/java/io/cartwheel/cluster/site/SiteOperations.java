@@ -214,6 +214,11 @@ final class SiteOperations implements SiteAdmin {
   }
 
   @Override
+  public void announceVersion(Consumer<@Nullable String> done) {
+    writer.write(DirectoryEdit::announceVersion, done);
+  }
+
+  @Override
   public void add(
       String name,
       long id,

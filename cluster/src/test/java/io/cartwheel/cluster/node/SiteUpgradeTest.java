@@ -63,8 +63,8 @@ class SiteUpgradeTest extends TwoSites {
     assertEquals(from, sharedVersion(east));
 
     assertNull(finalizeAt(west));
-    east.awaitLasting(
-        () -> sharedVersion(east) == NEWEST && sharedVersion(west) == NEWEST, "the newest version");
+    assertEquals(NEWEST, sharedVersion(west));
+    east.awaitLasting(() -> sharedVersion(east) == NEWEST, "the newest version");
     assertRowsCross("done");
   }
 
