@@ -210,7 +210,8 @@ public final class NodeBus implements ClusterBus {
               interests,
               streams,
               trackedMemory,
-              settings.trackedBytes / shards);
+              settings.trackedBytes / shards,
+              settings.replicaTimeoutMillis);
     }
 
     @Override
@@ -233,6 +234,10 @@ public final class NodeBus implements ClusterBus {
     public boolean onMessage(NodeName from, Message message) {
       if (message instanceof EventMessages.Track asked) {
         tracked.onTrack(from, asked);
+      } else if (message instanceof EventMessages.FindAbandoned asked) {
+        List<EntryId> abandoned =
+            asked.entries().stream().filter(key -> !inbox.listener().isTracking(key)).toList();
+        shard.send(from, new EventMessages.Abandoned(asked.id(), abandoned));
       } else if (message instanceof EventMessages.Notify batch) {
         inbox.onNotify(from, batch);
       } else if (message instanceof EventMessages.Admit asked) {

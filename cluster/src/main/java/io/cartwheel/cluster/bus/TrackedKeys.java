@@ -19,16 +19,19 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Which nodes have read which of a shard's keys for clients that keep what they read. A node is
  * told once of the next change that is stored here, whether a write, a hint or a repair brings it;
- * a node that wants a prefix is told of every one. Whatever is forgotten for another reason is told
- * as a change too. On the shard's loop only.
+ * a node that wants a prefix is told of every one. A key that is evicted or moves away is told as a
+ * change too. {@link TrackingSweep} removes those that nobody reads any more. On the shard's loop
+ * only.
  */
-final class TrackedKeys {
+final class TrackedKeys implements TrackingSweep.Table {
   /** What a key takes here besides its bytes. */
   private static final int OVERHEAD_BYTES = 124;
 
@@ -54,6 +57,7 @@ final class TrackedKeys {
   private final Interests interests;
   private final EventStreams streams;
   private final Alarms alarms;
+  private final TrackingSweep sweep;
 
   /** The oldest first. */
   private final Map<EntryId, Readers> tracked = new LinkedHashMap<>();
@@ -75,7 +79,8 @@ final class TrackedKeys {
       Interests interests,
       EventStreams streams,
       MemoryAccount memory,
-      long maxBytes) {
+      long maxBytes,
+      int replicaTimeoutMillis) {
     this.shard = shard;
     this.rows = rows;
     this.upkeep = upkeep;
@@ -84,6 +89,7 @@ final class TrackedKeys {
     this.alarms = new Alarms(shard, alarm -> tell(alarm.entry(), alarm.atMillis(), null));
     this.memory = memory;
     this.maxBytes = maxBytes;
+    this.sweep = new TrackingSweep(shard, this, replicaTimeoutMillis);
   }
 
   void onTrack(NodeName from, EventMessages.Track asked) {
@@ -104,6 +110,7 @@ final class TrackedKeys {
       askers.add(from);
     }
     readers.nodes |= bitOf(askers.indexOf(from));
+    sweep.onTracked(asked.entry());
     makeRoom();
     Runnable confirm = () -> shard.send(from, new EventMessages.Tracked(asked.id()));
     if (isHash(row)) {
@@ -239,18 +246,59 @@ final class TrackedKeys {
   /** Tells all whom it concerns, and forgets the key. */
   private void tell(EntryId id, long time, @Nullable RequestId writer) {
     SortedSet<NodeName> nodes = interests.inChanges(id.key());
+    nodes.addAll(readersOf(id));
+    forget(id);
+    ClusterEvent changed = new ClusterEvent.Changed(id, time, writer);
+    nodes.forEach(node -> streams.tell(node, changed));
+  }
+
+  private void forget(EntryId id) {
     Readers readers = tracked.remove(id);
     if (readers != null) {
       memory.add(-OVERHEAD_BYTES - (long) id.key().length);
-      for (int i = 0; i < askers.size(); i++) {
-        if ((readers.nodes & bitOf(i)) != 0) {
-          nodes.add(askers.get(i));
-        }
-      }
       cancelAlarm(readers);
     }
-    ClusterEvent changed = new ClusterEvent.Changed(id, time, writer);
-    nodes.forEach(node -> streams.tell(node, changed));
+  }
+
+  @Override
+  public int size() {
+    return tracked.size();
+  }
+
+  @Override
+  public EntryId rotate() {
+    EntryId oldest = tracked.keySet().iterator().next();
+    tracked.put(oldest, Objects.requireNonNull(tracked.remove(oldest)));
+    return oldest;
+  }
+
+  @Override
+  public List<NodeName> readersOf(EntryId id) {
+    Readers readers = tracked.get(id);
+    List<NodeName> nodes = new ArrayList<>();
+    for (int i = 0; readers != null && i < askers.size(); i++) {
+      if ((readers.nodes & bitOf(i)) != 0) {
+        nodes.add(askers.get(i));
+      }
+    }
+    return nodes;
+  }
+
+  @Override
+  public void release(EntryId id, Set<NodeName> gone) {
+    Readers readers = tracked.get(id);
+    if (readers == null) {
+      return;
+    }
+    readers.nodes =
+        readersOf(id).stream()
+            .filter(node -> !gone.contains(node))
+            .mapToLong(node -> bitOf(askers.indexOf(node)))
+            .reduce(0, (a, b) -> a | b);
+    // A node that follows its prefix still needs the alarm.
+    if (readers.nodes == 0 && (readers.alarm == null || interests.inChanges(id.key()).isEmpty())) {
+      forget(id);
+    }
   }
 
   /** Keys may have moved away; their changes would not be seen here. */

@@ -115,7 +115,10 @@ public enum Feature {
   STRING_PATCHES(4),
 
   /** An edited large string is stored as a header and blocks. */
-  SPLIT_STRINGS(4);
+  SPLIT_STRINGS(4),
+
+  /** An owner asks which of its tracked keys have no reader any more. */
+  TRACKING_SWEEP(4);
 
   private final int version;
 

@@ -1,8 +1,10 @@
 package io.cartwheel.cluster.message;
 
 import io.cartwheel.cluster.format.Feature;
+import io.cartwheel.cluster.message.EventMessages.Abandoned;
 import io.cartwheel.cluster.message.EventMessages.Admit;
 import io.cartwheel.cluster.message.EventMessages.Admitted;
+import io.cartwheel.cluster.message.EventMessages.FindAbandoned;
 import io.cartwheel.cluster.message.EventMessages.Notified;
 import io.cartwheel.cluster.message.EventMessages.Notify;
 import io.cartwheel.cluster.message.EventMessages.Track;
@@ -88,7 +90,19 @@ final class ClusterEventFormats {
                   (out, m) ->
                       out.writeLong(m.id()).writeList(m.arrivalsMicros(), ByteWriter::writeLong),
                   in -> new Admitted(in.readLong(), in.readList(ByteReader::readLong)))
-              .since(Feature.BULK_ADMISSION));
+              .since(Feature.BULK_ADMISSION),
+          new Format<>(
+                  106,
+                  FindAbandoned.class,
+                  (out, m) -> out.writeLong(m.id()).writeList(m.entries(), Fields::entry),
+                  in -> new FindAbandoned(in.readLong(), in.readList(Fields::entry)))
+              .since(Feature.TRACKING_SWEEP),
+          new Format<>(
+                  107,
+                  Abandoned.class,
+                  (out, m) -> out.writeLong(m.id()).writeList(m.entries(), Fields::entry),
+                  in -> new Abandoned(in.readLong(), in.readList(Fields::entry)))
+              .since(Feature.TRACKING_SWEEP));
 
   private ClusterEventFormats() {}
 

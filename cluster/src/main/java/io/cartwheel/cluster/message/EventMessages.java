@@ -47,4 +47,10 @@ public final class EventMessages {
 
   /** The sender will tell. */
   public record Tracked(long id) implements Reply {}
+
+  /** Asks which of these entries the receiver's clients no longer track. */
+  public record FindAbandoned(long id, List<EntryId> entries) implements Message {}
+
+  /** The sender need not be told of these entries, unless it asks again. */
+  public record Abandoned(long id, List<EntryId> entries) implements Reply {}
 }

@@ -30,6 +30,7 @@ public sealed interface Message
         AdminMessages.Inspect,
         EventMessages.Notify,
         EventMessages.Admit,
+        EventMessages.FindAbandoned,
         SystemMessages.SystemPull,
         SystemMessages.SystemPush,
         ExchangeMessages.CompareRoots,
@@ -126,6 +127,7 @@ public sealed interface Message
           EventMessages.Notified,
           EventMessages.Tracked,
           EventMessages.Admitted,
+          EventMessages.Abandoned,
           AdminMessages.CheckpointTold,
           AdminMessages.Inspected,
           VoteMessages.Abstention {

@@ -120,6 +120,14 @@ public interface ClusterBus {
       done.accept(List.of());
     }
 
+    /**
+     * Whether anybody still relies on an earlier {@link #track} of this key. After a no, its owners
+     * may forget the key until it is tracked again.
+     */
+    default boolean isTracking(EntryId key) {
+      return true;
+    }
+
     /** Changes and calls may have gone untold: whatever was read may be out of date. */
     default void onLost() {}
   }

@@ -177,6 +177,11 @@ public final class PushRouter implements ClusterBus.Listener {
   }
 
   @Override
+  public boolean isTracking(EntryId key) {
+    return trackers.hasReaders(key);
+  }
+
+  @Override
   public void onLost() {
     trackers.onLost();
     waitQueues.callAll();

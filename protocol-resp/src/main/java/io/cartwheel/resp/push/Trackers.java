@@ -104,6 +104,11 @@ public final class Trackers {
     return table.contains(key, connection);
   }
 
+  /** Readers that have left count until they are swept out. */
+  synchronized boolean hasReaders(EntryId key) {
+    return table.contains(key);
+  }
+
   /**
    * Ends a tentative read.
    *

@@ -67,6 +67,10 @@ final class TrackingTable {
     return entries.keySet().iterator().next();
   }
 
+  boolean contains(EntryId key) {
+    return entries.containsKey(key);
+  }
+
   boolean contains(EntryId key, Reader reader) {
     Entry entry = entries.get(key);
     return entry != null && Arrays.binarySearch(entry.readers, reader, BY_ID) >= 0;
