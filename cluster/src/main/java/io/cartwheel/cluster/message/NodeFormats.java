@@ -297,12 +297,28 @@ final class NodeFormats {
   }
 
   private static Control.TimeReport readTime(ByteReader in) {
-
     return new Control.TimeReport(
         TIME_SOURCES.get(in.readVarint(TIME_SOURCES.size() - 1)),
         in.readLong(),
         in.readLong(),
         in.readBoolean());
+  }
+
+  /** Its figures are estimates, and a negative one must not stop the heartbeats. */
+  private static void writeLoad(ByteWriter out, Load load, boolean asVarints) {
+    for (long figure : new long[] {load.keys(), load.bytes(), load.requestsPerSecond()}) {
+      if (asVarints) {
+        out.writeVarint(Math.max(0, figure));
+      } else {
+        out.writeLong(figure);
+      }
+    }
+  }
+
+  private static Load readLoad(ByteReader in, boolean asVarints) {
+    return asVarints
+        ? new Load(in.readVarint(), in.readVarint(), in.readVarint())
+        : new Load(in.readLong(), in.readLong(), in.readLong());
   }
 
   private static void writeSettings(ByteWriter out, SharedSettings settings) {
@@ -329,9 +345,7 @@ final class NodeFormats {
     out.writeLong(m.losses()).writeBytes(m.hintsForYou()).writeBytes(m.handingOn());
     out.writeBoolean(m.diskLow()).writeBoolean(m.stopping()).writeLong(m.ring());
     writeClock(out, m.clock(), allowedFlags >= FLAGS_OF_4);
-    out.writeLong(m.load().keys())
-        .writeLong(m.load().bytes())
-        .writeLong(m.load().requestsPerSecond());
+    writeLoad(out, m.load(), allowedFlags >= FLAGS_OF_4);
     out.writeBytes(m.applicationState()).writeBoolean(m.keyspaces() != null);
     if (m.keyspaces() != null) {
       KeyspaceCodec.writeReport(out, m.keyspaces());
@@ -366,7 +380,7 @@ final class NodeFormats {
         in.readBoolean(),
         in.readLong(),
         readClock(in, allowedFlags >= FLAGS_OF_4),
-        new Load(in.readLong(), in.readLong(), in.readLong()),
+        readLoad(in, allowedFlags >= FLAGS_OF_4),
         in.readBytes(),
         in.readBoolean() ? KeyspaceCodec.readReport(in) : null,
         in.readBoolean(),

@@ -184,7 +184,7 @@ class MessageCodecTest {
   @Test
   void smallMessages_areSmall() {
     assertEquals(
-        85,
+        64,
         encode(
                 new Heartbeat(
                     new NodeName("n1"),

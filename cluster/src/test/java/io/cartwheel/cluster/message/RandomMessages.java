@@ -12,6 +12,7 @@ import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.KeyspaceChange;
 import io.cartwheel.cluster.ring.Keyspaces;
+import io.cartwheel.cluster.ring.Load;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
@@ -147,6 +148,11 @@ final class RandomMessages {
         (Keyspace.Fsync) value(Keyspace.Fsync.class, "fsync"));
   }
 
+  /** Not negative, and of any magnitude. */
+  private long count() {
+    return random.nextLong() >>> 1 >>> random.nextInt(60);
+  }
+
   private Object value(Type type, String name) {
     if (type instanceof ParameterizedType list && list.getRawType() == List.class) {
       List<Object> values = new ArrayList<>();
@@ -170,9 +176,9 @@ final class RandomMessages {
       return value(any.getUpperBounds()[0], name);
     }
     if (type == long.class || type == Long.class) {
-      return name.equals("epoch") || name.equals("counter")
-          ? random.nextLong() >>> 1 >>> random.nextInt(60)
-          : random.nextLong();
+      return name.equals("epoch") || name.equals("counter") ? count() : random.nextLong();
+    } else if (type == Load.class) {
+      return new Load(count(), count(), count());
     } else if (type == int.class || type == Integer.class) {
       return name.equals("shards") ? 1 + random.nextInt(1 << 10) : random.nextInt(1 << 14);
     } else if (type == boolean.class) {
