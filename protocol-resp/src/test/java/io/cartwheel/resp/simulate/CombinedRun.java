@@ -38,6 +38,7 @@ final class CombinedRun {
           "blpop",
           "blmove",
           "overwrite",
+          "tracking",
           "watch");
 
   /**

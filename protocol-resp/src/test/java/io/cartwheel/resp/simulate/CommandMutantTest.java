@@ -67,6 +67,12 @@ class CommandMutantTest {
 
   @Test
   @Tag("long")
+  void tracking_passesWithPartitions() throws IOException {
+    run("tracking");
+  }
+
+  @Test
+  @Tag("long")
   void serial_passesWithPartitions() throws IOException {
     run("serial");
   }

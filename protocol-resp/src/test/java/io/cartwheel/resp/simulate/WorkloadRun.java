@@ -34,6 +34,7 @@ final class WorkloadRun {
               Map.entry("handover", HandoverWorkload::new),
               Map.entry("overwrite", OverwriteWorkload::new),
               Map.entry("takeover", TakeoverWorkload::new),
+              Map.entry("tracking", TrackingWorkload::new),
               Map.entry("watch", WatchWorkload::new)));
 
   private static final long FAULTY_MILLIS = 5_000;
