@@ -37,10 +37,7 @@ class LongSoak {
   private static final Duration DURATION = Duration.ofMinutes(Long.getLong("soak.minutes", 90));
   private static final int NODES = 5;
   private static final int WATCHED = 3;
-
-  /** Between two steps of an application. At the default, the nodes take over one core. */
-  private static final Duration PACE = Duration.ofMillis(Long.getLong("soak.pace-millis", 50));
-
+  private static final Duration PACE = Duration.ofMillis(50);
   private static final long GRACE_SECONDS = Math.min(120, DURATION.toSeconds() / 15);
 
   /** CPU time and latency are measured over this long, without a restart or a full collection. */
