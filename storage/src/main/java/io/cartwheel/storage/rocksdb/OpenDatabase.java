@@ -65,6 +65,12 @@ final class OpenDatabase implements AutoCloseable {
   private static final int INFO_LOG_FILES = 3;
 
   /**
+   * RocksDB appends each change of its files to the manifest, and by default starts a new one only
+   * at 1 GiB. It raises this limit by itself for a database with many files.
+   */
+  private static final long MANIFEST_LIMIT_BYTES = 4 << 20;
+
+  /**
    * Data and log files are handed to the disk in pieces, so that no sync has too much to write at
    * once.
    */
@@ -263,6 +269,7 @@ final class OpenDatabase implements AutoCloseable {
         .setMaxSubcompactions(settings.compactionThreads())
         .setBytesPerSync(BYTES_PER_SYNC)
         .setDelayedWriteRate(FIRST_DELAYED_RATE_BYTES)
+        .setMaxManifestFileSize(MANIFEST_LIMIT_BYTES)
         .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
         .setMaxLogFileSize(INFO_LOG_LIMIT_BYTES)
         .setKeepLogFileNum(INFO_LOG_FILES);

@@ -92,6 +92,29 @@ class DamagedManifestTest {
   }
 
   @Test
+  void longManifest_isReplaced_andSoIsItsMirror() throws IOException {
+    try (BackingStore store = open()) {
+      Path first = manifest();
+      // An edit holds the first and the last key of its file.
+      byte[] longKey = new byte[128 << 10];
+      for (int i = 0; i < 40; i++) {
+        store.load(ROWS, List.of(new Operation(ROWS, longKey, NEW)));
+        Compaction compaction = store.compaction();
+        while (compaction.step()) {}
+      }
+      fill(store);
+      assertFalse(Files.exists(first));
+      assertEquals(1, files(directory, ".*\\.mirror").size());
+      directory = copyAsACrashLeavesIt();
+    }
+    inflict(Harm.MISSING);
+
+    assertFalse(salvage().mayLackMore());
+
+    assertLatestRows();
+  }
+
+  @Test
   void checkpoint_hasAMirrorToo() throws IOException {
     try (BackingStore store = open()) {
       fill(store);
