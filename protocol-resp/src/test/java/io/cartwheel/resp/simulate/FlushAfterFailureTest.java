@@ -13,8 +13,10 @@ import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Ownership;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.BiPredicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -127,6 +129,23 @@ class FlushAfterFailureTest {
 
     assertEmptyOnceHealed();
     assertTrue(flush.isAcknowledged(), flush::toString);
+  }
+
+  /** An import's sweep scans as a flush does, but does not ask again. */
+  @Test
+  void scanOfANewCluster_waitsUntilFallbacksReportNoHints() {
+    simulation = Simulation.start(new Setup(130_000_040, 5, 1, Set.of(), false), directory);
+    List<Call> sweeps = new ArrayList<>();
+
+    for (int millis = 0; millis < 400; millis += 20) {
+      for (SimulatedNode node : simulation.nodes) {
+        sweeps.add(new Call("IMPORTER", "RELEASE", 0));
+        new Connection(simulation, node).send(Call.last(sweeps), () -> {});
+      }
+      simulation.time.advanceMillis(20);
+    }
+
+    simulation.await("all sweeps", () -> sweeps.stream().allMatch(Call::isAcknowledged));
   }
 
   @Test

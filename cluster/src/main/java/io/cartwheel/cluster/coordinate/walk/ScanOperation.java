@@ -56,6 +56,8 @@ public final class ScanOperation {
   /** The rows asked of each partition once the partitions have turned out to be small. */
   private static final int SMALL_PARTITION_ROWS = 512;
 
+  private static final int HINT_POLL_MILLIS = 100;
+
   private final RequestShard shard;
   private final ScanRequest request;
   private final Consumer<Result<ScanPage>> done;
@@ -195,12 +197,26 @@ public final class ScanOperation {
         return;
       }
       if (scan.mayLackHintedWrites()) {
-        done.accept(new Result<>(null, new Failure.Busy("fallbacks have writes to deliver")));
+        awaitHints();
         return;
       }
       whole = take(scan);
     }
     goOn(keys.size() - before, whole);
+  }
+
+  /** A node that has just started reports hints until it has looked, so a short wait may do. */
+  private void awaitHints() {
+    if (hasUsedHalfItsTime()) {
+      done.accept(new Result<>(null, new Failure.Busy("fallbacks have writes to deliver")));
+    } else {
+      window.clear();
+      shard.loop().schedule(HINT_POLL_MILLIS, this::ask);
+    }
+  }
+
+  private boolean hasUsedHalfItsTime() {
+    return shard.time().nanos() - begunNanos >= shard.settings().requestTimeoutNanos() / 2;
   }
 
   /** Takes a partition's keys; returns whether its whole range has been covered. */
@@ -235,7 +251,7 @@ public final class ScanOperation {
         crossed >= MAX_PARTITIONS
             || passedRows >= MAX_PASSED_ROWS
             || keyBytes >= MAX_KEY_BYTES
-            || shard.time().nanos() - begunNanos >= shard.settings().requestTimeoutNanos() / 2;
+            || hasUsedHalfItsTime();
     if (atEnd || inWholeRuns() >= limit || (longEnough && runOf(at.position()) != begin)) {
       finish();
       return;

@@ -35,8 +35,8 @@ final class PartitionFlush {
 
   private static final long BUSY_DELAY_MILLIS = 20;
 
-  /** A page is refused while fallbacks deliver their hints, which can take seconds. */
-  private static final long BUSY_PAGE_DELAY_MILLIS = 200;
+  /** A page that is refused has itself waited for the fallbacks' hints. */
+  private static final int BUSY_PAGE_RETRIES = 40;
 
   /**
    * @param refusal why a key may not be deleted at this site
@@ -122,7 +122,7 @@ final class PartitionFlush {
 
   private void onRead(Result<ScanPage> result) {
     if (result.failure() instanceof Failure.Busy) {
-      retry(BUSY_PAGE_DELAY_MILLIS, this::read);
+      retry(BUSY_PAGE_RETRIES, this::read);
     } else if (result.failure() != null) {
       end(Outcome.FAILED);
     } else if (pass.deletes()) {
@@ -203,7 +203,7 @@ final class PartitionFlush {
     if (failed != null) {
       end(failed);
     } else if (!busy.isEmpty()) {
-      retry(BUSY_DELAY_MILLIS, () -> delete(page, withoutKept(busy)));
+      retry(BUSY_RETRIES, () -> delete(page, withoutKept(busy)));
     } else {
       onPageDone(page);
     }
@@ -214,11 +214,11 @@ final class PartitionFlush {
     ledgers.forEach(ledger -> ledger.note(keys, result));
   }
 
-  private void retry(long delayMillis, Runnable step) {
-    if (++retries > BUSY_RETRIES) {
+  private void retry(int limit, Runnable step) {
+    if (++retries > limit) {
       end(Outcome.FAILED);
     } else {
-      ports.loop().schedule(delayMillis, step);
+      ports.loop().schedule(BUSY_DELAY_MILLIS, step);
     }
   }
 
