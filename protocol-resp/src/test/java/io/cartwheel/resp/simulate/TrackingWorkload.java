@@ -11,6 +11,7 @@ import java.util.stream.IntStream;
  */
 final class TrackingWorkload implements Workload {
   private static final int KEYS_PER_TYPE = 6;
+  private static final int TTL_MILLIS = 3_000;
   private static final String SCRIPT = "return redis.call('GET', KEYS[1])";
 
   /** So many in one slot that their owners begin a sweep. */
@@ -70,7 +71,8 @@ final class TrackingWorkload implements Workload {
     Call write =
         switch (simulation.random.nextInt(6)) {
           case 0 -> new Call("SET", anyString(), value);
-          case 1 -> new Call("SET", anyString(), value, "PX", simulation.random.nextInt(1, 3_000));
+          case 1 ->
+              new Call("SET", anyString(), value, "PX", simulation.random.nextInt(1, TTL_MILLIS));
           case 2 -> new Call("DEL", simulation.any(List.of(anyString(), anyHash())));
           case 3 -> new Call("HDEL", anyHash(), field);
           default -> new Call("HSET", anyHash(), field, value);
@@ -89,11 +91,17 @@ final class TrackingWorkload implements Workload {
   /** Before new writes invalidate what the faults have left. */
   @Override
   public void checkRecovered() {
-    check();
+    checkCaches();
   }
 
+  /** No key may expire later, while the sites' keys are compared. */
   @Override
   public void check() {
+    simulation.time.advanceMillis(TTL_MILLIS);
+    checkCaches();
+  }
+
+  private void checkCaches() {
     caches.keySet().removeIf(connection -> !connection.isOpen());
     caches.forEach(
         (connection, cache) ->
