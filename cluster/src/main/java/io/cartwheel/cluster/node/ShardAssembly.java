@@ -43,7 +43,7 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.Promises;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.shard.ShardService;
-import io.cartwheel.cluster.site.RoomQueue;
+import io.cartwheel.cluster.site.FairQueue;
 import io.cartwheel.cluster.site.ShardPorts;
 import io.cartwheel.cluster.stream.StreamMeter;
 import io.cartwheel.cluster.stream.StreamPorts;
@@ -296,7 +296,7 @@ record ShardAssembly(
       IntPredicate isAnyHandingOn,
       NodeMemory memory) {
     ByteBudget budget = memory.newBudget(MemoryUse.SENT, NodeBudgets.ofSites(settings.limits()));
-    RoomQueue roomQueue = new RoomQueue(budget);
+    FairQueue fairQueue = new FairQueue(budget);
     return each(
         shard ->
             new ShardPorts(
@@ -308,7 +308,7 @@ record ShardAssembly(
                 streams.get(shard.index()),
                 isAnyHandingOn,
                 budget,
-                roomQueue,
+                fairQueue,
                 settings.repair().maxRowAgeMillis(),
                 settings.repair().siteRepairIntervalMillis()));
   }

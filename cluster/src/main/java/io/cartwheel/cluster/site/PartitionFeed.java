@@ -125,7 +125,7 @@ final class PartitionFeed {
     if (next == null) {
       finish(batch, stored);
     } else if (isInFlight(next.entry())) {
-      ports.roomQueue().leave(batch);
+      ports.fairQueue().leave(batch);
       ports.shard().loop().schedule(POLL_MILLIS, again);
     } else if (tryTakeRoom(batch, next.heapBytes())) {
       load(batch, next, again);
@@ -140,15 +140,15 @@ final class PartitionFeed {
   /** A batch takes one turn for all its rows. */
   private boolean tryTakeRoom(FeedBatch batch, long bytes) {
     if (!batch.hasLargeRow()) {
-      return ports.roomQueue().tryTake(batch, bytes);
+      return ports.fairQueue().tryTake(batch, bytes);
     }
-    ports.roomQueue().leave(batch);
+    ports.fairQueue().leave(batch);
     return ports.budget().take(bytes);
   }
 
   /** For a batch without deferred rows. It is empty if those have been purged meanwhile. */
   private void finish(FeedBatch batch, Runnable stored) {
-    ports.roomQueue().leave(batch);
+    ports.fairQueue().leave(batch);
     Runnable close =
         () -> {
           open.remove(batch);
@@ -267,7 +267,7 @@ final class PartitionFeed {
 
   private void onGap() {
     metrics.gaps.inc();
-    open.forEach(ports.roomQueue()::leave);
+    open.forEach(ports.fairQueue()::leave);
     open.forEach(FeedBatch::dropAll);
     open.clear();
   }

@@ -18,7 +18,7 @@ import java.util.function.IntPredicate;
  *
  * @param isAnyHandingOn whether any member holds rows of a partition for others
  * @param budget for the rows that other sites have yet to acknowledge; shared by all shards
- * @param roomQueue for that budget
+ * @param fairQueue for that budget
  * @param maxRowAgeMillis a row that was read longer ago is not merged
  * @param repairIntervalMillis between comparisons for which there is no particular reason
  */
@@ -31,7 +31,7 @@ public record ShardPorts(
     StreamShard streams,
     IntPredicate isAnyHandingOn,
     ByteBudget budget,
-    RoomQueue roomQueue,
+    FairQueue fairQueue,
     long maxRowAgeMillis,
     long repairIntervalMillis) {
   int partitions() {

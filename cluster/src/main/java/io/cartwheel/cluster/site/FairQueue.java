@@ -10,11 +10,11 @@ import org.jspecify.annotations.NullMarked;
  * asked, so that busy keys starve no other. Safe for use by all threads.
  */
 @NullMarked
-public final class RoomQueue {
+public final class FairQueue {
   private final ByteBudget budget;
   private final Set<FeedBatch> waiting = new LinkedHashSet<>();
 
-  public RoomQueue(ByteBudget budget) {
+  public FairQueue(ByteBudget budget) {
     this.budget = budget;
   }
 
