@@ -250,6 +250,9 @@ final class RocksDbEngine implements StorageEngine {
       takeIn(handle, file);
       written.onLoaded(writer.fileSize());
       database.mirror().update();
+      if (writer.fileSize() < SmallFiles.SMALL_BYTES) {
+        SmallFiles.merge(database, handle);
+      }
     } catch (RocksDBException e) {
       if (RocksDbSpace.isDiskFull(e)) {
         // The unfinished file would keep the disk full.
