@@ -89,7 +89,9 @@ final class ResourceWatch {
       "storage.rocksdb.log-buffer-size=1MB",
       "storage.rocksdb.log-size=4MB",
       "storage.rocksdb.memtable-size=1MB",
-      "storage.rocksdb.block-cache-size=2MB"
+      "storage.rocksdb.block-cache-size=2MB",
+      // The default pool of 64 grows and shrinks with each burst, by more than a leak would add.
+      "storage.rocksdb.read-threads=8"
     };
   }
 

@@ -145,6 +145,11 @@ final class SteadyApplications {
 
   private static void takeJob(Connection client, int number, SplittableRandom random)
       throws IOException {
+    if (client.isNew()) {
+      // A lost reply leaves a job behind. Each later job would then leave a tombstone, because
+      // only elements that are removed oldest first leave none.
+      client.call("DEL", "active");
+    }
     String job = RawClient.text(client.call("BLMOVE", "jobs", "active", "RIGHT", "LEFT", "0.2"));
     if (job != null) {
       client.call("LREM", "active", "1", job);
