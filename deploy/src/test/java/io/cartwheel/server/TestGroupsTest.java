@@ -47,6 +47,22 @@ class TestGroupsTest {
   }
 
   @Test
+  void conformanceTestsInOtherPackages_areNamedByTheScript() throws IOException {
+    String script = Files.readString(ROOT.resolve("deploy/bin/test"));
+    Path module = ROOT.resolve("conformance-tests");
+    Path selected = module.resolve("src/test/java/io/cartwheel/conformance");
+
+    List<String> neverRun =
+        testSources().stream()
+            .filter(file -> file.startsWith(module) && !file.startsWith(selected))
+            .map(file -> file.getFileName().toString().replace(".java", ""))
+            .filter(name -> name.endsWith("Test") && !script.contains("," + name))
+            .toList();
+
+    assertEquals(List.of(), neverRun);
+  }
+
+  @Test
   void missingAndUnknownGroups_areFound() {
     String longMethod = "  @Tag(\"long\")\n  void a() {}\n\n";
     String groupedMethod = "  @Tag(\"long\")\n  @Tag(\"faults\")\n  void b() {}\n\n";
