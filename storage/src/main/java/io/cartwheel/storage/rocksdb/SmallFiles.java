@@ -12,7 +12,8 @@ import org.rocksdb.SstFileMetaData;
 /**
  * Merges small table files that lie side by side in a level. RocksDB puts a loaded file that
  * overlaps no other into the last level, and never compacts it there. So a table whose keys rise
- * with time would gain a file, and a file descriptor, with each load.
+ * with time would gain a file, and a file descriptor, with each load. Compacting their key range
+ * instead could rewrite the large files below them.
  */
 final class SmallFiles {
   /** A file below this size is small. */
