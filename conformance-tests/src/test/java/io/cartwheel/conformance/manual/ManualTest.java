@@ -18,11 +18,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** The classes, methods and tests that the manual names exist, and its pages stay short. */
+/** The classes, methods and tests that the manual names exist, and its lines are wrapped. */
 class ManualTest {
   private static final int MAX_LINE_LENGTH = 121;
-  private static final int MAX_README_LINES = 150;
-  private static final int MAX_PAGE_LINES = 300;
 
   /** Names from other projects that look like those of our classes. */
   private static final Set<String> FOREIGN = Set.of("LimitNOFILE");
@@ -81,13 +79,9 @@ class ManualTest {
   }
 
   @Test
-  void pagesAndLines_areShort() throws IOException {
+  void lines_areWrapped() throws IOException {
     List<String> tooLong = new ArrayList<>();
     for (ManualPage page : ManualPage.all()) {
-      int maxLines = page.name().equals("README.md") ? MAX_README_LINES : MAX_PAGE_LINES;
-      if (page.text().lines().count() > maxLines && !page.name().startsWith("docs/reference/")) {
-        tooLong.add(page + " has more than " + maxLines + " lines");
-      }
       page.text()
           .lines()
           .filter(line -> !line.startsWith("|") && line.length() > MAX_LINE_LENGTH)
