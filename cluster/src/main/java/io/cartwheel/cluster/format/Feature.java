@@ -118,7 +118,12 @@ public enum Feature {
   SPLIT_STRINGS(4),
 
   /** An owner asks which of its tracked keys have no reader any more. */
-  TRACKING_SWEEP(4);
+  TRACKING_SWEEP(4),
+
+  // Not released yet.
+
+  /** Nodes without data that hold a lease from the members. */
+  GATEWAYS(5);
 
   private final int version;
 

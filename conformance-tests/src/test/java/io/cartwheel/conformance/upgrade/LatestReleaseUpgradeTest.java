@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.format.DataFormat;
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.conformance.backup.BackupTool;
 import io.cartwheel.conformance.faults.KillTest;
 import io.cartwheel.conformance.kit.Await;
@@ -64,7 +65,10 @@ class LatestReleaseUpgradeTest {
       fillAndBackUp(cluster);
 
       rolling.upgrade(0);
-      assertTrue(increxAtLimit(cluster).startsWith("-ERR INCREX needs cluster version 4"));
+      assertTrue(
+          increxAtLimit(cluster)
+              .startsWith(
+                  releaseHas(Feature.INCREX) ? "*2 :0 :0" : "-ERR INCREX needs cluster version 4"));
       String byOldTool = backups.create(oldJars);
       rolling.upgrade(1);
       clients.assertCacheEvicts(cluster.node(0));
@@ -72,7 +76,8 @@ class LatestReleaseUpgradeTest {
       String beforeFinalization = backups.create(BackupTool.LIB);
       rolling.rollBack(1);
       rolling.upgrade(1);
-      assertBloomAddAnswers(cluster, "-ERR BLOOM needs cluster version 4;");
+      assertBloomAddAnswers(
+          cluster, releaseHas(Feature.BLOOM) ? ":" : "-ERR BLOOM needs cluster version 4;");
       rolling.finalizeUpgrade();
       assertBloomAddAnswers(cluster, ":");
 
@@ -107,7 +112,9 @@ class LatestReleaseUpgradeTest {
       }
 
       rolling.finalizeUpgrade();
-      assertBloomAddAnswers(east.cluster, "-ERR BLOOM needs cluster version 4 at all sites");
+      assertBloomAddAnswers(
+          east.cluster,
+          releaseHas(Feature.BLOOM) ? ":" : "-ERR BLOOM needs cluster version 4 at all sites");
       assertReplicated(east, west);
       clients.assertCacheEvicts(east.cluster.node(0));
       underLoadAtBoth(
@@ -127,6 +134,10 @@ class LatestReleaseUpgradeTest {
       assertBloomAddAnswers(west.cluster, ":");
       backups.assertRestored(BackupTool.LIB, backups.create(BackupTool.LIB));
     }
+  }
+
+  private boolean releaseHas(Feature feature) {
+    return feature.isActiveAt(release.clusterVersion);
   }
 
   /** Stores nothing, so the backups are not affected. */
