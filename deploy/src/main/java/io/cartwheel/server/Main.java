@@ -43,10 +43,15 @@ public final class Main {
     if (LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME) instanceof Logger root) {
       root.setLevel(Level.ERROR);
     }
-    ProcessExit.prepare();
     SettingSources sources = new SettingSources();
     settings.forEach((name, value) -> sources.addOverride(name + "=" + value));
-    return Server.start(new Settings(sources.texts()), "")::close;
+    Settings checked = new Settings(sources.texts());
+    prepareExit(checked);
+    return Server.start(checked, "")::close;
+  }
+
+  private static void prepareExit(Settings settings) {
+    ProcessExit.prepare(Path.of(settings.text("node.data-dir")).toAbsolutePath().normalize());
   }
 
   private static SettingSources readSources(String file, List<String> overrides) {
@@ -82,7 +87,7 @@ public final class Main {
             file,
             () -> readSources(file, overrides).texts().getOrDefault(SecuritySettings.SECRET, ""));
     Settings settings = new Settings(sources.texts());
-    ProcessExit.prepare();
+    prepareExit(settings);
     Runtime.getRuntime().addShutdownHook(new Thread(supervisor::onShutdown, "stop"));
     try {
       supervisor.start(settings);
@@ -97,8 +102,9 @@ public final class Main {
 
   private static Salvager.Result salvage(
       String file, List<String> overrides, Salvage.Mode mode, boolean isDryRun) {
-    NodeSalvage salvage = new NodeSalvage(new Settings(readSources(file, overrides).texts()));
-    ProcessExit.prepare();
+    Settings settings = new Settings(readSources(file, overrides).texts());
+    NodeSalvage salvage = new NodeSalvage(settings);
+    prepareExit(settings);
     Thread onSignal = new Thread(() -> ProcessExit.halt(ProcessExit.TERMINATED), "stop");
     Runtime.getRuntime().addShutdownHook(onSignal);
     try {

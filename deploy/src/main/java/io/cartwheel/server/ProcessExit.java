@@ -6,8 +6,8 @@ import io.cartwheel.cluster.membership.StartRefusedException;
 import io.cartwheel.cluster.node.SalvageCheck;
 import io.cartwheel.server.support.UserError;
 import io.cartwheel.storage.StorageException;
+import java.nio.file.Path;
 import java.util.Objects;
-import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -41,20 +41,19 @@ final class ProcessExit {
    * To be called before an engine is opened. Binds the native call ahead of its use, because that
    * needs a working disk, and in the background, so that the start does not wait.
    */
-  static void prepare() {
+  static void prepare(Path dataDirectory) {
+    // By default JNA unpacks itself below the user's home, which can be the data directory.
+    if (System.getProperty("jna.tmpdir") == null) {
+      System.setProperty("jna.tmpdir", UnpackDirectory.choose(dataDirectory).toString());
+    }
     nativeExit =
         CompletableFuture.supplyAsync(
             ProcessExit::bind, task -> new Thread(task, "bind-exit").start());
   }
 
   private static IntConsumer bind() {
-    Properties properties = System.getProperties();
-    // By default JNA unpacks itself below the user's home, which can be the data directory.
-    properties.putIfAbsent(
-        "jna.tmpdir",
-        System.getenv().getOrDefault("CACHE_DIRECTORY", System.getProperty("java.io.tmpdir")));
     // Otherwise JNA runs ldconfig, to find libraries that are not needed.
-    properties.putIfAbsent("jna.platform.library.path", "");
+    System.getProperties().putIfAbsent("jna.platform.library.path", "");
     try {
       NativeLibrary process = NativeLibrary.getProcess();
       // A harmless call loads the classes that the last one needs.

@@ -10,6 +10,7 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.spi.FilterReply;
 import com.sun.jna.NativeLibrary;
+import io.cartwheel.storage.DataDirectory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -33,6 +34,7 @@ class ProcessExitTest {
 
   private enum Scenario {
     FAILURE,
+    NO_TEMPORARY_DIRECTORY,
     FULL_HEAP,
     BLOCKED_LOG,
     STUCK_LOOP
@@ -43,6 +45,15 @@ class ProcessExitTest {
     String log = runToFailure(Scenario.FAILURE);
 
     assertTrue(log.contains("stopping at once: the disk is gone"), log);
+  }
+
+  @Test
+  void failure_endsTheProcess_alsoWithoutATemporaryDirectory() throws Exception {
+    String log = runToFailure(Scenario.NO_TEMPORARY_DIRECTORY);
+
+    assertTrue(log.contains("stopping at once") && !log.contains("may hang"), log);
+    // What JNA has left in the new data directory does not make it look foreign.
+    DataDirectory.open(directory.resolve("data"), "any", 1).close();
   }
 
   @Test
@@ -74,7 +85,9 @@ class ProcessExitTest {
                 "-Xmx384m",
                 "-XX:+ExitOnOutOfMemoryError",
                 "-XX:TieredStopAtLevel=1",
-                "-Djna.tmpdir=" + directory,
+                scenario == Scenario.NO_TEMPORARY_DIRECTORY
+                    ? "-Djava.io.tmpdir=" + log.resolve("below-a-file")
+                    : "-Djna.tmpdir=" + directory,
                 "-cp",
                 System.getProperty("java.class.path"),
                 Victim.class.getName(),
@@ -97,21 +110,22 @@ class ProcessExitTest {
     private Victim() {}
 
     public static void main(String[] args) throws Exception {
+      Scenario scenario = Scenario.valueOf(args[0]);
+      if (scenario != Scenario.STUCK_LOOP) {
+        ProcessExit.prepare(Path.of(args[1]));
+      }
       NativeLibrary libc = NativeLibrary.getProcess();
       libc.getFunction("__cxa_atexit")
           .invokeInt(new Object[] {libc.getFunction("pause"), null, null});
-      Scenario scenario = Scenario.valueOf(args[0]);
       if (scenario == Scenario.STUCK_LOOP) {
         stopWithStuckLoop(args[1]);
       } else if (scenario == Scenario.FULL_HEAP) {
-        ProcessExit.prepare();
         ProcessExit.skipNativeDestructors();
         System.out.println(new long[1 << 30].length);
       } else {
         if (scenario == Scenario.BLOCKED_LOG) {
           blockLogAt("stopping", () -> {});
         }
-        ProcessExit.prepare();
         ProcessExit.fail(new IOException("the disk is gone"));
       }
     }

@@ -39,13 +39,15 @@ public final class DataDirectory implements AutoCloseable {
   private static final String BEING_WRITTEN = ".tmp";
   private static final String LOCK = "LOCK";
   private static final String DATA = "data";
+  private static final String NATIVE = "native";
   private static final String MAGIC = "cartwheel-storage";
   private static final long FORMAT_LIMIT_BYTES = 4096;
 
   /**
    * What may be there before the identity is; {@code lost+found} if it is a file system of its own.
    */
-  private static final Set<String> HARMLESS = Set.of(LOCK, FORMAT + BEING_WRITTEN, "lost+found");
+  private static final Set<String> HARMLESS =
+      Set.of(LOCK, FORMAT + BEING_WRITTEN, NATIVE, "lost+found");
 
   /**
    * The directories that this process holds. POSIX drops all locks that a process has on a file
@@ -121,6 +123,17 @@ public final class DataDirectory implements AutoCloseable {
   /** Like {@link #open(Path, String, int)}, but a directory of an earlier version keeps it. */
   public static DataDirectory openUnconverted(Path path, String engine, int version) {
     return open(path, engine, version, DataDirectory::syncDirectory, false);
+  }
+
+  /**
+   * Creates the subdirectory into which native libraries are unpacked, also before the first open.
+   *
+   * @throws StorageException if the directory is foreign
+   */
+  public static Path forNativeLibraries(Path path) throws IOException {
+    createPrivate(path, DataDirectory::syncDirectory);
+    refuseForeign(path);
+    return Files.createDirectories(path.resolve(NATIVE));
   }
 
   /** Whether an engine has ever been opened at this path; changes nothing. */

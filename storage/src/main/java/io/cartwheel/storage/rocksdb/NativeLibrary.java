@@ -1,8 +1,8 @@
 package io.cartwheel.storage.rocksdb;
 
+import io.cartwheel.storage.DataDirectory;
 import io.cartwheel.storage.StorageException;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.RocksDB;
@@ -26,7 +26,7 @@ final class NativeLibrary {
     }
     try {
       if (System.getenv("ROCKSDB_SHAREDLIB_DIR") == null) {
-        loadFrom(dataDirectory.resolve("native"));
+        loadFrom(dataDirectory);
       }
       RocksDB.loadLibrary();
       loaded = true;
@@ -43,9 +43,9 @@ final class NativeLibrary {
     }
   }
 
-  private static void loadFrom(Path directory) {
+  private static void loadFrom(Path dataDirectory) {
     try {
-      Files.createDirectories(directory);
+      Path directory = DataDirectory.forNativeLibraries(dataDirectory);
       NativeLibraryLoader.getInstance().loadLibrary(directory.toAbsolutePath().toString());
     } catch (IOException | UnsatisfiedLinkError e) {
       // A full disk or a mount without execution; the temporary directory may do.
