@@ -20,7 +20,8 @@ start_lane() { # number, niceness, command that takes a stage's name, names...
 run_lane() { # niceness, command, names...
   local name
   set +m
-  [ "$1" = 0 ] || renice -n "$1" -p "$BASHPID" >/dev/null
+  # In bash 3.2, only a child can tell the process ID of a subshell.
+  [ "$1" = 0 ] || sh -c 'renice -n "$0" -p "$PPID"' "$1" >/dev/null
   for name in "${@:3}"; do
     mkdir "$results/taken-$name" 2>/dev/null || continue
     run_stage "$name" run_logged "$2" "$name"
@@ -30,8 +31,12 @@ run_lane() { # niceness, command, names...
 run_logged() { # command, name
   echo "   output in $lane_logs/$2.log"
   "$1" "$2" >"$lane_logs/$2.log" 2>&1 && return
-  grep -a -m 40 '^\[ERROR\]' "$lane_logs/$2.log" || tail -n 20 "$lane_logs/$2.log"
+  print_errors "$lane_logs/$2.log"
   return 1
+}
+
+print_errors() { # log of Maven
+  grep -a -m 100 -A 4 '^\[ERROR\]' "$1" || tail -n 20 "$1"
 }
 
 await_lanes() {

@@ -16,11 +16,27 @@ run_stage() { # name, command...
 
 delete_reports() { rm -rf ./*/target/"lane-$TEST_LANE-reports"; }
 
+# Until it is killed, prints how many test classes have ended, and names each one that fails.
+show_progress() { # log of Maven, expected number of classes
+  local started=$SECONDS ticks=0
+  : >"$results/shown"
+  while sleep 1; do
+    ((++ticks % 10 == 0)) || continue
+    awk -v seconds=$((SECONDS - started)) -v expected="$2" -v shown="$results/shown" '
+      FILENAME == shown { known[$0] = 1; next }
+      /Tests run: .* -- in / {
+        if ($NF !~ /\$/) classes++
+        if (/<<</ && !($NF in known)) { print "FAILED:", $NF; print $NF >>shown }
+      }
+      END { printf "%7d s  %d of about %d test classes\n", seconds, classes, expected }' "$results/shown" "$1"
+  done
+}
+
 # Adds the reports of the lane's last run to the results. Fails if a test has failed, or if none has run.
 collect_reports() { # [one word to append to the names]
   local lines
   lines="$(
-    find ./*/target -path "*/lane-$TEST_LANE-reports/TEST-*.xml" -exec grep -h -m 1 '<testsuite ' {} + | awk -v note="${1:-}" '
+    find ./*/target -path "*/lane-$TEST_LANE-reports/TEST-*.xml" -exec grep -ah '^<testsuite ' {} + | awk -v note="${1:-}" '
       function attribute(name) {
         match($0, " " name "=\"[^\"]*")
         return substr($0, RSTART + length(name) + 3, RLENGTH - length(name) - 3)
@@ -53,9 +69,13 @@ print_summary() { # names of the stages...
   for name in "$@"; do
     grep -Eq " $name +ok$" "$results/stages" || { echo "NOT PASSED: $name" && status=1; }
   done
+  print_counts
+  return "$status"
+}
+
+print_counts() {
   awk '
     $3 > 0 { print "FAILED:", $5 }
     { passed += $2; failed += $3; skipped += $4 }
     END { if (NR) printf "%d passed, %d failed, %d skipped\n", passed, failed, skipped }' "$results/classes"
-  return "$status"
 }

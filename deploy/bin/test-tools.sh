@@ -1,101 +1,138 @@
 # shellcheck shell=bash
 # Sourced by deploy/bin/test, bench and site after toolchain.sh: finds or installs what the tests need.
+# A tool from the system's packages belongs in check_tools_for, and any other in download_tools_for.
 : "${home:?}" "${tools:?}"
+
+# Servers from conda-forge that Cartwheel is compared with. Redis has the version that INFO announces.
+redis_version=7.4.7
+kvrocks_version=2.14.0
+etcd_version=3.4.16
 
 find_jdk() { # major
   local candidate
-  for candidate in "${JAVA_HOME:-}" "$(dirname "$(dirname "$(readlink -f "$(command -v javac || echo /)")")")" \
-    /usr/lib/jvm/*; do
-    if [ -n "$candidate" ] && [ -x "$candidate/bin/javac" ] && [ "$(java_major "$candidate/bin/java")" = "$1" ]; then
+  for candidate in "${JAVA_HOME:-}" "$(java_home_of java)" /usr/lib/jvm/* /Library/Java/JavaVirtualMachines/*/Contents/Home; do
+    if [ -n "$candidate" ] && [ -x "$candidate/bin/javac" ] &&
+      [ "$(major_in "$("$candidate/bin/java" -version 2>&1)")" = "$1" ]; then
       echo "$candidate"
       return
     fi
   done
 }
 
-# The checks (Error Prone, formatter) want exactly JDK 17.
-need_jdk17() {
-  local jdk17
-  jdk17="$(find_jdk 17)"
-  if [ -z "$jdk17" ]; then
-    apt_install "JDK 17 is" openjdk-17-jdk-headless maven
-    jdk17="$(find_jdk 17)"
-  fi
-  [ -n "$jdk17" ] || die 3 "the tests need a JDK 17; install one, or set JAVA_HOME to it"
-  export JAVA_HOME="$jdk17"
-}
+exists() { compgen -G "$1" >/dev/null; }
 
-has() { command -v "$1" >/dev/null 2>&1; }
-
-install_tools_for() { # the quick tier or a group
-  install_common_packages
-  install_reference_redis
-  install_node_clients
+# Notes the missing tools for install_missing. A tool is optional if its tests are skipped without it.
+check_tools_for() { # stage
+  case "$1" in
+    checks) check_linters; return ;;
+    quick) has redis-cli || recommend redis-cli redis-tools ;;
+    *) check_common_tools ;;
+  esac
+  has micromamba || [ -x "$home/.cartwheel/servers/redis-$redis_version/bin/redis-server" ] ||
+    recommend "micromamba from conda-forge, which installs Redis $redis_version for comparisons"
   case "$1" in
     compatibility)
-      has tclsh8.6 || apt_install "Tcl is" tcl8.6
-      # Without it one test is skipped.
-      if can_apt && [ ! -x /usr/bin/prometheus-redis-exporter ]; then
-        apt_install "redis_exporter is" prometheus-redis-exporter
-      fi
+      has tclsh8.6 || require Tcl tcl8.6
+      [ -x /usr/bin/prometheus-redis-exporter ] || recommend redis_exporter prometheus-redis-exporter
+      ;;
+    console)
+      { has chromium && has chromedriver; } || require "Chromium and its driver" chromium chromium-driver
+      { has prometheus && has promtool; } || require Prometheus prometheus
+      ;;
+    bench) check_fonts; check_applications ;;
+    apps) check_applications ;;
+    backup) { has rclone && has fusermount3; } || recommend "rclone and FUSE" rclone fuse3 ;;
+    storage)
+      [ -x /usr/sbin/mariadbd ] || recommend MariaDB mariadb-server
+      exists '/usr/lib/postgresql/*/bin/postgres' || recommend PostgreSQL postgresql
+      ;;
+    packaging)
+      has zip || require zip zip
+      type mmdebstrap lintian dpkg-scanpackages curl systemd-analyze >/dev/null 2>&1 ||
+        recommend "Debian's tools for packages" mmdebstrap lintian dpkg-dev curl systemd
+      ;;
+  esac
+}
+
+check_common_tools() {
+  { has redis-cli && has redis-server; } || require Redis redis-tools redis-server
+  has npm || require npm npm
+  has git || require Git git
+  has openssl || require OpenSSL openssl
+  # The program, not the shell's builtin: tests suspend nodes with it.
+  type -P kill >/dev/null || require kill procps
+  has ip || recommend ip iproute2
+  exists '/usr/lib/*/faketime/libfaketimeMT.so.1' || recommend libfaketime faketime
+  [ -f /usr/share/i18n/locales/tr_TR ] || recommend "the sources of locales" locales
+  /usr/bin/python3 -c 'import redis' 2>/dev/null || recommend redis-py python3-redis
+}
+
+# What the scripts in conformance-tests/src/test/apps use.
+check_applications() {
+  check_ruby_applications
+  php -r 'require "Illuminate/autoload.php"; new Redis(); mb_strlen("");' >/dev/null 2>&1 ||
+    require Laravel php-cli php-mbstring php-redis php-laravel-framework
+}
+
+check_ruby_applications() {
+  ruby -e 'require "sidekiq"; require "active_support"' 2>/dev/null ||
+    require "Sidekiq and Rails' cache" ruby ruby-sidekiq ruby-redis ruby-activesupport
+}
+
+# For the benchmark's plots. Debian's headless JDK only recommends these.
+check_fonts() {
+  ! has apt-get || { has fc-list && exists '/usr/lib/*/libharfbuzz.so.0'; } ||
+    recommend "fonts for the plots" fontconfig fonts-dejavu-core libharfbuzz0b
+}
+
+# Installs into the checkout, after install_missing.
+download_tools_for() { # stage
+  local version
+  if [ "$1" = checks ]; then
+    need_node20
+    npm_install deploy/src/test/browser "the linter and type checker of the console"
+    return
+  fi
+  install_server redis-server "$redis_version"
+  [ "$1" != quick ] || return 0
+  need_node20
+  npm_install conformance-tests/src/test/node "ioredis and node-redis"
+  case "$1" in
+    compatibility)
       fetch_redis_source
       install_server kvrocks "$kvrocks_version"
       ;;
-    console)
-      { has chromium && has chromedriver; } || apt_install "Chromium is" chromium chromium-driver
-      { has prometheus && has promtool; } || apt_install "Prometheus is" prometheus
-      ;;
-    security) has openssl || apt_install "OpenSSL is" openssl ;;
     migration)
-      has openssl || apt_install "OpenSSL is" openssl
-      install_migration_servers
+      for version in 6.2.6 7.2.11 8.8.0; do install_server redis-server "$version"; done
+      install_server valkey-server 9.1.0
       npm_install conformance-tests/src/test/apps/node "Bull and BullMQ"
       ;;
     bench)
-      install_fonts
       install_applications
       install_server etcd "$etcd_version"
       install_server kvrocks "$kvrocks_version"
       ;;
-    backup) install_object_storage ;;
     apps) install_applications ;;
-    storage) install_databases ;;
-    packaging) install_packaging_tools ;;
+    backup) conda_install servers/seaweedfs-4.18 weed seaweedfs=4.18 ;;
+    storage) conda_install mysql mysqld mysql-server=9.6.0 ;;
+    # The tests need root for their chroots and namespaces, and are skipped without it.
+    packaging) ! can_apt || make_debian_root ;;
   esac
 }
 
-install_common_packages() {
-  local missing=()
-  has redis-cli || missing+=(redis-tools)
-  has redis-server || missing+=(redis-server)
-  has shellcheck || missing+=(shellcheck)
-  has npm || missing+=(npm)
-  has git || missing+=(git)
-  # The program, not the shell's builtin: tests suspend nodes with it.
-  type -P kill >/dev/null || missing+=(procps)
-  # Without these the tests of network namespaces, wrong clocks, other locales and redis-py are skipped.
-  if can_apt; then
-    has ip || missing+=(iproute2)
-    compgen -G '/usr/lib/*/faketime/libfaketimeMT.so.1' >/dev/null || missing+=(faketime)
-    [ -f /usr/share/i18n/locales/tr_TR ] || missing+=(locales)
-    /usr/bin/python3 -c 'import redis' 2>/dev/null || missing+=(python3-redis)
+# For programs and versions that Debian lacks. All of them are optional.
+conda_install() { # directory below .cartwheel, a program that it will hold, packages...
+  local prefix="$home/.cartwheel/$1"
+  [ ! -x "$prefix/bin/$2" ] || return 0
+  if has micromamba; then
+    echo "cartwheel: installing ${*:3} from conda-forge" >&2
+    micromamba create -y -q -p "$prefix" -c conda-forge "${@:3}" >&2 && return
   fi
-  [ ${#missing[@]} = 0 ] || apt_install "tools for the tests are" "${missing[@]}"
+  echo "cartwheel: $prefix/bin/$2 could not be installed with micromamba; whatever needs it is skipped" >&2
 }
 
-# The differential tests compare with the version that INFO announces. Debian has an older one.
-install_reference_redis() {
-  local prefix="$home/.cartwheel/servers/redis-7.4.7"
-  if [ -x "$prefix/bin/redis-server" ]; then
-    return
-  elif has micromamba; then
-    echo "cartwheel: installing Redis 7.4.7 from conda-forge" >&2
-    micromamba create -y -q -p "$prefix" -c conda-forge redis-server=7.4.7 ||
-      die 3 "micromamba could not install Redis 7.4.7; put its redis-server in $prefix/bin"
-  else
-    echo "cartwheel: micromamba is not installed; the comparisons with Redis 7.4 are skipped." \
-      "Install micromamba, or put the redis-server of Redis 7.4.7 in $prefix/bin" >&2
-  fi
+install_server() { # name, version
+  conda_install "servers/${1%-server}-$2" "$1" "$1=$2"
 }
 
 # ioredis and node-redis need Node 20. Where the system's is older, npm has one.
@@ -108,114 +145,20 @@ need_node20() {
   fi
 }
 
-install_node_clients() {
-  need_node20
-  npm_install conformance-tests/src/test/node "ioredis and node-redis"
-  npm_install deploy/src/test/browser "the linter and type checker of the console"
-}
-
 npm_install() { # directory, what it holds
   if ! [ "$home/$1/node_modules/.package-lock.json" -nt "$home/$1/package-lock.json" ]; then
     (cd "$home/$1" && npm ci --loglevel=error) || die 3 "npm could not install $2"
   fi
 }
 
-# What the scripts in conformance-tests/src/test/apps use.
 install_applications() {
   npm_install conformance-tests/src/test/apps/node "Bull and BullMQ"
-  install_ruby_applications
-  php -r 'require "Illuminate/autoload.php"; new Redis(); mb_strlen("");' >/dev/null 2>&1 ||
-    apt_install "Laravel is" php-cli php-mbstring php-redis php-laravel-framework
   install_python_applications
 }
 
-install_ruby_applications() {
-  ruby -e 'require "sidekiq"; require "active_support"' 2>/dev/null ||
-    apt_install "Sidekiq and Rails' cache are" ruby ruby-sidekiq ruby-redis ruby-activesupport
-}
-
 install_python_applications() {
-  local python="$home/.cartwheel/python"
-  if [ -x "$python/bin/celery" ]; then
-    return
-  elif has micromamba; then
-    echo "cartwheel: installing Celery, RQ, Huey, Django and Flask from conda-forge" >&2
-    micromamba create -y -q -p "$python" -c conda-forge python=3.13 celery=5.6.3 redis-py=5.3.0 rq=2.4.1 huey=2.6.0 \
-      django=6.0.3 django-redis=6.0.0 flask flask-limiter=3.13 || die 3 "micromamba could not install Python's packages"
-  else
-    echo "cartwheel: micromamba is not installed; the tests of Python applications are skipped" >&2
-  fi
-}
-
-# The tests start servers of their own, and skip a database that is not installed.
-install_databases() {
-  if can_apt && ! { [ -x /usr/sbin/mariadbd ] && compgen -G '/usr/lib/postgresql/*/bin/postgres' >/dev/null; }; then
-    apt_install "database servers are" mariadb-server postgresql
-  fi
-  # Debian has no MySQL, conda-forge has.
-  local mysql="$home/.cartwheel/mysql"
-  if [ ! -x "$mysql/bin/mysqld" ] && has micromamba; then
-    echo "cartwheel: installing mysql-server from conda-forge" >&2
-    micromamba create -y -q -p "$mysql" -c conda-forge mysql-server=9.6.0 ||
-      echo "cartwheel: MySQL could not be installed; its tests are skipped" >&2
-  fi
-}
-
-# Debian has one version of Redis, conda-forge has the others. The tests skip those that are missing.
-install_migration_servers() {
-  local package prefix
-  for package in redis-server={6.2.6,7.2.11,8.8.0} valkey-server=9.1.0; do
-    prefix="$home/.cartwheel/servers/${package/-server=/-}"
-    if [ -x "$prefix/bin/${package%=*}" ]; then
-      continue
-    elif ! has micromamba; then
-      echo "cartwheel: micromamba is not installed; the tests with $package are skipped" >&2
-      continue
-    fi
-    echo "cartwheel: installing $package from conda-forge" >&2
-    micromamba create -y -q -p "$prefix" -c conda-forge "$package" ||
-      echo "cartwheel: $package could not be installed; its tests are skipped" >&2
-  done
-}
-
-# Debian has no S3 server, conda-forge has. The tests skip what is missing.
-install_object_storage() {
-  if can_apt && ! { has rclone && has fusermount3; }; then
-    apt_install "rclone is" rclone fuse3
-  fi
-  local prefix="$home/.cartwheel/servers/seaweedfs-4.18"
-  if [ ! -x "$prefix/bin/weed" ]; then
-    echo "cartwheel: installing seaweedfs from conda-forge" >&2
-    { has micromamba && micromamba create -y -q -p "$prefix" -c conda-forge seaweedfs=4.18; } ||
-      echo "cartwheel: SeaweedFS could not be installed with micromamba; the tests of S3 are skipped" >&2
-  fi
-}
-
-# For the benchmark's plots. A headless JDK only recommends these.
-install_fonts() {
-  if can_apt && ! { has fc-list && compgen -G '/usr/lib/*/libharfbuzz.so.0' >/dev/null; }; then
-    apt_install "fonts for the plots are" fontconfig fonts-dejavu-core libharfbuzz0b
-  fi
-}
-
-# Servers from conda-forge that Cartwheel is compared with.
-kvrocks_version=2.14.0
-etcd_version=3.4.16
-install_server() { # name, version
-  local prefix="$home/.cartwheel/servers/$1-$2"
-  if [ ! -x "$prefix/bin/$1" ] && has micromamba; then
-    echo "cartwheel: installing $1 from conda-forge" >&2
-    micromamba create -y -q -p "$prefix" -c conda-forge "$1=$2" >&2 ||
-      echo "cartwheel: $1 could not be installed; the comparisons with it are left out" >&2
-  fi
-}
-
-# The tests need root for their chroots and namespaces, and are skipped without it.
-install_packaging_tools() {
-  can_apt || return 0
-  type mmdebstrap lintian dpkg-scanpackages ip curl systemd-analyze >/dev/null 2>&1 ||
-    apt_install "tools for the tests of the packages are" mmdebstrap lintian dpkg-dev iproute2 curl systemd
-  make_debian_root
+  conda_install python celery python=3.13 celery=5.6.3 redis-py=5.3.0 rq=2.4.1 huey=2.6.0 django=6.0.3 \
+    django-redis=6.0.0 flask flask-limiter=3.13
 }
 
 # A minimal system from apt's configured sources, which the tests copy. Its only source is a directory with the packages

@@ -1,6 +1,9 @@
 # Sourced by the commands beside it: finds or installs what they need, and builds what is missing.
 # Exit codes: 2 wrong usage or settings, 3 the environment lacks something, 1 anything else.
 
+# Before version 4.4, bash takes an empty array for an unset variable. macOS has 3.2.
+((BASH_VERSINFO[0] * 100 + BASH_VERSINFO[1] >= 404)) || set +u
+
 home="$(CDPATH='' cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
 lib="$home/deploy/target/lib"
 tools="$home/.cartwheel/tools"
@@ -10,51 +13,97 @@ tools="$home/.cartwheel/tools"
 maven_version=3.9.16
 maven_sha512=ed41650d42485cfc243fad22158caf9cbb5dc408ce7a09ddb94dd42a019de929ca43065bfa450612cf12bf78b5cafa3884b96c090de326ff590448c933454af3
 
-can_apt() { [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null 2>&1; }
+has() { command -v "$1" >/dev/null 2>&1; }
+can_apt() { [ "$(id -u)" = 0 ] && has apt-get; }
 
-# apt_install "what for" package...: as root on Debian or Ubuntu installs, elsewhere prints the command and exits 3.
-apt_install() {
-  local what="$1" log
-  shift
-  can_apt || die 3 "$what missing; install it: sudo apt-get update && sudo apt-get install -y $*"
-  echo "cartwheel: installing $*" >&2
-  log="$(mktemp)"
+# A command first notes all tools that it lacks, with require and recommend, and then calls install_missing.
+missing_tools="" missing_packages="" lacks_required=false
+
+require() { # name of the tool, Debian packages...
+  lacks_required=true
+  note_missing "$@"
+}
+
+recommend() { # name of the tool, Debian packages...
+  note_missing "$1 (optional)" "${@:2}"
+}
+
+note_missing() { # line for the list, Debian packages...
+  local package
+  [[ $missing_tools = *"  $1"$'\n'* ]] || missing_tools+="  $1"$'\n'
+  for package in "${@:2}"; do
+    [[ "$missing_packages " = *" $package "* ]] || missing_packages+=" $package"
+  done
+}
+
+# As root on Debian or Ubuntu, installs the noted tools. Otherwise lists them, and exits if one is required.
+install_missing() {
+  [ -n "$missing_tools" ] || return 0
+  if ! { [ -n "$missing_packages" ] && can_apt && run_apt; }; then
+    printf 'cartwheel: these tools are missing:\n%s' "$missing_tools" >&2
+    if [ -n "$missing_packages" ] && has apt-get; then
+      echo "To install their packages: sudo apt-get update && sudo apt-get install -y$(packages_to_install)" >&2
+    fi
+    [ "$lacks_required" = false ] || exit 3
+    echo "Continuing without them; whatever needs one is skipped." >&2
+  fi
+  missing_tools="" missing_packages="" lacks_required=false
+}
+
+run_apt() {
+  local log packages
+  log="$(apt-get update -q 2>&1)" || tail -n 5 <<<"$log" >&2
+  read -r -a packages <<<"$(packages_to_install)"
+  echo "cartwheel: installing ${packages[*]}" >&2
   # RUNLEVEL=1 keeps the packages' services from being started.
-  if ! { apt-get update -q &&
-    DEBIAN_FRONTEND=noninteractive RUNLEVEL=1 apt-get install -y -q --no-install-recommends "$@"; } >"$log" 2>&1; then
-    tail -n 20 "$log" >&2
-    rm -f "$log"
-    die 3 "apt-get could not install: $*"
+  if ! log="$(DEBIAN_FRONTEND=noninteractive RUNLEVEL=1 apt-get install -y -q --no-install-recommends "${packages[@]}" 2>&1)"; then
+    tail -n 20 <<<"$log" >&2
+    return 1
   fi
-  rm -f "$log"
-}
-
-java_major() { # path of a java
-  major_in "$("$1" -version 2>&1)"
-}
-
-need_java() {
-  find_java && return
-  if [ -n "${JAVA_HOME:-}" ]; then
-    die 3 "JAVA_HOME is '$JAVA_HOME', which holds no Java 17 or later; set it to one that does, or unset it"
-  fi
-  apt_install "Java 17 or later is" openjdk-17-jdk-headless maven
   hash -r
-  find_java || die 3 "no Java 17 or later on the PATH; put one there, or set JAVA_HOME"
+}
+
+# No JDK package suits every system: Debian 12 has only 17, Debian 13 lacks 17, and Ubuntu 22.04's default is 11.
+packages_to_install() {
+  local jdk=default-jdk-headless
+  if [[ $missing_packages = *$jdk* ]]; then
+    for jdk in openjdk-{21,17,25}-jdk-headless default-jdk-headless; do
+      ! apt-get --simulate install "$jdk" >/dev/null 2>&1 || break
+    done
+  fi
+  echo "${missing_packages/default-jdk-headless/$jdk}"
+}
+
+install_now() { # name of the tool, Debian packages...
+  require "$@"
+  install_missing
+}
+
+# Asks Java itself, because the program on the PATH may be a wrapper, as on macOS and with version managers.
+java_home_of() { # path of a java
+  "$1" -XshowSettings:properties -version 2>&1 | sed -n 's/^ *java\.home = //p'
+}
+
+# Sets java and JAVA_HOME, if the user's Java is a JDK.
+use_jdk() {
+  local jdk
+  find_java && jdk="$(java_home_of "$java")" && [ -n "$jdk" ] && [ -x "$jdk/bin/javac" ] && export JAVA_HOME="$jdk"
+}
+
+require_jdk() {
+  [ -z "${JAVA_HOME:-}" ] ||
+    die 3 "JAVA_HOME is '$JAVA_HOME', which holds no JDK 17 or later; set it to one that does, or unset it"
+  require "a JDK, version 17 or later" default-jdk-headless maven
 }
 
 need_jdk() {
-  need_java
-  local bin
-  bin="$(dirname "$(readlink -f "$java")")"
-  if [ ! -x "$bin/javac" ]; then
-    [ -z "${JAVA_HOME:-}" ] || die 3 "JAVA_HOME is '$JAVA_HOME', which holds no javac; a JDK is needed to build"
-    apt_install "a JDK (javac) is" openjdk-17-jdk-headless maven
-    find_java
-    bin="$(dirname "$(readlink -f "$java")")"
-  fi
-  export JAVA_HOME="${bin%/bin}"
+  use_jdk && return
+  require_jdk
+  install_missing
+  use_jdk || die 3 "the java on the PATH is not that of a JDK 17 or later; put one first, or set JAVA_HOME"
 }
+
+need_java() { find_java || need_jdk; }
 
 # Sets mvn: the system's, else a pinned one fetched from Maven Central with its checksum verified.
 need_maven() {
@@ -67,7 +116,7 @@ need_maven() {
   [ -x "$mvn" ] && return
   echo "cartwheel: fetching Maven $maven_version" >&2
   "$JAVA_HOME/bin/java" "$home/deploy/bin/FetchMaven.java" "$maven_version" "$maven_sha512" "$tools" ||
-    die 3 "Maven is missing and could not be fetched; install it: sudo apt-get install -y maven"
+    die 3 "Maven is missing and could not be fetched; install it, and put mvn on the PATH"
 }
 
 # Runs Maven in the checkout, with its output in a log; exits if it fails.
@@ -80,7 +129,7 @@ run_maven() { # arguments
   die 1 "the build failed; the whole log is $log"
 }
 
-# Builds the server where it is missing or older than its sources. No checks here that depend on the JDK's version.
+# Builds the server where it is missing or older than its sources.
 build_server() {
   local stamp="$lib/.built"
   if [ -f "$stamp" ]; then

@@ -43,7 +43,11 @@ class LauncherScriptTest {
     Files.createDirectories(home.resolve("deploy/src/main"));
     stamp = Files.createDirectories(home.resolve("deploy/target/lib")).resolve(".built");
     Files.createFile(stamp);
-    program("java", "echo 'version \"17\"'; printf '%s\\n' \"$@\" \"LC_ALL=$LC_ALL\"");
+    program(
+        "java",
+        """
+        printf '%s\\n' 'version "17"' "java.home = ${0%/bin/java}" "$@" "LC_ALL=$LC_ALL"
+        """);
     program("javac", "");
     program("mvn", "exit 1");
   }

@@ -17,12 +17,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Whatever the quick tier leaves out runs in some group of {@code deploy/bin/test}. No class path
- * has the tests of all modules, so this reads their sources, as the formatter lays them out.
+ * Every long test runs in some group of {@code deploy/bin/test}. No class path has the tests of all
+ * modules, so this reads their sources, as the formatter lays them out.
  */
 class TestGroupsTest {
   private static final Path ROOT = Path.of("..");
   private static final String LONG = "long";
+  private static final String SLOW = "slow";
 
   /** The call by which a class runs more rounds in a group. */
   private static final String ALL_ROUNDS = "Tier" + ".size(";
@@ -72,6 +73,8 @@ class TestGroupsTest {
     assertEquals(List.of(), problems("@Tag(\"faults\")\nclass A {\n\n" + longMethod, groups));
     assertEquals(
         List.of("has a long test in no group"), problems(groupedMethod + longMethod, groups));
+    assertEquals(
+        List.of("has a long test in no group"), problems("@Tag(\"slow\")\n" + longMethod, groups));
     assertEquals(List.of("has the unknown tag fault"), problems("@Tag(\"fault\")", groups));
     assertEquals(List.of("runs all its rounds in no group"), problems(ALL_ROUNDS, groups));
   }
@@ -80,7 +83,7 @@ class TestGroupsTest {
     List<String> problems = new ArrayList<>();
     Set<String> tags = matches(TAG, source);
     tags.stream()
-        .filter(tag -> !tag.equals(LONG) && !groups.contains(tag))
+        .filter(tag -> !tag.equals(LONG) && !tag.equals(SLOW) && !groups.contains(tag))
         .forEach(tag -> problems.add("has the unknown tag " + tag));
     if (source.contains(ALL_ROUNDS) && Collections.disjoint(tags, groups)) {
       problems.add("runs all its rounds in no group");
