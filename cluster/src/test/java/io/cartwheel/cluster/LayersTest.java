@@ -41,12 +41,14 @@ import java.util.WeakHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The house: who may import whom, and what the core may not know of the machine it runs on. Outside
  * {@code transport} the same inputs give the same run, on every machine and every time.
  */
+@Tag("slow")
 class LayersTest {
   private static final String CLUSTER = "io.cartwheel.cluster..";
   private static final String TRANSPORT = "io.cartwheel.cluster.transport..";

@@ -10,9 +10,11 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.cartwheel.server.support.NeutralLocale;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The house as a whole, seen from its top floor: arrows between modules go down only. */
+@Tag("slow")
 class ArchitectureTest {
   private static final JavaClasses HOUSE =
       new ClassFileImporter()

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Backups and restores between nodes in this process. */
+@Tag("slow")
 class BackupTest extends BackupFixture {
   private static final String LIBRARY =
       "#!lua name=lib\nredis.register_function('seven', function() return 7 end)";

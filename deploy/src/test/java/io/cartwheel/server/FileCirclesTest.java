@@ -7,6 +7,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Files that use each other in a circle can only be understood all at once. There are none, except
  * for the pairs below.
  */
+@Tag("slow")
 class FileCirclesTest {
   /** Two files that use each other on purpose. */
   private record Pair(String one, String other, String reason) {}

@@ -22,11 +22,13 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Two sites of one node each, in this process. */
 @Timeout(120)
+@Tag("slow")
 class LinkedNodesTest extends BackupFixture {
   private static final int SITE_OFFSET = 11_000;
 

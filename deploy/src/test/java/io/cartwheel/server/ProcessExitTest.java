@@ -29,6 +29,7 @@ import org.slf4j.Marker;
 
 /** Processes with a native destructor that never returns, like RocksDB's during a compaction. */
 @EnabledOnOs(OS.LINUX)
+@Tag("slow")
 class ProcessExitTest {
   @TempDir Path directory;
 

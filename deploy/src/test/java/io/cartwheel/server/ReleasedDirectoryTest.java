@@ -14,6 +14,7 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Opens a data directory that release 0.1.0 has written, with keys of every type, and reads them
  * back. {@code released-directory/record.sh} has the commands that wrote them.
  */
+@Tag("slow")
 class ReleasedDirectoryTest {
   static final Map<String, String> SETTINGS =
       Map.of("storage.engine", "rocksdb", "node.name", "recorded", "cluster.partitions", "8");

@@ -31,9 +31,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** All readers of a node's state agree on a site that is filled, serves, and is removed. */
+@Tag("slow")
 class SiteStateTest extends BackupFixture {
   private static final int SITE_PORT_OFFSET = 11_000;
   private static final int SENTINEL_PORT_OFFSET = 3_000;

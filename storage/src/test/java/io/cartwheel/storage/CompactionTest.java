@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Every durable engine notices dead rows and gives their space back, its log's included. */
+@Tag("slow")
 class CompactionTest {
   private static final Table ROWS = new Table("rows");
   private static final int TOMBSTONE_BYTES = 30;

@@ -7,8 +7,10 @@ import io.cartwheel.cluster.replica.hashtree.HashTree;
 import java.util.BitSet;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class LeafRangesTest {
   @Test
   void rangesOfALargePartition_coverExactlyTheLeavesThatDiffer() {

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * there.
  */
 @Tag("simulation")
+@Tag("slow")
 class CollectionModelTest {
   private static final int DEPTH = Tier.size(4, 4, 5);
   private static final int WALKS = Tier.size(600, 5_000, 20_000);

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** No increment counts twice, and none is lost unless a writer has seen and overwritten it. */
 @Tag("simulation")
+@Tag("slow")
 class CounterWorldTest {
   private static final List<Action> ACTIONS = List.of(Action.values());
   private static final int REPLICAS = 3;

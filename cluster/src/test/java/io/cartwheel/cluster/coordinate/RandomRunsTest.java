@@ -14,9 +14,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.LongConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Whole clusters under random faults; a failure names its seed. */
+@Tag("slow")
 class RandomRunsTest {
   private static final int SEEDS = Integer.getInteger("cartwheel.seeds", 60);
   private static final long FIRST_SEED = Long.getLong("cartwheel.seed", 1);

@@ -20,14 +20,14 @@ public final class Tier {
     return isRelease() ? inRelease : isLong() ? inLongRun : quick;
   }
 
-  /** The same for a test that the quick tier leaves out. */
+  /** The same for a test with the tag {@code long}. */
   public static int size(int inLongRun, int inRelease) {
     return size(inLongRun, inLongRun, inRelease);
   }
 
   /**
-   * The first seed of this run: new for each long run, and {@code fixed} in the quick tier and the
-   * group {@code safety}.
+   * The first seed of this run: new for each long run, and {@code fixed} in the stages that CI
+   * runs.
    */
   public static int firstSeed(int fixed) {
     return Integer.getInteger("cartwheel.seed", fixed);

@@ -16,8 +16,10 @@ import io.cartwheel.cluster.ring.PartitionTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class ClusterBootstrapTest {
   private SimulatedTime time;
   private VirtualNetwork network;

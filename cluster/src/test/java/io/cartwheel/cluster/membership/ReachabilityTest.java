@@ -8,10 +8,12 @@ import io.cartwheel.cluster.ring.NodeName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("slow")
 class ReachabilityTest {
   private static final long MILLI = 1_000_000;
   private static final long INTERVAL = 200 * MILLI;

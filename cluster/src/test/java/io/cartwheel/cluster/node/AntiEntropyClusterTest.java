@@ -26,10 +26,12 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Replicas become equal without anybody reading; nothing is kept for nodes that are away. */
+@Tag("slow")
 class AntiEntropyClusterTest {
   private static final int INTERVAL_MILLIS = 2_000;
 

@@ -33,10 +33,12 @@ import java.util.function.ToLongBiFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cache keyspace beside a durable one, under virtual time. */
+@Tag("slow")
 class CacheClusterTest {
   private static final int KEYS = 100;
   private static final int KEY_BYTES = 1_000;

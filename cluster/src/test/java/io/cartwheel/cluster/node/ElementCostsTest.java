@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 
 /** What is sent and stored for a large collection follows what changes in it, not its size. */
 @Tag("simulation")
+@Tag("slow")
 class ElementCostsTest extends OneCollection {
   private static final int FIELDS = Tier.size(6_000, 25_000, 100_000);
 

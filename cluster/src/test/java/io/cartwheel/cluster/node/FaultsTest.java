@@ -27,6 +27,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  * way, too), messages lost, doubled and late, clocks that differ and jump. Then all heals, and what
  * was acknowledged must be there. A failure names its seed.
  */
+@Tag("slow")
 class FaultsTest {
   private static final int SEEDS = Integer.getInteger("cartwheel.seeds", 20);
   private static final long FIRST_SEED = Long.getLong("cartwheel.seed", 1);

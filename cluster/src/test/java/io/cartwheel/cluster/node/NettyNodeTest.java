@@ -26,10 +26,12 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Whole nodes on real sockets, threads and RocksDB, in one process. */
+@Tag("slow")
 class NettyNodeTest {
   private static final int NODES = NettyCluster.SIZE;
 

@@ -25,11 +25,13 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Transactions that read their node's own replica, and validate afterwards. */
+@Tag("slow")
 class OptimisticTransactionTest extends TransactionCluster {
   private final List<List<String>> seenByRun = new ArrayList<>();
   private Runnable endFirstRun;

@@ -22,10 +22,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What becomes of deleted and expired rows in whole clusters, under virtual time. */
+@Tag("slow")
 class ReapClusterTest {
   private static final long GRACE_MILLIS = 10_000;
   private static final long FLOOR_MILLIS = 6_000;

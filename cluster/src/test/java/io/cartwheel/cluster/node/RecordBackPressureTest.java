@@ -15,9 +15,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A large commit record waits while undelivered ones fill its witnesses. */
+@Tag("slow")
 class RecordBackPressureTest extends TransactionCluster {
   /** Longer than a busy cluster tolerates silence, for a record or for its delivery. */
   private static final int WAIT_MILLIS = 20_000;

@@ -26,10 +26,12 @@ import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Writes of several keys reach each node as a whole, and are read as a whole. */
+@Tag("slow")
 class SeveralKeysTest {
   private static final List<String> KEYS = List.of("{t}a", "{t}b", "{t}c");
 

@@ -37,10 +37,12 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("slow")
 class SiteAdminTest extends TwoSites {
   private static String home(SimulatedCluster at, SimulatedCluster home, boolean isForced) {
     return at.call(

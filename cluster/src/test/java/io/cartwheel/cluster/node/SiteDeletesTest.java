@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Deletes at a site that has a collection's head, but only some of its elements. */
 @Tag("simulation")
+@Tag("slow")
 class SiteDeletesTest extends TwoSites {
   private static final int FIELDS = 700;
   private static final int LARGE = 24 * FIELDS;

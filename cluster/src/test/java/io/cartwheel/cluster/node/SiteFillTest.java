@@ -20,11 +20,13 @@ import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.site.Site;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A new site fetches its rows as streams of pages, and each row crosses once. */
+@Tag("slow")
 class SiteFillTest extends TwoSites {
   private static final int ROWS = StreamTest.ROWS;
 

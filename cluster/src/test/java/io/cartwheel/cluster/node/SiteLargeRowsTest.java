@@ -13,11 +13,13 @@ import io.cartwheel.cluster.version.Sibling;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Large rows that change more often than a link can carry them. */
+@Tag("slow")
 class SiteLargeRowsTest extends TwoSites {
   private static final int BUDGET_BYTES = 512 << 10;
 

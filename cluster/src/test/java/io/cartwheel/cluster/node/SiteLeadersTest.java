@@ -26,9 +26,11 @@ import io.cartwheel.cluster.version.Sibling;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @NullMarked
+@Tag("slow")
 class SiteLeadersTest extends TwoSites {
   private static final int KEYS = 200;
 

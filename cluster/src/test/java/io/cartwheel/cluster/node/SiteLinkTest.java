@@ -26,6 +26,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class SiteLinkTest extends TwoSites {
   @Test
   void write_isAnsweredLocally_andCrossesOnceToEachSite() {

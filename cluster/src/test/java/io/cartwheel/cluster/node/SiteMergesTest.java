@@ -28,11 +28,13 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Resets of counters, logouts, hidden values and caches, at sites of one and of three nodes. */
+@Tag("slow")
 class SiteMergesTest extends TwoSites {
   private static Consumer<Draft> renewField(long millis) {
     return key ->

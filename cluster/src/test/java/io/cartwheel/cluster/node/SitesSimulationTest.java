@@ -11,6 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@link SitesRun}; {@code -Dsites.first=7 -Dsites.seeds=1} repeats a seed. */
 @Tag("simulation")
+@Tag("slow")
 class SitesSimulationTest {
   @TempDir Path directory;
 

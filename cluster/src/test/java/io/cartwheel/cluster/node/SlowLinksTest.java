@@ -13,10 +13,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Links on which what goes one way is late, while everything else is as it should be. */
+@Tag("slow")
 class SlowLinksTest {
   private static final long MILLI = 1_000_000;
 

@@ -25,11 +25,13 @@ import io.cartwheel.storage.KeyRange;
 import io.cartwheel.storage.WriteBatch;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The life of a string that is stored as a header and blocks. */
+@Tag("slow")
 class SplitStringsTest extends EditedStrings {
   private static final byte[] HEAD = RowProbe.rowKey(TestUpdates.key(KEY));
 

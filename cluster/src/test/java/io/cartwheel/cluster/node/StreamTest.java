@@ -48,6 +48,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Joins, replacements and refills send each row once, through kills, pauses and power losses. */
+@Tag("slow")
 class StreamTest {
   /** Every fourth is a tombstone, which only a stream brings: hash trees leave them out. */
   static final int ROWS = 2_000;

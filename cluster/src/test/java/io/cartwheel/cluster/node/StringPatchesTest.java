@@ -21,9 +21,11 @@ import io.cartwheel.storage.Durability;
 import io.cartwheel.storage.WriteBatch;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How the edits of a large string reach its replicas. */
+@Tag("slow")
 class StringPatchesTest extends EditedStrings {
   private long sentBytes;
   private long storedBytes;

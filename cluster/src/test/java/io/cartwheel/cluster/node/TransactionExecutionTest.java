@@ -32,11 +32,13 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Transactions in a cluster without faults. */
+@Tag("slow")
 class TransactionExecutionTest extends TransactionCluster {
   @ParameterizedTest
   @ValueSource(ints = {1, 3, 5})

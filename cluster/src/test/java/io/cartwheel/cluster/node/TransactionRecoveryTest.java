@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 
 /** Each rule of commit and recovery, in the situation for which it exists. */
 @Tag("simulation")
+@Tag("slow")
 class TransactionRecoveryTest extends TransactionCluster {
   private final List<TransactionRun<List<String>>> runs = new ArrayList<>();
 

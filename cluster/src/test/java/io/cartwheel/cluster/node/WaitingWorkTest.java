@@ -17,11 +17,13 @@ import io.cartwheel.cluster.version.VersionVector;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Work that cannot do without a node or site names it in a warning, until the fault ends. */
 @NullMarked
+@Tag("slow")
 class WaitingWorkTest {
   @TempDir Path directory;
   private boolean isFull;

@@ -42,8 +42,17 @@ class SimulationTest {
     LOG.setLevel(levelBefore);
   }
 
+  @Test
+  void aFewSeeds_keepAllPromises() {
+    Seeds seeds = new Seeds(Plan.Given.NOTHING, Backing.IN_MEMORY, false, Run.SILENT);
+    for (long seed = FIRST; seed < FIRST + 10; seed++) {
+      assertNull(seeds.one(seed).failure(), "repeat by deploy/bin/simulate --seed " + seed);
+    }
+  }
+
   /** Whether every promise is kept under all faults, and every fault is reached. */
   @Test
+  @Tag("slow")
   void fixedSeeds_keepAllPromises() throws InterruptedException {
     Fault.Counts reached = new Fault.Counts();
     Excuse.Counts excused = new Excuse.Counts();
@@ -57,7 +66,7 @@ class SimulationTest {
           }
           return true;
         };
-    // The lasting fault makes a run half as long again, so few seeds of the quick tier have one.
+    // The lasting fault makes a run half as long again, so few of CI's seeds have one.
     Set<Change> lasting = Set.of(Change.LASTING_FAULT);
     Set<Change> ofTheRest = Tier.isLong() ? lasting : Set.of();
     new Seeds(Plan.Given.NOTHING, Backing.IN_MEMORY, true, Run.SILENT, lasting)

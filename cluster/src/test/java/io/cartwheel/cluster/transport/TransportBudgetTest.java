@@ -20,10 +20,12 @@ import io.cartwheel.cluster.version.Sibling;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Messages with values of the largest size fill what a node keeps, on all connections together. */
+@Tag("slow")
 class TransportBudgetTest {
   private static final int MEGABYTE = 1 << 20;
   private static final int LARGEST_VALUE = 16 * MEGABYTE;

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** Clients that block at different nodes. */
 @ExtendWith(SharedCluster.class)
 @Tag("faults")
+@Tag("slow")
 class BlockingTest {
   private final List<RawClient> clients = new ArrayList<>();
 

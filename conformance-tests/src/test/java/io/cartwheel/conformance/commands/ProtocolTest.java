@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Frames, sizes, bytes, pipelines and many connections. */
 @ExtendWith(SharedCluster.class)
 @Timeout(120)
+@Tag("slow")
 class ProtocolTest {
   private static final int MAX_VALUE_BYTES = 16 << 20;
 

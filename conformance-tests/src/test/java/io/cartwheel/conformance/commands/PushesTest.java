@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** What clients of three real nodes are told without asking, beside what a real Redis tells. */
 @ExtendWith(SharedCluster.class)
 @Timeout(120)
+@Tag("slow")
 class PushesTest {
   /** On keys of one slot, whose events keep their order. */
   private static final String WRITES =

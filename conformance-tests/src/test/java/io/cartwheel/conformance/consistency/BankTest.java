@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The {@link Bank}, while one node at a time is killed or suspended. */
 @Timeout(600)
+@Tag("slow")
 class BankTest {
   private static final int TIMEOUT_MILLIS = 60_000;
   private static final int TRANSFERS_PER_PHASE = Tier.size(30, 100, 100);

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  */
 @Timeout(1_800)
 @Tag("faults")
+@Tag("slow")
 class HistoryTest {
   private static final int ROUNDS = Tier.size(1, 3, 10);
 
@@ -35,8 +36,7 @@ class HistoryTest {
   @Tag("safety")
   void whatClientsSeeInBadWeather_keepsThePromises() throws IOException {
     Path file = Path.of("target", "history-" + seed + ".txt").toAbsolutePath();
-    System.out.println(
-        "repeat with mvn -pl conformance-tests test -Dtest=HistoryTest -Dcartwheel.seed=" + seed);
+    System.out.println("repeat with deploy/bin/test HistoryTest -Dcartwheel.seed=" + seed);
     HistoryLog log = new HistoryLog(false);
     try (FaultyCluster faulty = FaultyCluster.prepare(3)) {
       Weather.logEveryLine(faulty);

@@ -45,6 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("compatibility")
 @Tag("engines")
+@Tag("slow")
 class RandomCommandsTest {
   private static final long LEAST_COMMANDS =
       Long.getLong("cartwheel.commands", Tier.size(0, 100_000, 1_000_000));

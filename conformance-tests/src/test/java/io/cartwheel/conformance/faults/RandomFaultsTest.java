@@ -33,8 +33,7 @@ class RandomFaultsTest {
 
   @Test
   void faultsOfAllKinds_loseNothingAcknowledged() throws IOException {
-    String repeat =
-        "mvn -pl conformance-tests test -Dtest=RandomFaultsTest -Dcartwheel.seed=" + seed;
+    String repeat = "deploy/bin/test RandomFaultsTest -Dcartwheel.seed=" + seed;
     System.out.println("repeat with " + repeat);
     try (FaultyCluster faulty = FaultyCluster.start(5);
         AcknowledgedWrites writes = new AcknowledgedWrites()) {

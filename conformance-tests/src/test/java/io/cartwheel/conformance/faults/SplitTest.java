@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Timeout;
  * writes were concurrent.
  */
 @Timeout(120)
+@Tag("slow")
 class SplitTest {
   private static final int KEYS = 40;
   private static final int LEFT = 2;

@@ -43,8 +43,12 @@ public final class RealRedis implements AutoCloseable {
   }
 
   public static boolean isInstalled() {
+    return isOnPath("redis-server");
+  }
+
+  static boolean isOnPath(String program) {
     for (String directory : System.getenv("PATH").split(":", -1)) {
-      if (Files.isExecutable(Path.of(directory, "redis-server"))) {
+      if (Files.isExecutable(Path.of(directory, program))) {
         return true;
       }
     }

@@ -1,5 +1,7 @@
 package io.cartwheel.conformance.kit;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -9,8 +11,11 @@ import java.util.List;
 public final class RedisCli {
   private RedisCli() {}
 
-  /** What it prints for one command, without the last line break. */
+  /**
+   * What it prints for one command, without the last line break. Skips the test if it is missing.
+   */
   public static String run(int port, String... words) {
+    assumeTrue(RealRedis.isOnPath("redis-cli"), "redis-cli is missing");
     List<String> command = new ArrayList<>(List.of("redis-cli", "-p", Integer.toString(port)));
     command.addAll(List.of(words));
     try {

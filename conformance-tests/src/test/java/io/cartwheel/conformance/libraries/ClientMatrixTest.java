@@ -57,6 +57,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ExtendWith(SharedCluster.class)
 @Timeout(120)
 @Tag("compatibility")
+@Tag("slow")
 class ClientMatrixTest {
   private static final Duration SHORT = Duration.ofMinutes(10);
   private static final Duration LONG = Duration.ofHours(1);

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * printed. In an expected line {@code ...} stands for any text, and a line of nothing else for any
  * lines. All pages share one cluster, so each must use keys of its own.
  */
+@Tag("slow")
 class ManualExamplesTest {
   private static final String END = "--end-of-output--";
   private static final String TOUR = "docs/getting-started.md";

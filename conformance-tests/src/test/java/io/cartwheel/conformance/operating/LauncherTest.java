@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * down.
  */
 @Timeout(300)
+@Tag("slow")
 class LauncherTest {
   @TempDir Path directory;
 

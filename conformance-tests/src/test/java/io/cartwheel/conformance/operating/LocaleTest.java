@@ -14,6 +14,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * without the launcher, so its native code sees the locale too.
  */
 @Timeout(300)
+@Tag("slow")
 class LocaleTest {
   private static final String LOCALE = "tr_TR.UTF-8";
   private static final String HOME = "café İI";

@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What can be told from the manifest alone. */
+@Tag("slow")
 class StatefulSetTest {
   @Test
   void failedProbes_doNotWaitForThePodsGracePeriod() throws IOException {

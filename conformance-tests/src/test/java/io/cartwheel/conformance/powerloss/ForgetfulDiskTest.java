@@ -19,12 +19,14 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The disk that {@code PowerLossTest} relies on forgets what was not synced, and nothing else. */
 @Timeout(60)
+@Tag("slow")
 class ForgetfulDiskTest {
   static final String SKIPPED = "skipped: cutting a disk's power needs Linux, root and /dev/fuse";
 

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(1_800)
 @Tag("faults")
 @Tag("engines")
+@Tag("slow")
 class PowerLossTest {
 
   /**
@@ -140,7 +141,7 @@ class PowerLossTest {
   }
 
   private void cutAll(int count, Loading loading) throws IOException {
-    String repeat = "mvn -pl conformance-tests test -Dtest=PowerLossTest -Dcartwheel.seed=" + seed;
+    String repeat = "deploy/bin/test PowerLossTest -Dcartwheel.seed=" + seed;
     System.out.println("repeat with " + repeat);
     try (TestCluster cluster = TestCluster.prepare(3, KillTest.PATIENT);
         Machines machines = Machines.of(cluster)) {

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Upgrades a cluster from this build to the {@link NextRelease}, while clients write and read. */
 @Timeout(600)
+@Tag("slow")
 class UpgradeTest {
   private static final int CURRENT = DataFormat.SUPPORTED.newest();
   private static final int NEXT = CURRENT + 1;

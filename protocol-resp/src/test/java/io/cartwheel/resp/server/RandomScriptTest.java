@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Random Lua programs get the same bytes from this server and from {@code redis-server}. */
+@Tag("slow")
 class RandomScriptTest {
   private static final long FIRST_SEED = Long.getLong("cartwheel.seed", 1);
 

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which keys a cache keeps, as clients at all nodes see it, under virtual time. */
+@Tag("slow")
 class CachePolicyTest {
   private static final int LIMIT = 200_000;
 

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Counts the work per operation in a healthy cluster, and holds it against {@link CostBudgets}. */
+@Tag("slow")
 class CostBudgetTest {
   private static final Path TABLE = Path.of("src/test/resources/cost-budgets.txt");
 

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** No data command's cost grows faster with its key than in Redis, apart from a logarithm. */
 @Tag("simulation")
+@Tag("slow")
 class CostGrowthTest {
   /** Selects trials by a regular expression, such as {@code hash/HGET .*}, and prints counts. */
   private static final String TRIALS = System.getProperty("cartwheel.cases", "");

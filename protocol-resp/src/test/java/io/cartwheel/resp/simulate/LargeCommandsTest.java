@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Commands on keys of one slot that are too large for one step. With short values a step holds few
  * bytes, so a few long elements exceed it. One of the four nodes owns none of the keys.
  */
+@Tag("slow")
 class LargeCommandsTest {
   private static final int MAX_VALUE_BYTES = 64 << 10;
   private static final int COUNT = 80;

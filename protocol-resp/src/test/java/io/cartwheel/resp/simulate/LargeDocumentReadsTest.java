@@ -8,12 +8,14 @@ import io.cartwheel.resp.simulate.CostMeter.Cost;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Paths on a large document, at four nodes of which one is no owner. */
+@Tag("slow")
 class LargeDocumentReadsTest {
   /** More than half of the largest value. */
   private static final String TEXT = "a".repeat(600_000);

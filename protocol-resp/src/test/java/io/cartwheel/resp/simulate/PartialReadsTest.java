@@ -15,12 +15,14 @@ import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Commands on a part of a large string, at four nodes of which one is no owner. */
+@Tag("slow")
 class PartialReadsTest {
   private static final int LENGTH = 1 << 20;
   private static final String KEY = "large";

@@ -34,7 +34,7 @@ record Seeds(long first, long last) {
   /**
    * Runs all seeds, prints each failure and the sum of the counts, and throws the first failure.
    *
-   * @param test the pattern with which Maven repeats it
+   * @param test the pattern with which deploy/bin/test repeats it
    * @param describe what a seed has drawn
    */
   void run(String test, LongFunction<?> describe, Run run) throws IOException {
@@ -47,9 +47,9 @@ record Seeds(long first, long last) {
       } catch (AssertionError | RuntimeException failure) {
         System.out.println(describe.apply(seed) + " fails: " + failure);
         String repeat =
-            "mvn -pl protocol-resp -am test -Dtest='"
+            "deploy/bin/test '"
                 + test
-                + "' -Dsurefire.failIfNoSpecifiedTests=false -Dcartwheel.seeds="
+                + "' -Dcartwheel.seeds="
                 + seed
                 + (workloads == null ? "" : " -Dcartwheel.workloads=" + workloads);
         failures.add(

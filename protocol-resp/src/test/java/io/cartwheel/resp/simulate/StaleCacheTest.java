@@ -17,6 +17,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Replies that go out of date without another client's write to their key, under virtual time. */
+@Tag("slow")
 class StaleCacheTest {
   /** So many that each node is the first owner of some. */
   private static final List<String> KEYS = IntStream.range(0, 20).mapToObj(i -> "k" + i).toList();

@@ -16,12 +16,14 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** CLIENT TRACKING in a whole cluster, under virtual time. */
+@Tag("slow")
 class TrackingTest {
   private static final String READ_DECLARED = "return redis.call('GET', KEYS[1])";
   private static final String READ_UNDECLARED = "return redis.call('GET', ARGV[1])";

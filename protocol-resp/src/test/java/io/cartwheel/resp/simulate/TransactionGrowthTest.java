@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Counts the work of transactions at two sizes. It may grow no faster than their keys do. Even the
  * smaller ones write more than one chunk, which witnesses would merge without a delivery.
  */
+@Tag("slow")
 class TransactionGrowthTest {
   private static final int FACTOR = 4;
 

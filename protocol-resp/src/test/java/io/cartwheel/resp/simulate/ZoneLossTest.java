@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Six nodes in three zones, grown from three, lose each zone in turn under linearizable load. */
 @Tag("simulation")
+@Tag("slow")
 class ZoneLossTest {
   private static final int ZONES = 3;
   private static final int KEYS_PER_NODE = 4;

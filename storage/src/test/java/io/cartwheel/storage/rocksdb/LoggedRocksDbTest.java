@@ -21,10 +21,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** RocksDB behind the log and the buffer, as it is used unless somebody wants it otherwise. */
+@Tag("slow")
 class LoggedRocksDbTest extends StorageEngineContract {
   private static final Map<String, String> WITHOUT_LOG = Map.of("log", "no");
 

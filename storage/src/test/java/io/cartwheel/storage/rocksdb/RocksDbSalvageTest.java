@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three table files lie on top of each other; each overwrites and deletes keys of those below. */
+@Tag("slow")
 class RocksDbSalvageTest {
   private static final Table ROWS = new Table("rows");
   private static final Table NOTES = new Table("notes");

@@ -12,8 +12,10 @@ import io.cartwheel.storage.Durability;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class StoredIdsTest {
   private static final int PARTITIONS = 4;
   private static final int KEYS = 400;

@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class MemoryLimitTest {
   private static String limit(String memberships) throws IOException {
     Path limit = MemoryLimit.inside(Path.of("/groups"), memberships).limit();

@@ -11,10 +11,12 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("slow")
 class BloomCommandsTest {
   private static final String OK = "+OK\r\n";
   private static final String LIMIT = "a Bloom filter may have up to 512 MB and 1000 layers\r\n";

@@ -10,9 +10,11 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What is O(1) or O(log n) in Redis touches few elements here, however large the collection is. */
+@Tag("slow")
 class CommandComplexityTest {
   /** More than one slice. */
   private static final int SIZE = Step.SLICE + 500;

@@ -10,9 +10,11 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Commands that take several steps, and what may happen between two of them. */
+@Tag("slow")
 class SeveralStepsTest {
   /** More than one step changes. */
   private static final int MANY = 33_000;

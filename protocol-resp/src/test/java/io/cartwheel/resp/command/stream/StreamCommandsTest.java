@@ -21,12 +21,14 @@ import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the random commands of the conformance tests do not reach: clocks, nodes, sizes, costs. */
+@Tag("slow")
 class StreamCommandsTest {
   private final Console console = new Console();
   private final List<Draft.Made> made = new ArrayList<>();

@@ -5,11 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayDeque;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The window, with a model of what it protects: a queue with a rate, behind a delay. */
+@Tag("slow")
 class ConcurrencyLimiterTest {
   private static final long MILLI = 1_000_000;
   private static final int LEAST = 16;

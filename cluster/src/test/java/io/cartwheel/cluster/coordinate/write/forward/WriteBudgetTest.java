@@ -24,11 +24,13 @@ import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.cluster.version.VersionVector;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Values of the largest size fill what coordinators keep; what is refused is told, and it passes.
  */
+@Tag("slow")
 class WriteBudgetTest {
   private static final int LARGEST_VALUE = 16 << 20;
 
