@@ -18,7 +18,7 @@ jobs:
     timeout-minutes: 90
     steps:
       - run: apt-get update -q && apt-get install -y -q --no-install-recommends ca-certificates git
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           # The upgrade tests build earlier releases.
           fetch-depth: 0
@@ -26,7 +26,7 @@ jobs:
       - uses: ./.github/actions/set-up
       - run: .ci/run
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: test-reports
           path: "*/target/*-reports"

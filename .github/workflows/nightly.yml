@@ -6,6 +6,25 @@ on:
 permissions:
   contents: read
 jobs:
+  # CI runs as root on JDK 17, with all tools. This job is an ordinary user who has only a later JDK.
+  later-jdks:
+    strategy:
+      fail-fast: false
+      matrix:
+        java: [21, 25]
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: ${{ matrix.java }}
+      - run: deploy/bin/test
+      - run: mvn -B -ntp -Pchecks clean test-compile
+
   # Asks the script, so that a new group cannot be forgotten here.
   list-groups:
     runs-on: ubuntu-latest
@@ -13,7 +32,7 @@ jobs:
     outputs:
       groups: ${{ steps.list.outputs.groups }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - id: list
@@ -39,14 +58,14 @@ jobs:
     timeout-minutes: 240
     steps:
       - run: apt-get update -q && apt-get install -y -q --no-install-recommends ca-certificates git
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           # The upgrade tests build earlier releases.
           fetch-depth: 0
           persist-credentials: false
       - uses: ./.github/actions/set-up
       - if: matrix.group == 'jdk25'
-        uses: actions/setup-java@v4
+        uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: 25
@@ -54,7 +73,7 @@ jobs:
         env:
           GROUP: ${{ matrix.group }}
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: test-reports-${{ matrix.group }}
           path: |

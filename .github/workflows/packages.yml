@@ -12,7 +12,7 @@ jobs:
     timeout-minutes: 30
     steps:
       - run: apt-get update -q && apt-get install -y -q --no-install-recommends ca-certificates git
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - uses: ./.github/actions/set-up
@@ -20,7 +20,7 @@ jobs:
       - name: Check that the tag names the version that was built
         run: ls "deploy/target/dist/cartwheel-${GITHUB_REF_NAME#v}.tar.gz"
       - run: deploy/bin/site
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: packages
           if-no-files-found: error
@@ -28,7 +28,7 @@ jobs:
             deploy/target/dist/cartwheel-*.tar.gz
             deploy/target/dist/cartwheel_*.deb
             deploy/target/dist/SHA256SUMS
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: manual
           if-no-files-found: error

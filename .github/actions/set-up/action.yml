@@ -6,11 +6,11 @@ runs:
     - name: Trust the checkout, which belongs to another user
       run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       shell: bash
-    - uses: mamba-org/setup-micromamba@v2
+    - uses: mamba-org/setup-micromamba@v3
       with:
         micromamba-binary-path: /usr/local/bin/micromamba
         init-shell: none
-    - uses: actions/cache@v4
+    - uses: actions/cache@v6
       with:
         # Not ~: the runner sets HOME to /github/home, but Java takes the home directory from /etc/passwd.
         path: /root/.m2/repository
