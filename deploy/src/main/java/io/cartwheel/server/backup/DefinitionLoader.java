@@ -45,22 +45,30 @@ final class DefinitionLoader {
     // Caches come last, so that none holds the keys of a keyspace within it for a moment.
     Comparator<KeyspaceLine> cachesLast =
         Comparator.comparing(line -> line.pairs().containsKey(KeyspaceOptions.MAX_SIZE));
+    boolean hasChanged = false;
     for (KeyspaceLine wanted :
         KeyspaceLine.parse(definitions.keyspaces()).stream().sorted(cachesLast).toList()) {
       KeyspaceLine found = existing.get(wanted.name());
       if (found == null || !(keepsExisting || found.settings().equals(wanted.settings()))) {
-        awaitKeyspaces();
+        awaitKeyspaces(hasChanged);
         call(
             "keyspace " + wanted.name(),
             "keyspaces",
             wanted.overriding(existing.values()).setCommand());
         existing.put(wanted.name(), wanted);
+        hasChanged = true;
       }
     }
-    awaitKeyspaces();
+    awaitKeyspaces(hasChanged);
   }
 
-  private void awaitKeyspaces() throws IOException {
+  /**
+   * Waits for the change of keyspaces that is under way. Members that are down hold it up only
+   * until the backup's quorums and levels apply, which is from the step "release" on.
+   *
+   * @param isOwnChange whether this restore has begun the change
+   */
+  private void awaitKeyspaces(boolean isOwnChange) throws IOException {
     String awaited = "";
     for (int polls = 1; true; polls++) {
       List<Map<String, String>> lines =
@@ -70,12 +78,28 @@ final class DefinitionLoader {
         return;
       }
       String nodes = change.getOrDefault("waiting-for", "");
+      boolean needsAllMembers = isOwnChange && !"release".equals(change.get("step"));
+      if (!needsAllMembers && areAllDown(nodes)) {
+        listener.note(
+            "going on without "
+                + nodes
+                + ", for which a change of keyspaces still waits; see RING KEYSPACE STATUS");
+        return;
+      }
       if (polls % 50 == 0 && !nodes.equals(awaited)) {
         listener.note("the change of keyspaces waits for " + nodes + "; see RING KEYSPACE STATUS");
         awaited = nodes;
       }
       Retries.sleep(POLL_MILLIS);
     }
+  }
+
+  private boolean areAllDown(String names) throws IOException {
+    return Replies.pairs(Replies.text(Retries.call(target, "RING", "NODES"))).stream()
+        .filter(node -> "no".equals(node.get("reachable")))
+        .map(node -> node.get("name"))
+        .toList()
+        .containsAll(List.of(names.split(",", -1)));
   }
 
   void loadFunctions() throws IOException {
