@@ -22,6 +22,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a point in time as people, logs, {@code date} and {@code git log} write it. Pure. */
@@ -64,6 +65,11 @@ final class TimeText {
           "CET", 1, "CEST", 2, "EET", 2, "EEST", 3, "JST", 9, "EST", -5, "EDT", -4, "MDT", -6,
           "PST", -8, "PDT", -7);
 
+  /** As journalctl and syslog write a day. */
+  private static final Pattern WITHOUT_YEAR = Pattern.compile("[A-Za-z]{3,9} \\d{1,2}");
+
+  private static final Pattern CAPITAL_M = Pattern.compile("\\d ?M(?![A-Za-z])");
+
   private static final List<String> DATES =
       List.of(
           "[EEE ]uuuu-M-d",
@@ -96,6 +102,11 @@ final class TimeText {
     } catch (DateTimeException e) {
       throw malformed();
     }
+  }
+
+  /** Whether the text has the unit M, which means minutes here and months in Grafana. */
+  static boolean hasCapitalM(String text) {
+    return CAPITAL_M.matcher(text).find();
   }
 
   /** Rewrites other notations into those of {@link #CLOCK}, {@link #ZONE} and {@link #DATES}. */
@@ -209,8 +220,10 @@ final class TimeText {
       return today.minusDays(1);
     }
     String words = text.replaceAll("[,\\s]+", " ").strip();
-    List<LocalDate> dates =
-        DATES.stream().flatMap(pattern -> parseDate(words, pattern).stream()).distinct().toList();
+    if (WITHOUT_YEAR.matcher(words).matches()) {
+      return latestDate(words, today);
+    }
+    List<LocalDate> dates = parseDates(words);
     if (dates.isEmpty()) {
       throw malformed();
     } else if (dates.size() > 1) {
@@ -222,6 +235,22 @@ final class TimeText {
               + "; write it that way");
     }
     return dates.get(0);
+  }
+
+  /**
+   * A log's day has passed, but it may be tomorrow's date in a zone further west than the log's.
+   */
+  private static LocalDate latestDate(String monthAndDay, LocalDate today) {
+    LocalDate latest = today.plusDays(1);
+    return Stream.of(latest.getYear(), latest.getYear() - 1)
+        .flatMap(year -> parseDates(monthAndDay + " " + year).stream())
+        .filter(date -> !date.isAfter(latest))
+        .findFirst()
+        .orElseThrow(TimeText::malformed);
+  }
+
+  private static List<LocalDate> parseDates(String text) {
+    return DATES.stream().flatMap(pattern -> parseDate(text, pattern).stream()).distinct().toList();
   }
 
   private static Optional<LocalDate> parseDate(String text, String pattern) {

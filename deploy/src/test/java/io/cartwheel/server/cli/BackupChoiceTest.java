@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -51,6 +52,7 @@ class BackupChoiceTest {
         "Thu Jan 14 15:30:00 2027 +0100",
         "January 14, 2027, 14:30 utc",
         "yesterday 14:30Z",
+        "Jan 14 14:30:00 UTC",
         "2027-01-14 15:30:00.000000000 +0100 CET",
         "2027-01-14 17:30:00 +0300 +03",
         "2027-01-14T15:30+01:00[Europe/Berlin]",
@@ -121,5 +123,21 @@ class BackupChoiceTest {
     String message = assertThrows(Exception.class, () -> choose(time)).getMessage();
 
     assertTrue(message.contains(reason), message);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "Jan 01 15:38:28, 2027-01-01T15:38:28Z",
+    "Jan  1 15:38:28.250000, 2027-01-01T15:38:28.250Z",
+    "Dec 31 23:00:00, 2026-12-31T23:00:00Z"
+  })
+  void dayWithoutAYear_isTheLatestThatHasBegun(String time, Instant inUtc) {
+    assertEquals(Set.of(inUtc, inUtc.minusSeconds(3_600)), TimeText.readings(time, NOW).keySet());
+  }
+
+  @Test
+  void capitalM_meansMinutes_withAWarning() throws IOException {
+    assertEquals("20270115T020000Z", choose("now-1M"));
+    assertTrue(notes.get(0).contains("Grafana means months"), notes::toString);
   }
 }
