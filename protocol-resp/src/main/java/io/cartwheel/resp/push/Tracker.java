@@ -6,6 +6,7 @@ import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.AccessedKeys.Access;
 import io.cartwheel.resp.push.TrackingMode.Choice;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -14,6 +15,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** CLIENT TRACKING of one connection. On its loop, unless said otherwise. */
@@ -199,7 +201,14 @@ public final class Tracker implements ClientCache {
   @Override
   public void invalidate(List<? extends EntryId> keys) {
     TrackingMode now = mode;
-    if (now != null && now.isBroadcast()) {
+    if (now != null && now.withDatabase()) {
+      SortedMap<Integer, List<EntryId>> byDatabase = new TreeMap<>();
+      keys.forEach(
+          key -> byDatabase.computeIfAbsent(key.database(), any -> new ArrayList<>()).add(key));
+      byDatabase.forEach(
+          (database, its) ->
+              byPrefix(its, now).forEach(names -> push(List.of(Reply.integer(database)), names)));
+    } else if (now != null && now.isBroadcast()) {
       byPrefix(keys, now).forEach(this::push);
     } else if (keys.size() > MAX_SINGLE_MESSAGES) {
       push(keys.stream().map(EntryId::key).toList());
@@ -225,12 +234,18 @@ public final class Tracker implements ClientCache {
     own.push(0, () -> route(Reply.NULL, 0));
   }
 
+  private void push(Collection<byte[]> names) {
+    push(List.of(), names);
+  }
+
   /**
    * Even what is redirected waits for this connection's replies, one of which may bring the value.
    */
-  private void push(Collection<byte[]> names) {
+  private void push(List<Reply> header, Collection<byte[]> names) {
     long bytes = names.stream().mapToLong(name -> KEY_OVERHEAD_BYTES + name.length).sum();
-    Reply keys = new Reply.Array(names.stream().<Reply>map(Reply::bulk).toList());
+    Reply keys =
+        new Reply.Array(
+            Stream.concat(header.stream(), names.stream().<Reply>map(Reply::bulk)).toList());
     own.push(bytes, () -> route(keys, bytes));
   }
 

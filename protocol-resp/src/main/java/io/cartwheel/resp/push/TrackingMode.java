@@ -9,11 +9,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param choice which keys are tracked
  * @param noLoop whether the connection's own writes go untold
+ * @param withDatabase whether each broadcast begins with the database of its keys
  * @param redirect id of the connection that is told instead, 0 for none
  * @param prefixes of the keys for {@link Choice#BCAST}, in order, with one char for each byte; else
  *     none
  */
-public record TrackingMode(Choice choice, boolean noLoop, long redirect, List<String> prefixes) {
+public record TrackingMode(
+    Choice choice, boolean noLoop, boolean withDatabase, long redirect, List<String> prefixes) {
   /** Which keys are tracked. */
   public enum Choice {
     /** Those that it reads. */

@@ -172,6 +172,17 @@ class DatabasesTest {
   }
 
   @Test
+  void broadcastTrackingWithDb_namesTheDatabase() throws IOException {
+    client.ask("HELLO", "3");
+    expect("CLIENT TRACKING ON WITHDB", "-ERR WITHDB option requires BCAST mode to be enabled");
+    expect("CLIENT TRACKING ON BCAST WITHDB", "+OK");
+
+    server.notices.listener.onChanged(new Key(5, new byte[] {'k'}), null);
+
+    client.expect(">2\r\n$10\r\ninvalidate\r\n*2\r\n:5\r\n$1\r\nk\r\n");
+  }
+
+  @Test
   void clusterPort_hasOnlyDatabase0() {
     Console console = new Console();
     console.line("SET k v");

@@ -29,7 +29,7 @@ final class TrackingCommands {
                 "tracking",
                 -3,
                 "6.0.0",
-                "ON | OFF [REDIRECT client-id] [PREFIX prefix] [BCAST] [OPTIN] [OPTOUT] [NOLOOP]")
+                "ON | OFF [REDIRECT client-id] [PREFIX prefix] [BCAST] [OPTIN] [OPTOUT] [NOLOOP] [WITHDB]")
             .order(Order.ALONE)
             .build(
                 "Has the client told when keys change that it may have kept.",
@@ -106,6 +106,9 @@ final class TrackingCommands {
     }
     if (mode.noLoop()) {
       flags.add("noloop");
+    }
+    if (mode.withDatabase()) {
+      flags.add("withdb");
     }
     if (tracker.isRedirectBroken()) {
       flags.add("broken_redirect");

@@ -30,7 +30,8 @@ final class TrackingOptions {
     BCAST,
     OPTIN,
     OPTOUT,
-    NOLOOP
+    NOLOOP,
+    WITHDB
   }
 
   private final Set<Flag> flags = EnumSet.noneOf(Flag.class);
@@ -72,6 +73,8 @@ final class TrackingOptions {
         was != null && bcast != (was == Choice.BCAST),
         "You can't switch BCAST mode on/off" + SWITCH);
     refuseIf(bcast && (optIn || optOut), "OPTIN and OPTOUT are not compatible with BCAST");
+    boolean withDatabase = flags.contains(Flag.WITHDB);
+    refuseIf(!bcast && withDatabase, "WITHDB option requires BCAST mode to be enabled");
     refuseIf(optIn && optOut, "You can't specify both OPTIN mode and OPTOUT mode");
     refuseIf(
         (optIn && was == Choice.OPTOUT) || (optOut && was == Choice.OPTIN),
@@ -80,7 +83,11 @@ final class TrackingOptions {
         bcast ? Choice.BCAST : optIn ? Choice.OPTIN : optOut ? Choice.OPTOUT : Choice.READ;
     List<String> existing = before == null ? List.of() : before.prefixes();
     return new TrackingMode(
-        choice, flags.contains(Flag.NOLOOP), redirect, bcast ? prefixesWith(existing) : List.of());
+        choice,
+        flags.contains(Flag.NOLOOP),
+        withDatabase,
+        redirect,
+        bcast ? prefixesWith(existing) : List.of());
   }
 
   private List<String> prefixesWith(List<String> existing) throws ReplyException {

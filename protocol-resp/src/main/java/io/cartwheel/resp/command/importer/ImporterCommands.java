@@ -1,6 +1,7 @@
 package io.cartwheel.resp.command.importer;
 
 import io.cartwheel.cluster.request.WorkingSet;
+import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.Handler;
@@ -24,8 +25,8 @@ public final class ImporterCommands {
         .group("ring")
         .arguments(
             "OPEN job | POSITION job stream | ADVANCE job stream version position"
-                + " | PRUNE job stream version cursor | CLOSE job | RELEASE cursor"
-                + " | HELP")
+                + " | PRUNE job stream version cursor | MARKED key | CLOSE job"
+                + " | RELEASE cursor | HELP")
         .subcommands(
             List.of(
                 alone("open", 3, "job").build("Begins an import.", ImporterCommands::open),
@@ -40,6 +41,9 @@ public final class ImporterCommands {
                         call -> Plan.answering(ONLY_IN_MULTI)),
                 sweep("prune", -6, "job stream version cursor [FLUSH <index | ALL> | COUNT]")
                     .build("Deletes imported keys that the source no longer has.", Prune::plan),
+                alone("marked", 3, "key")
+                    .build(
+                        "Tells whether only imports have written a key.", ImporterCommands::marked),
                 alone("close", 3, "job").build("Ends an import.", ImporterCommands::close),
                 sweep("release", 3, "cursor")
                     .build("Lets imported keys and fields expire.", Release::plan),
@@ -76,6 +80,8 @@ public final class ImporterCommands {
         "After MULTI: apply the other commands only if the stream has this version.",
         "PRUNE <job> <stream> <version> <cursor> [FLUSH <index>|ALL|COUNT]",
         "Delete a page of the stream's keys from before its last RESYNC; with FLUSH, of all. COUNT only counts all.",
+        "MARKED <key>",
+        "Return 1 if the key exists, and holds nothing that a client has written.",
         "CLOSE <job>",
         "Refuse all further batches of an import.",
         "RELEASE <cursor>",
@@ -108,6 +114,12 @@ public final class ImporterCommands {
               ? new Reply.Array(List.of(Reply.integer(position.version()), offset))
               : state.stale(job);
         });
+  }
+
+  private static Plan marked(Call call) {
+    return new Plan.Read(
+        call.keyNamed(call.arg(2)),
+        (key, reading) -> reading.importMark() == Sibling.NOT_IMPORTED ? Reply.ZERO : Reply.ONE);
   }
 
   private static Plan close(Call call) throws ReplyException {
