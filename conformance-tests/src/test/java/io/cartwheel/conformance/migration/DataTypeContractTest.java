@@ -10,6 +10,8 @@ import io.cartwheel.conformance.kit.Await;
 import io.cartwheel.conformance.kit.RawClient;
 import io.cartwheel.conformance.kit.TestCluster;
 import io.cartwheel.conformance.kit.TestNode;
+import io.cartwheel.resp.command.type.DataType;
+import io.cartwheel.resp.command.type.DataTypes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,6 +27,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 /** Takes every registered data type through the features that handle keys of any type. */
 @Tag("long")
 @Tag("migration")
+@Tag("safety")
 @Timeout(600)
 class DataTypeContractTest {
   private static final List<SampleKey> SAMPLES = SampleKey.all();
@@ -102,7 +105,11 @@ class DataTypeContractTest {
 
   @Test
   void export_isImported_andVerificationFindsEveryChange() throws Exception {
-    MigrationKit.cartwheel(source, directory, "export all.rdb").expect(0);
+    String warnings = MigrationKit.cartwheel(source, directory, "export all.rdb").expect(0).err();
+    for (DataType type : DataTypes.ALL) {
+      assertEquals(
+          type.module() != null, warnings.contains("(type " + type.name() + ")"), warnings);
+    }
     try (TestCluster other = TestCluster.start(1, KillTest.PATIENT)) {
       TestNode target = other.node(0);
       MigrationKit.cartwheel(target, directory, "import all.rdb").expect(0);

@@ -17,30 +17,33 @@ import io.cartwheel.server.migration.report.TornCopyException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a Bloom filter with BF.SCANDUMP. The chunks are no snapshot, but bits are never cleared, so
  * the copy has every item that the filter had at the start.
  */
-final class FilterPages implements Parts {
+final class FilterPages {
   /** Well above the chunks of Redis and of Cartwheel. */
   private static final int MAX_CHUNK_BYTES = 64 << 20;
 
   private final RedisConnection connection;
+  private final String pageCommand;
   private final byte[] key;
   private List<Layer> layers = List.of();
   private @Nullable Parts parts;
   private long cursor = FilterHeader.CURSOR;
   private ByteBuffer chunk = ByteBuffer.allocate(0);
 
-  FilterPages(RedisConnection connection, byte[] key) {
+  FilterPages(RedisConnection connection, String pageCommand, byte[] key) {
     this.connection = connection;
+    this.pageCommand = pageCommand;
     this.key = key;
   }
 
-  @Override
-  public @Nullable Part next() throws IOException {
+  /** Reads one part, and returns whether more may follow. */
+  boolean readPage(Queue<Part> page) throws IOException {
     if (parts == null) {
       FilterHeader header = readHeader();
       layers = header.layers();
@@ -49,8 +52,10 @@ final class FilterPages implements Parts {
     Part part = parts.next();
     if (part == null) {
       confirmLayers();
+      return false;
     }
-    return part;
+    page.add(part);
+    return true;
   }
 
   /** Growth appends layers. A merge can also insert one, and that shifts the later chunks. */
@@ -96,7 +101,7 @@ final class FilterPages implements Parts {
 
   private List<Reply> scan(long from) throws IOException {
     try {
-      List<Object> command = List.of("BF.SCANDUMP", key, from);
+      List<Object> command = List.of(pageCommand, key, from);
       return Replies.items(Retries.call(connection, command, MAX_CHUNK_BYTES), 2);
     } catch (ErrorReplyException e) {
       if (e.text().startsWith("ERR unknown command")) {

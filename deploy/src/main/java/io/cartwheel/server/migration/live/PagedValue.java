@@ -1,11 +1,12 @@
 package io.cartwheel.server.migration.live;
 
-import io.cartwheel.resp.protocol.RedisNumbers;
+import io.cartwheel.resp.command.type.DataTypes;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.rdb.Part;
 import io.cartwheel.resp.rdb.Parts;
 import io.cartwheel.resp.rdb.TooLargeException;
 import io.cartwheel.resp.rdb.ValueKind;
+import io.cartwheel.resp.transfer.PageFormat;
 import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.Replies;
@@ -14,10 +15,8 @@ import io.cartwheel.server.migration.report.TornCopyException;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,13 +27,21 @@ import org.jspecify.annotations.Nullable;
  * streams a snapshot of the whole list instead.
  */
 final class PagedValue implements Parts {
+  private static final int MAX_FIELDS_ASKED = 2 * Pager.MAX_ELEMENTS;
+
+  /** Reads the next page, and returns whether more follow. */
+  @FunctionalInterface
+  private interface PageReader {
+    boolean readPage(Queue<Part> parts) throws IOException;
+  }
+
   private final RedisConnection connection;
   private final ServerTraits traits;
   private final byte[] key;
   private final ValueKind kind;
+  private final PageFormat format;
   private final Pager pager;
-  private final @Nullable StreamPages stream;
-  private final @Nullable FilterPages filter;
+  private final PageReader pages;
   private final Queue<Part> ahead = new ArrayDeque<>();
   private boolean hasEnded;
   private boolean isConfirmed;
@@ -51,8 +58,14 @@ final class PagedValue implements Parts {
     this.key = key;
     this.kind = kind;
     this.pager = new Pager(connection, traits.maxValueBytes());
-    this.stream = kind == ValueKind.STREAM ? new StreamPages(connection, pager, key) : null;
-    this.filter = kind == ValueKind.BLOOM ? new FilterPages(connection, key) : null;
+    this.format = DataTypes.collection(kind).pageFormat();
+    this.pages =
+        switch (format.protocol()) {
+          case CURSOR, CURSOR_WITH_EXPIRIES -> this::scanPage;
+          case INDEX -> parts -> beginListPage();
+          case ENTRY_ID -> new StreamPages(connection, pager, format.command(), key)::readPage;
+          case CHUNKS -> new FilterPages(connection, format.command(), key)::readPage;
+        };
   }
 
   @Override
@@ -109,18 +122,7 @@ final class PagedValue implements Parts {
   }
 
   private void readPage() throws IOException {
-    if (kind == ValueKind.LIST) {
-      beginListPage();
-      return;
-    } else if (filter != null) {
-      Part part = filter.next();
-      hasEnded = part == null;
-      if (part != null) {
-        ahead.add(part);
-      }
-      return;
-    }
-    hasEnded = stream != null ? !stream.readPage(ahead) : !scanPage();
+    hasEnded = !pages.readPage(ahead);
     long bytes = 0;
     for (Part part : ahead) {
       bytes += part.sizeBytes();
@@ -129,11 +131,11 @@ final class PagedValue implements Parts {
     pager.adaptTo(bytes);
   }
 
-  private void beginListPage() throws IOException {
+  private boolean beginListPage() throws IOException {
     long last = traits.isCartwheel() ? -1 : listIndex + Pager.MAX_ELEMENTS - 1;
     for (Retries retries = new Retries(); ; ) {
       try {
-        connection.send("LRANGE", key, listIndex, last);
+        connection.send(format.command(), key, listIndex, last);
         unreadItems = connection.receiveArrayLength();
         break;
       } catch (ErrorReplyException e) {
@@ -144,46 +146,42 @@ final class PagedValue implements Parts {
       }
     }
     listIndex += unreadItems;
-    hasEnded = last < 0 || listIndex <= last;
+    return last >= 0 && listIndex > last;
   }
 
-  /** Returns whether more pages follow. */
-  private boolean scanPage() throws IOException {
-    String command = kind == ValueKind.SET ? "SSCAN" : kind == ValueKind.ZSET ? "ZSCAN" : "HSCAN";
-    List<Reply> page = Replies.items(pager.fetch(command, key, cursor, "COUNT"), 2);
+  private boolean scanPage(Queue<Part> parts) throws IOException {
+    List<Reply> page = Replies.items(pager.fetch(format.command(), key, cursor, "COUNT"), 2);
     List<byte[]> strings = Replies.strings(page.get(1));
-    if (kind == ValueKind.SET) {
-      strings.forEach(member -> ahead.add(new Part.Text(member)));
-    } else if (kind == ValueKind.HASH) {
-      addFields(strings);
-    } else {
-      for (int i = 0; i + 1 < strings.size(); i += 2) {
-        double score =
-            RedisNumbers.parseDouble(strings.get(i + 1))
-                .orElseThrow(() -> Replies.unexpected("a score"));
-        ahead.add(new Part.Scored(strings.get(i), score));
+    List<Part> elements = new ArrayList<>();
+    int width = format.stringsPerElement();
+    for (int i = 0; i + width <= strings.size(); i += width) {
+      elements.add(format.parser().parse(strings.subList(i, i + width)));
+    }
+    if (format.protocol() == PageFormat.Protocol.CURSOR_WITH_EXPIRIES && traits.hasFieldExpiry()) {
+      // COUNT is only a hint, and hosted services limit the arguments of a request.
+      for (int i = 0; i < elements.size(); i += MAX_FIELDS_ASKED) {
+        addWithExpiries(
+            elements.subList(i, Math.min(elements.size(), i + MAX_FIELDS_ASKED)), parts);
       }
+    } else {
+      parts.addAll(elements);
     }
     cursor = Replies.text(page.get(0));
     return !cursor.equals("0");
   }
 
-  private void addFields(List<byte[]> namesAndValues) throws IOException {
-    int count = namesAndValues.size() / 2;
-    List<Reply> expiries = Collections.nCopies(count, Reply.integer(ServerTraits.PERSISTENT));
-    if (count > 0 && traits.hasFieldExpiry()) {
-      List<Object> words = new ArrayList<>(List.of("HPEXPIRETIME", key, "FIELDS", count));
-      IntStream.range(0, count).forEach(i -> words.add(namesAndValues.get(2 * i)));
-      expiries = Replies.items(Retries.call(connection, words.toArray()), count);
-    }
-    for (int i = 0; i < count; i++) {
+  private void addWithExpiries(List<Part> elements, Queue<Part> parts) throws IOException {
+    List<Part.Field> fields = elements.stream().map(Part.Field.class::cast).toList();
+    List<Object> words = new ArrayList<>(List.of("HPEXPIRETIME", key, "FIELDS", fields.size()));
+    fields.forEach(field -> words.add(field.name()));
+    List<Reply> expiries = Replies.items(Retries.call(connection, words.toArray()), fields.size());
+    for (int i = 0; i < fields.size(); i++) {
+      Part.Field field = fields.get(i);
       long millis = Replies.number(expiries.get(i));
-      if (millis != ServerTraits.ABSENT) {
-        ahead.add(
-            new Part.Field(
-                namesAndValues.get(2 * i),
-                namesAndValues.get(2 * i + 1),
-                millis == ServerTraits.PERSISTENT ? Part.NO_EXPIRY : millis));
+      if (millis == ServerTraits.PERSISTENT) {
+        parts.add(field);
+      } else if (millis != ServerTraits.ABSENT) {
+        parts.add(new Part.Field(field.name(), field.value(), millis));
       }
     }
   }

@@ -26,6 +26,7 @@ final class StreamPages {
 
   private final RedisConnection connection;
   private final Pager pager;
+  private final String pageCommand;
   private final byte[] key;
   private final Queue<Part.Group> groups = new ArrayDeque<>();
   private @Nullable ServerClock clock;
@@ -39,9 +40,10 @@ final class StreamPages {
   /** Where the next page of entries, or of pending entries, starts. */
   private EntryId nextId = EntryId.ZERO;
 
-  StreamPages(RedisConnection connection, Pager pager, byte[] key) {
+  StreamPages(RedisConnection connection, Pager pager, String pageCommand, byte[] key) {
     this.connection = connection;
     this.pager = pager;
+    this.pageCommand = pageCommand;
     this.key = key;
   }
 
@@ -61,7 +63,7 @@ final class StreamPages {
   }
 
   private boolean readEntries(Queue<Part> parts) throws IOException {
-    List<Reply> page = Replies.items(pager.fetch("XRANGE", key, nextId, "+", "COUNT"));
+    List<Reply> page = Replies.items(pager.fetch(pageCommand, key, nextId, "+", "COUNT"));
     List<Part.StreamEntry> node = new ArrayList<>();
     long nodeBytes = 0;
     EntryId previous = EntryId.ZERO;

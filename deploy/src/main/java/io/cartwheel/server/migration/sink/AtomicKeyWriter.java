@@ -67,7 +67,7 @@ final class AtomicKeyWriter {
 
   /** A failure leaves the Redis's key as it was. */
   void write(boolean overwrites) throws IOException {
-    try (ElementCommands value = new ElementCommands(head.renamed(temporary), null, report)) {
+    try (ElementCommands value = ElementCommands.forRedis(head.renamed(temporary), report)) {
       fill(value);
       if (overwrites && allowsTransactions()) {
         swap();

@@ -75,10 +75,6 @@ final class LargeKeyWriter {
 
   /** Items and entries would be appended twice, unless the error says that nothing was done. */
   private boolean isRepeatable(ErrorReplyException error, List<List<?>> batch) {
-    return switch (key.kind()) {
-      case LIST -> batch.size() == 1 && !error.code().equals("NOQUORUM");
-      case STREAM -> false;
-      default -> true;
-    };
+    return value.isIdempotent() || (batch.size() == 1 && !error.code().equals("NOQUORUM"));
   }
 }

@@ -4,9 +4,12 @@ import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.cartwheel.resp.command.type.DataType;
+import io.cartwheel.resp.command.type.DataTypes;
 import io.cartwheel.resp.rdb.RdbRecord;
 import io.cartwheel.resp.rdb.RdbVersion;
 import io.cartwheel.resp.rdb.RdbWriter;
+import io.cartwheel.resp.rdb.ValueKind;
 import io.cartwheel.server.migration.report.Report;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -16,6 +19,8 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.EnumMap;
+import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +34,7 @@ public final class RdbFileSink implements KeySink {
 
   private final RdbWriter writer;
   private final Report report;
+  private final Map<ValueKind, Long> keysByKind = new EnumMap<>(ValueKind.class);
 
   public RdbFileSink(Path path, Report report) throws IOException {
     this.path = path;
@@ -66,6 +72,7 @@ public final class RdbFileSink implements KeySink {
   public void write(RdbRecord.Key key, OnConflict onConflict) throws IOException {
     if (writer.write(key.withValue(new CountedParts(key.value(), report)))) {
       report.add(Report.Outcome.WRITTEN);
+      keysByKind.merge(key.kind(), 1L, Long::sum);
     }
   }
 
@@ -89,6 +96,18 @@ public final class RdbFileSink implements KeySink {
     Files.move(partial, path, StandardCopyOption.ATOMIC_MOVE);
     if (writer.version() >= RdbVersion.REDIS_7_4) {
       report.warn("some hash fields expire, so the file needs Redis 7.4 or later");
+    }
+    keysByKind.forEach(this::warnOfModule);
+  }
+
+  private void warnOfModule(ValueKind kind, long keys) {
+    DataType type = DataTypes.of(kind);
+    DataType.RedisModule module = type == null ? null : type.module();
+    if (module != null) {
+      report.warn(
+          ("the file needs Redis's module %s for %d of its keys (type %s), and a server without it"
+                  + " refuses the whole file; an export to a URL leaves out only those keys")
+              .formatted(module.name(), keys, kind.text()));
     }
   }
 

@@ -139,7 +139,10 @@ public final class ServerSink implements KeySink {
       if (writeAtomically(head, overwrites)) {
         marker.remove();
       } else {
-        try (ElementCommands value = new ElementCommands(head, sortSpace, report)) {
+        try (ElementCommands value =
+            isExportToRedis()
+                ? ElementCommands.forRedis(head, report)
+                : new ElementCommands(head, sortSpace, report)) {
           new LargeKeyWriter(connection, head.key(), value, marker).write();
         }
       }

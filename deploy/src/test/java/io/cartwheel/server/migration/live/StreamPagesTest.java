@@ -20,7 +20,8 @@ class StreamPagesTest {
     Deque<Part> parts = new ArrayDeque<>();
     try (FakeRedis source = new FakeRedis(StreamPagesTest::answer);
         RedisConnection connection = RedisConnection.openKeptAlive(source.url())) {
-      StreamPages pages = new StreamPages(connection, new Pager(connection, 1), new byte[] {'k'});
+      StreamPages pages =
+          new StreamPages(connection, new Pager(connection, 1), "XRANGE", new byte[] {'k'});
       pages.readPage(parts);
       pages.readPage(parts);
     }

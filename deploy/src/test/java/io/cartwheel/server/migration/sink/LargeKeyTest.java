@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
@@ -121,6 +122,23 @@ class LargeKeyTest {
     }
 
     assertEquals(members.size(), report.progress().elements());
+  }
+
+  @Test
+  void requestsToARedis_stayBelowTheArgumentLimitOfHostedServices() throws IOException {
+    List<Part.Field> fields =
+        IntStream.range(0, 17_000).mapToObj(i -> field("f" + i, "v", 0)).toList();
+    RdbRecord.Key key = new RdbRecord.Key(0, new byte[1], 0, ValueKind.HASH, Parts.of(fields));
+    IntSummaryStatistics words = new IntSummaryStatistics();
+
+    try (ElementCommands value = ElementCommands.forRedis(ValueHead.read(key, 1 << 24), report)) {
+      for (List<List<?>> batch = value.nextBatch(); !batch.isEmpty(); batch = value.nextBatch()) {
+        batch.forEach(command -> words.accept(command.size()));
+      }
+    }
+
+    assertTrue(words.getMax() < 3_999, words::toString);
+    assertEquals(2 * (fields.size() + words.getCount()), words.getSum());
   }
 
   @Test

@@ -1,16 +1,25 @@
 package io.cartwheel.resp.command.type;
 
+import com.dynatrace.hash4j.hashing.HashStream64;
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.version.KeyType;
+import io.cartwheel.resp.bloom.Growth;
+import io.cartwheel.resp.bloom.Layer;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.EncodingLimits;
 import io.cartwheel.resp.command.bloom.BloomCommands;
 import io.cartwheel.resp.command.bloom.FilterElements;
 import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.rdb.Part;
+import io.cartwheel.resp.rdb.Parts;
 import io.cartwheel.resp.rdb.ValueKind;
 import io.cartwheel.resp.rdb.ValueReader;
+import io.cartwheel.resp.transfer.FilterChunks;
+import io.cartwheel.resp.transfer.PageFormat;
+import io.cartwheel.resp.transfer.PartWriter;
+import io.cartwheel.resp.transfer.ValueDigest;
 import java.util.List;
 
 /** Bloom filters. Clients count items, but the elements are layers and blocks of bits. */
@@ -65,5 +74,40 @@ final class BloomType extends CollectionType {
       key.elements(kind).expect(ofKind.stream().map(Element::name).toList());
       ofKind.forEach(key.elements(kind)::put);
     }
+  }
+
+  /** Filters with the same bits still differ if they will grow differently. */
+  @Override
+  public void digest(Part part, ValueDigest digest) {
+    HashStream64 hash = digest.newPositionHash();
+    if (part instanceof Part.FilterTotals totals) {
+      Growth growth = totals.growth();
+      digest.add(
+          ValueDigest.Aspect.CONTENT, hash.putInt(growth.isScaling() ? growth.expansion() : 0));
+    } else if (part instanceof Part.LayerStart start) {
+      Layer layer = start.layer();
+      digest.addElement(
+          hash.putLong(layer.capacity()).putInt(layer.probes()).putDouble(layer.error()));
+    } else if (part instanceof Part.LayerBytes piece) {
+      digest.addElement(hash.putBytes(piece.bytes()));
+    } else {
+      digest.addElement(hash.putLong(((Part.LayerEnd) part).items()));
+    }
+  }
+
+  /** Redis's module sends no notification for any of its commands. */
+  @Override
+  public boolean isAnnouncedByRedis() {
+    return false;
+  }
+
+  @Override
+  public PageFormat pageFormat() {
+    return new PageFormat(PageFormat.Protocol.CHUNKS, "BF.SCANDUMP");
+  }
+
+  @Override
+  public PartWriter writer(Parts value, PartWriter.Limits limits) {
+    return new FilterChunks(value, limits);
   }
 }

@@ -10,10 +10,13 @@ import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.rdb.DumpPayload;
 import io.cartwheel.resp.rdb.Part;
+import io.cartwheel.resp.rdb.Parts;
 import io.cartwheel.resp.rdb.RdbOutput;
 import io.cartwheel.resp.rdb.RdbVersion;
 import io.cartwheel.resp.rdb.ValueKind;
 import io.cartwheel.resp.rdb.ValueReader;
+import io.cartwheel.resp.transfer.PageFormat;
+import io.cartwheel.resp.transfer.PartWriter;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
@@ -103,6 +106,12 @@ public abstract non-sealed class CollectionType extends DataType {
   /** Adds decoded elements to a key that has this type, or does not exist. */
   public abstract void add(Draft key, List<Element> elements, EncodingLimits limits)
       throws ReplyException;
+
+  /** How a value that is too large for DUMP is read from a server. */
+  public abstract PageFormat pageFormat();
+
+  /** Writes a value that is too large for RESTORE to a server. */
+  public abstract PartWriter writer(Parts value, PartWriter.Limits limits);
 
   final byte[] payloadOf(Stream<? extends Part> parts) {
     return DumpPayload.encode(rdbKind(), parts.toList());

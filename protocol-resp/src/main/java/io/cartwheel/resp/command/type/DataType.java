@@ -10,7 +10,9 @@ import io.cartwheel.resp.command.FeatureGate;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.rdb.Part;
 import io.cartwheel.resp.rdb.ValueKind;
+import io.cartwheel.resp.transfer.ValueDigest;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -61,6 +63,17 @@ public abstract sealed class DataType permits ValueType, CollectionType {
 
   /** What DUMP answers for an existing key of this type. */
   public abstract Reply dump(Draft key);
+
+  /**
+   * Adds a part of a value to its digest, which must be the same for equal values at any server.
+   */
+  public abstract void digest(Part part, ValueDigest digest);
+
+  /**
+   * Whether Redis has a keyspace notification for every change of such a key. If not, an import by
+   * scan copies all keys of the type again at its cut-over.
+   */
+  public abstract boolean isAnnouncedByRedis();
 
   /**
    * @throws ReplyException if the cluster version does not allow such keys yet

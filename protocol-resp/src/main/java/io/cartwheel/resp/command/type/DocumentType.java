@@ -51,4 +51,9 @@ final class DocumentType extends ValueType {
   public boolean isStoredForm(byte[] value) {
     return JsonText.isCanonical(value);
   }
+
+  @Override
+  public boolean isAnnouncedByRedis() {
+    return true;
+  }
 }

@@ -12,8 +12,14 @@ import io.cartwheel.resp.command.hash.HashCommands;
 import io.cartwheel.resp.command.hash.Hashes;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.rdb.Part;
+import io.cartwheel.resp.rdb.Parts;
 import io.cartwheel.resp.rdb.ValueKind;
 import io.cartwheel.resp.rdb.ValueReader;
+import io.cartwheel.resp.transfer.CommandBatch;
+import io.cartwheel.resp.transfer.ElementWriter;
+import io.cartwheel.resp.transfer.PageFormat;
+import io.cartwheel.resp.transfer.PartWriter;
+import io.cartwheel.resp.transfer.ValueDigest;
 import java.util.List;
 
 /** Hashes, whose fields can expire. */
@@ -59,6 +65,45 @@ final class HashType extends CollectionType {
   @Override
   public void add(Draft key, List<Element> elements, EncodingLimits limits) {
     Hashes.add(key, elements, limits);
+  }
+
+  /** A dump can hold fields that have expired and are not removed yet. */
+  @Override
+  public void digest(Part part, ValueDigest digest) {
+    Part.Field field = (Part.Field) part;
+    if (!digest.hasExpired(field.expiryMillis())) {
+      digest.addElement(digest.newHash().putByteArray(field.name()).putBytes(field.value()));
+      digest.add(
+          ValueDigest.Aspect.FIELD_EXPIRY,
+          digest.newHash().putLong(field.expiryMillis()).putBytes(field.name()));
+    }
+  }
+
+  @Override
+  public boolean isAnnouncedByRedis() {
+    return true;
+  }
+
+  @Override
+  public PageFormat pageFormat() {
+    return new PageFormat(
+        PageFormat.Protocol.CURSOR_WITH_EXPIRIES,
+        "HSCAN",
+        2,
+        pair -> new Part.Field(pair.get(0), pair.get(1), Part.NO_EXPIRY));
+  }
+
+  @Override
+  public PartWriter writer(Parts value, PartWriter.Limits limits) {
+    return ElementWriter.putting(value, HashType::write);
+  }
+
+  private static void write(Part part, CommandBatch batch) {
+    Part.Field field = (Part.Field) part;
+    batch.addArguments(field.name(), field.value());
+    if (field.expiryMillis() != Part.NO_EXPIRY) {
+      batch.addCommand("HPEXPIREAT", batch.key(), field.expiryMillis(), "FIELDS", 1, field.name());
+    }
   }
 
   private static Element elementOf(Part.Field field) {

@@ -10,8 +10,13 @@ import io.cartwheel.resp.command.list.ListCommands;
 import io.cartwheel.resp.command.list.Lists;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.rdb.Part;
+import io.cartwheel.resp.rdb.Parts;
 import io.cartwheel.resp.rdb.ValueKind;
 import io.cartwheel.resp.rdb.ValueReader;
+import io.cartwheel.resp.transfer.ElementWriter;
+import io.cartwheel.resp.transfer.PageFormat;
+import io.cartwheel.resp.transfer.PartWriter;
+import io.cartwheel.resp.transfer.ValueDigest;
 import java.util.List;
 
 /** Lists. A decoded item has no name; it gets its position when it is added. */
@@ -55,5 +60,26 @@ final class ListType extends CollectionType {
   @Override
   public void add(Draft key, List<Element> elements, EncodingLimits limits) {
     Lists.append(key, elements.stream().map(Element::value).toList());
+  }
+
+  @Override
+  public void digest(Part part, ValueDigest digest) {
+    digest.addElement(digest.newPositionHash().putBytes(((Part.Text) part).bytes()));
+  }
+
+  @Override
+  public boolean isAnnouncedByRedis() {
+    return true;
+  }
+
+  @Override
+  public PageFormat pageFormat() {
+    return new PageFormat(PageFormat.Protocol.INDEX, "LRANGE");
+  }
+
+  @Override
+  public PartWriter writer(Parts value, PartWriter.Limits limits) {
+    return ElementWriter.appending(
+        value, (part, batch) -> batch.addArguments(((Part.Text) part).bytes()));
   }
 }

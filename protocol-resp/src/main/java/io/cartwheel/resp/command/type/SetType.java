@@ -10,8 +10,13 @@ import io.cartwheel.resp.command.set.MemberCommands;
 import io.cartwheel.resp.command.set.Sets;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.rdb.Part;
+import io.cartwheel.resp.rdb.Parts;
 import io.cartwheel.resp.rdb.ValueKind;
 import io.cartwheel.resp.rdb.ValueReader;
+import io.cartwheel.resp.transfer.ElementWriter;
+import io.cartwheel.resp.transfer.PageFormat;
+import io.cartwheel.resp.transfer.PartWriter;
+import io.cartwheel.resp.transfer.ValueDigest;
 import java.util.List;
 
 /** Sets. A member is the name of an element without a value. */
@@ -57,5 +62,26 @@ final class SetType extends CollectionType {
   @Override
   public void add(Draft key, List<Element> elements, EncodingLimits limits) {
     Sets.add(key, elements.stream().map(Element::name).toList(), limits);
+  }
+
+  @Override
+  public void digest(Part part, ValueDigest digest) {
+    digest.addElement(digest.newHash().putBytes(((Part.Text) part).bytes()));
+  }
+
+  @Override
+  public boolean isAnnouncedByRedis() {
+    return true;
+  }
+
+  @Override
+  public PageFormat pageFormat() {
+    return new PageFormat(PageFormat.Protocol.CURSOR, "SSCAN");
+  }
+
+  @Override
+  public PartWriter writer(Parts value, PartWriter.Limits limits) {
+    return ElementWriter.putting(
+        value, (part, batch) -> batch.addArguments(((Part.Text) part).bytes()));
   }
 }

@@ -9,10 +9,18 @@ import io.cartwheel.resp.command.EncodingLimits;
 import io.cartwheel.resp.command.geo.GeoCommands;
 import io.cartwheel.resp.command.sortedset.SortedSetCommands;
 import io.cartwheel.resp.command.sortedset.SortedSets;
+import io.cartwheel.resp.protocol.RedisNumbers;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.rdb.Part;
+import io.cartwheel.resp.rdb.Parts;
 import io.cartwheel.resp.rdb.ValueKind;
 import io.cartwheel.resp.rdb.ValueReader;
+import io.cartwheel.resp.transfer.CommandBatch;
+import io.cartwheel.resp.transfer.ElementWriter;
+import io.cartwheel.resp.transfer.PageFormat;
+import io.cartwheel.resp.transfer.PartWriter;
+import io.cartwheel.resp.transfer.ValueDigest;
+import java.net.ProtocolException;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -60,5 +68,39 @@ final class SortedSetType extends CollectionType {
   @Override
   public void add(Draft key, List<Element> elements, EncodingLimits limits) {
     SortedSets.add(key, elements, limits);
+  }
+
+  @Override
+  public void digest(Part part, ValueDigest digest) {
+    Part.Scored one = (Part.Scored) part;
+    // Adding 0 turns -0 into 0, as some of Redis's encodings do.
+    digest.addElement(digest.newHash().putDouble(one.score() + 0.0).putBytes(one.member()));
+  }
+
+  @Override
+  public boolean isAnnouncedByRedis() {
+    return true;
+  }
+
+  @Override
+  public PageFormat pageFormat() {
+    return new PageFormat(PageFormat.Protocol.CURSOR, "ZSCAN", 2, SortedSetType::parse);
+  }
+
+  @Override
+  public PartWriter writer(Parts value, PartWriter.Limits limits) {
+    return ElementWriter.putting(value, SortedSetType::write);
+  }
+
+  private static Part parse(List<byte[]> pair) throws ProtocolException {
+    double score =
+        RedisNumbers.parseDouble(pair.get(1))
+            .orElseThrow(() -> new ProtocolException("a server has sent a malformed score"));
+    return new Part.Scored(pair.get(0), score);
+  }
+
+  private static void write(Part part, CommandBatch batch) {
+    Part.Scored one = (Part.Scored) part;
+    batch.addArguments(RedisNumbers.format(one.score()), one.member());
   }
 }

@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command.type;
 
+import com.dynatrace.hash4j.hashing.HashStream64;
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.version.KeyType;
@@ -12,8 +13,14 @@ import io.cartwheel.resp.command.stream.StreamWriter;
 import io.cartwheel.resp.command.stream.Streams;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.rdb.DumpPayload;
+import io.cartwheel.resp.rdb.Part;
+import io.cartwheel.resp.rdb.Parts;
 import io.cartwheel.resp.rdb.ValueKind;
 import io.cartwheel.resp.rdb.ValueReader;
+import io.cartwheel.resp.transfer.EntryWriter;
+import io.cartwheel.resp.transfer.PageFormat;
+import io.cartwheel.resp.transfer.PartWriter;
+import io.cartwheel.resp.transfer.ValueDigest;
 import java.util.List;
 
 /** Streams, with their consumer groups. */
@@ -55,5 +62,45 @@ final class StreamType extends CollectionType {
   @Override
   public void add(Draft key, List<Element> elements, EncodingLimits limits) throws ReplyException {
     Streams.add(key, elements, limits);
+  }
+
+  /**
+   * Leaves out what Redis does not replicate: idle times, the deliveries that re-reading adds, and
+   * consumers that have received nothing.
+   */
+  @Override
+  public void digest(Part part, ValueDigest digest) {
+    if (part instanceof Part.Entries node) {
+      for (Part.StreamEntry entry : node.entries()) {
+        HashStream64 hash = digest.newHash().putString(entry.id().toString());
+        entry.fields().forEach(hash::putByteArray);
+        digest.addElement(hash);
+      }
+    } else if (part instanceof Part.StreamTotals totals) {
+      digest.add(
+          ValueDigest.Aspect.CONTENT, digest.newHash().putString(totals.lastId().toString()));
+    } else if (part instanceof Part.Group group) {
+      HashStream64 hash = digest.newHash().putByteArray(group.name());
+      digest.add(ValueDigest.Aspect.GROUPS, hash.putString(group.lastId().toString()));
+    } else if (part instanceof Part.Pending one) {
+      HashStream64 hash = digest.newHash().putByteArray(one.group()).putByteArray(one.consumer());
+      digest.add(ValueDigest.Aspect.GROUPS, hash.putString(one.id().toString()));
+    }
+  }
+
+  /** Redis announces no change of a consumer group's position or of its pending entries. */
+  @Override
+  public boolean isAnnouncedByRedis() {
+    return false;
+  }
+
+  @Override
+  public PageFormat pageFormat() {
+    return new PageFormat(PageFormat.Protocol.ENTRY_ID, "XRANGE");
+  }
+
+  @Override
+  public PartWriter writer(Parts value, PartWriter.Limits limits) {
+    return new EntryWriter(value);
   }
 }

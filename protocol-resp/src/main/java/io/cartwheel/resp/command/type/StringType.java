@@ -1,8 +1,7 @@
 package io.cartwheel.resp.command.type;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
 import io.cartwheel.cluster.collection.Draft;
+import io.cartwheel.cluster.version.HyperLogLogs;
 import io.cartwheel.cluster.version.KeyType;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.CommandSpec;
@@ -14,7 +13,9 @@ import io.cartwheel.resp.command.strings.StringViews;
 import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.protocol.RedisNumbers;
 import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.rdb.Part;
 import io.cartwheel.resp.rdb.ValueKind;
+import io.cartwheel.resp.transfer.ValueDigest;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -24,8 +25,6 @@ import java.util.stream.Stream;
 final class StringType extends ValueType {
   /** Redis keeps strings up to this length in one piece with their header. */
   private static final int MAX_EMBEDDED_BYTES = 44;
-
-  private static final byte[] HYPERLOGLOG = "HYLL".getBytes(US_ASCII);
 
   /** Where Redis caches the result of PFCOUNT, which Cartwheel does not. */
   private static final int CACHE_FROM = 8;
@@ -79,14 +78,23 @@ final class StringType extends ValueType {
     return true;
   }
 
+  /**
+   * A server's settings decide when a HyperLogLog becomes dense, so its content is its registers.
+   */
   @Override
-  public byte[] digestedForm(byte[] value) {
-    int magic = HYPERLOGLOG.length;
-    if (value.length < CACHE_TO || !Arrays.equals(value, 0, magic, HYPERLOGLOG, 0, magic)) {
-      return value;
+  public void digest(Part part, ValueDigest digest) {
+    byte[] value = ((Part.Text) part).bytes();
+    byte[] ranks = HyperLogLogs.hasHeader(value) ? HyperLogLogs.ranks(value) : null;
+    digest.addValue(ranks == null ? value : ranks, value.length);
+    if (ranks != null) {
+      byte[] uncached = value.clone();
+      Arrays.fill(uncached, CACHE_FROM, CACHE_TO, (byte) 0);
+      digest.add(ValueDigest.Aspect.ENCODING, digest.newHash().putBytes(uncached));
     }
-    byte[] copy = value.clone();
-    Arrays.fill(copy, CACHE_FROM, CACHE_TO, (byte) 0);
-    return copy;
+  }
+
+  @Override
+  public boolean isAnnouncedByRedis() {
+    return true;
   }
 }

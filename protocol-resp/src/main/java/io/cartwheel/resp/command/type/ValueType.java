@@ -7,6 +7,7 @@ import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.rdb.DumpPayload;
 import io.cartwheel.resp.rdb.Part;
 import io.cartwheel.resp.rdb.ValueKind;
+import io.cartwheel.resp.transfer.ValueDigest;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -46,8 +47,13 @@ public abstract non-sealed class ValueType extends DataType {
   /** Whether a value from a backup may be stored as it is. */
   public abstract boolean isStoredForm(byte[] value);
 
-  /** What a digest covers: the same for equal values at any server. Null if it is malformed. */
-  public byte @Nullable [] digestedForm(byte[] value) {
-    return storedForm(value, Integer.MAX_VALUE);
+  @Override
+  public void digest(Part part, ValueDigest digest) {
+    byte[] stored = storedForm(((Part.Text) part).bytes(), Integer.MAX_VALUE);
+    if (stored == null) {
+      digest.reject("a " + noun + " that Cartwheel cannot store");
+    } else {
+      digest.addValue(stored, stored.length);
+    }
   }
 }

@@ -1,14 +1,12 @@
-package io.cartwheel.server.migration.sink;
+package io.cartwheel.resp.transfer;
 
 import io.cartwheel.resp.bloom.FilterHeader;
 import io.cartwheel.resp.bloom.Layer;
 import io.cartwheel.resp.rdb.Part;
 import io.cartwheel.resp.rdb.Parts;
 import io.cartwheel.resp.rdb.Spool;
-import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -19,10 +17,10 @@ import org.jspecify.annotations.Nullable;
  * all layers, whereas the parts describe each layer after the bytes of the one before. So the bytes
  * are spooled.
  */
-final class FilterChunks implements Closeable {
+public final class FilterChunks implements PartWriter {
   private static final int MAX_CHUNK_BYTES = 256 << 10;
 
-  record Chunk(long cursor, byte[] bytes) {}
+  private record Chunk(long cursor, byte[] bytes) {}
 
   private final Parts source;
   private final Spool spool;
@@ -33,16 +31,31 @@ final class FilterChunks implements Closeable {
   private int begunLayers;
   private long leftInLayer;
 
-  FilterChunks(Parts source, Path spoolDirectory, int maxValueBytes) {
+  public FilterChunks(Parts source, PartWriter.Limits limits) {
     this.source = source;
-    this.spool = new Spool(spoolDirectory);
-    this.zeros = new byte[Math.min(MAX_CHUNK_BYTES, maxValueBytes)];
+    this.spool = new Spool(limits.spoolDirectory());
+    this.zeros = new byte[Math.min(MAX_CHUNK_BYTES, limits.maxValueBytes())];
+  }
+
+  @Override
+  public boolean writeNext(CommandBatch batch) throws IOException {
+    Chunk chunk = next();
+    if (chunk != null) {
+      batch.addCommand("BF.LOADCHUNK", batch.key(), chunk.cursor, chunk.bytes);
+      batch.count(0, chunk.bytes.length);
+    }
+    return chunk != null;
+  }
+
+  @Override
+  public boolean isIdempotent() {
+    return true;
   }
 
   /**
    * Null at the end. Chunks of zeros are left out, since the first chunk creates an empty filter.
    */
-  @Nullable Chunk next() throws IOException {
+  private @Nullable Chunk next() throws IOException {
     if (bytes == null) {
       List<Long> counts = readSource();
       bytes = spool.input();

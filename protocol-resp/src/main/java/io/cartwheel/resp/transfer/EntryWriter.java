@@ -1,0 +1,78 @@
+package io.cartwheel.resp.transfer;
+
+import io.cartwheel.resp.rdb.EntryId;
+import io.cartwheel.resp.rdb.Part;
+import io.cartwheel.resp.rdb.Parts;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/** Writes a stream: an XADD for each entry, and then its totals and its consumer groups. */
+public final class EntryWriter implements PartWriter {
+  private final Parts source;
+  private long streamLength;
+  private EntryId topId = EntryId.ZERO;
+  private long pendingEntries;
+
+  public EntryWriter(Parts source) {
+    this.source = source;
+  }
+
+  @Override
+  public boolean writeNext(CommandBatch batch) throws IOException {
+    Part part = source.next();
+    if (part instanceof Part.Entries node) {
+      node.entries().forEach(entry -> addEntry(entry, batch));
+    } else if (part != null) {
+      addState(part, batch);
+      batch.count(1, part.sizeBytes());
+    }
+    return part != null;
+  }
+
+  private void addEntry(Part.StreamEntry entry, CommandBatch batch) {
+    List<Object> words = new ArrayList<>(List.of("XADD", batch.key(), entry.id()));
+    words.addAll(entry.fields());
+    batch.addCommand(words.toArray());
+    batch.count(1, entry.sizeBytes());
+    streamLength++;
+    topId = entry.id();
+  }
+
+  private void addState(Part part, CommandBatch batch) {
+    byte[] name = batch.key();
+    if (part instanceof Part.StreamTotals totals) {
+      if (streamLength == 0) {
+        // No command just creates an empty stream.
+        batch.addCommand("XGROUP", "CREATE", name, "group", "0", "MKSTREAM");
+        batch.addCommand("XGROUP", "DESTROY", name, "group");
+      }
+      EntryId lastId = Collections.max(List.of(totals.lastId(), topId));
+      long added = Math.max(streamLength, totals.entriesAdded());
+      batch.addCommand(
+          "XSETID", name, lastId, "ENTRIESADDED", added, "MAXDELETEDID", totals.maxDeletedId());
+    } else if (part instanceof Part.Group group) {
+      long read = group.entriesRead();
+      batch.addCommand("XGROUP", "CREATE", name, group.name(), group.lastId(), "ENTRIESREAD", read);
+    } else if (part instanceof Part.GroupConsumer consumer) {
+      batch.addCommand("XGROUP", "CREATECONSUMER", name, consumer.group(), consumer.name());
+    } else if (part instanceof Part.Pending one) {
+      List<Object> words = new ArrayList<>(List.of("XCLAIM", name, one.group(), one.consumer(), 0));
+      Collections.addAll(words, one.id(), "TIME", one.deliveredMillis());
+      Collections.addAll(words, "RETRYCOUNT", one.deliveries(), "FORCE", "JUSTID");
+      batch.addCommand(words.toArray());
+      pendingEntries++;
+    }
+  }
+
+  @Override
+  public boolean isIdempotent() {
+    return false;
+  }
+
+  @Override
+  public long pendingEntries() {
+    return pendingEntries;
+  }
+}
