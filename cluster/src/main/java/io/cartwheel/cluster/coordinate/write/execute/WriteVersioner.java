@@ -203,20 +203,13 @@ final class WriteVersioner {
       if ((changes.deletesHidden(k) && known[k].hasSparedElements())
           || (known[k].elements().hasWritesAfter(completeTime(k))
               && changes.overwrites(k)
-              && !sparesStrings(write, k)
+              // A token can leave a string beside the new value, which a draft would overwrite.
+              && write.kind() != Kind.CONTEXT
               && !deletesOnlyCompleteWrites(write, k))) {
         return true;
       }
     }
     return false;
-  }
-
-  /** A token or a retry can leave a string beside the new value, which a draft would overwrite. */
-  private boolean sparesStrings(Write write, int k) {
-    VersionVector past = pastOf(write, k);
-    return write.kind() == Kind.CONTEXT
-        || known[k].siblings().stream()
-            .anyMatch(one -> one.hasValue() && !one.isCollection() && !past.covers(one.dot()));
   }
 
   /** Whether it is a retry whose floor stops at its first attempt, before any write in transit. */
