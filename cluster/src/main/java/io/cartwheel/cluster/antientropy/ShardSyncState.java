@@ -61,6 +61,9 @@ public final class ShardSyncState {
     /** Computed at every event, because every write reads it. */
     boolean current;
 
+    /** Until it has been current once, a paused owner may hold a lock that it has forgotten. */
+    boolean hasBeenCurrent;
+
     /** Of the entry for which it was computed. */
     long epoch;
 
@@ -211,6 +214,9 @@ public final class ShardSyncState {
       if (absent != null && reports.isScanning(absent, partition)) {
         replicas[i].absence.excuse();
         look(i);
+      } else if (replicas[i].counted && !replicas[i].hasBeenCurrent) {
+        // No event tells that an owner has been silent for too long to be paused.
+        look(i);
       }
     }
     lastTickNanos = clock.monotonicNanos();
@@ -352,6 +358,7 @@ public final class ShardSyncState {
     replica.current = isOwn && hasExchangedEnough(place);
     replica.epoch = table == null ? 0 : table.epochOf(share.partitionAt(place));
     if (replica.current) {
+      replica.hasBeenCurrent = true;
       copies.onFilled(share.partitionAt(place));
     }
     count(replica, isOwn && !replica.current);
@@ -368,8 +375,14 @@ public final class ShardSyncState {
             ownership,
             partition,
             ring.keyspaces().all(),
-            owner -> ring.isReachable(owner) && !isExcused(replicas[place], owner),
+            owner -> isAwaited(replicas[place], owner),
             replicas[place].exchanged::isWith);
+  }
+
+  private boolean isAwaited(Replica replica, NodeName owner) {
+    return ring.isReachable(owner)
+        ? !isExcused(replica, owner)
+        : !replica.hasBeenCurrent && ring.mayBePaused(owner);
   }
 
   /** A stalled owner cannot compare its rows, because its snapshots wait for a commit. */

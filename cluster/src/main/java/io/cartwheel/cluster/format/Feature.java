@@ -123,7 +123,10 @@ public enum Feature {
   // Not released yet.
 
   /** Nodes without data that hold a lease from the members. */
-  GATEWAYS(5);
+  GATEWAYS(5),
+
+  /** A witness stores the fences of all attempts, most of them only for seconds. */
+  BRIEF_FENCES(5);
 
   private final int version;
 

@@ -28,6 +28,7 @@ public final class Heartbeats {
   private boolean stopping;
   private volatile boolean isDrained;
   private volatile boolean holdsWrites;
+  private volatile boolean hasBeenInSync;
   private BooleanSupplier isInSync = () -> false;
   private BooleanSupplier isStalled = () -> false;
   private Supplier<byte[]> unscanned = () -> new byte[0];
@@ -75,6 +76,11 @@ public final class Heartbeats {
   /** Whether a node, perhaps this one, has missed no write; from any thread. */
   public boolean isInSync(NodeName node) {
     return node.equals(self) ? isInSync.getAsBoolean() : reports.isInSync(node);
+  }
+
+  /** Whether a peer has been in sync since it connected, or this node since it started. */
+  boolean hasBeenInSync(NodeName node) {
+    return node.equals(self) ? hasBeenInSync : reports.hasBeenInSync(node);
   }
 
   /** Sets who knows, on any thread, whether this node's engine has stalled; before the start. */
@@ -143,6 +149,10 @@ public final class Heartbeats {
       byte[] handingOn,
       long ring,
       @Nullable KeyspaceReport keyspaces) {
+    boolean isInSyncNow = isInSync.getAsBoolean();
+    if (isInSyncNow) {
+      hasBeenInSync = true;
+    }
     return new Heartbeat(
         self,
         losses,
@@ -156,7 +166,7 @@ public final class Heartbeats {
         applicationState,
         keyspaces,
         isDrained,
-        isInSync.getAsBoolean(),
+        isInSyncNow,
         unscanned.get(),
         intake.get(),
         takeCounter(peer),

@@ -142,6 +142,11 @@ public final class Liveness {
     return links.isOpen() ? discount(links.opened().silentNanos(peer)) : Long.MAX_VALUE;
   }
 
+  /** As {@link io.cartwheel.cluster.shard.Ring#mayBePaused}; from any thread. */
+  boolean mayBePaused(NodeName peer) {
+    return reachability.stalls().mayBePaused(peer);
+  }
+
   /** As {@link io.cartwheel.cluster.shard.Ring#isDeaf}; from any thread. */
   boolean isDeaf(NodeName peer) {
     return deafPeers.isDeaf(peer);

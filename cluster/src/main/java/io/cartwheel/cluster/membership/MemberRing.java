@@ -90,6 +90,17 @@ public final class MemberRing implements Ring {
   }
 
   @Override
+  public boolean mayBePaused(NodeName member) {
+    return membership.liveness().mayBePaused(member) && !isGone(member);
+  }
+
+  @Override
+  public boolean isRecovering(NodeName node) {
+    // A new process can answer before the control loop has noted its connection.
+    return !isReachable(node) || !membership.heartbeats().hasBeenInSync(node);
+  }
+
+  @Override
   public boolean isDeaf(NodeName peer) {
     return membership.liveness().isDeaf(peer);
   }

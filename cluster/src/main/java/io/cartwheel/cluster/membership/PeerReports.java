@@ -41,6 +41,9 @@ public final class PeerReports {
 
   private volatile NodeNames inSync = NodeNames.NONE;
 
+  /** The peers that have been in sync at some time since they connected. */
+  private volatile NodeNames recovered = NodeNames.NONE;
+
   /**
    * A heartbeat has come.
    *
@@ -56,6 +59,7 @@ public final class PeerReports {
     stopping = with(stopping, heartbeat.from(), heartbeat.stopping());
     drained = with(drained, heartbeat.from(), heartbeat.isDrained());
     inSync = with(inSync, heartbeat.from(), heartbeat.isInSync());
+    recovered = heartbeat.isInSync() ? with(recovered, heartbeat.from(), true) : recovered;
     return before != null && before.losses() != heartbeat.losses();
   }
 
@@ -65,6 +69,7 @@ public final class PeerReports {
     stalled = with(stalled, peer, false);
     drained = with(drained, peer, false);
     inSync = with(inSync, peer, false);
+    recovered = with(recovered, peer, false);
   }
 
   /** The names with this peer among them, or without it. */
@@ -193,6 +198,10 @@ public final class PeerReports {
   boolean wasLastSeenDrained(NodeName peer) {
     Heartbeat heartbeat = last.get(peer);
     return heartbeat != null && heartbeat.isDrained();
+  }
+
+  boolean hasBeenInSync(NodeName peer) {
+    return recovered.contains(peer);
   }
 
   boolean isInSync(NodeName peer) {

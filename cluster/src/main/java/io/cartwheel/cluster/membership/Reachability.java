@@ -42,6 +42,7 @@ final class Reachability {
   private final long pauseNanos;
   private final SortedMap<NodeName, Peer> peers = new TreeMap<>();
   private final LocalHealth health = new LocalHealth();
+  private final StallWindow stalls;
   private boolean ticked;
   private long lastTickNanos;
 
@@ -51,9 +52,14 @@ final class Reachability {
    */
   Reachability(long intervalNanos, long timeoutNanos) {
     this.timeoutNanos = timeoutNanos;
+    this.stalls = new StallWindow(intervalNanos);
     // A gap this long beyond the interval may have cost heartbeats; a shorter one cannot, together
     // with two intervals of waiting, reach the timeout.
     this.pauseNanos = intervalNanos + (timeoutNanos - intervalNanos) / 4;
+  }
+
+  StallWindow stalls() {
+    return stalls;
   }
 
   LocalHealth health() {
@@ -88,12 +94,13 @@ final class Reachability {
     return peer == null || !peer.connected ? List.of() : heard(name, peer, nowNanos, false);
   }
 
-  private static List<Change> heard(NodeName name, Peer peer, long nowNanos, boolean byConnection) {
+  private List<Change> heard(NodeName name, Peer peer, long nowNanos, boolean byConnection) {
     peer.heardNanos = nowNanos;
     if (peer.reachable || peer.isOutOfStep) {
       return List.of();
     }
     peer.reachable = true;
+    stalls.onHeard(name);
     return List.of(new Change(name, true, byConnection));
   }
 
@@ -117,6 +124,9 @@ final class Reachability {
     Peer peer = peers.get(name);
     if (peer != null && peer.reachable) {
       peer.heardNanos = Math.max(peer.heardNanos, atNanos);
+      if (atNanos >= lastTickNanos) {
+        stalls.onHeard(name);
+      }
     }
   }
 
@@ -131,6 +141,7 @@ final class Reachability {
   /** Called at every interval, after everything that has arrived was reported. */
   List<Change> onTick(long nowNanos) {
     boolean wasPaused = ticked && nowNanos - lastTickNanos > pauseNanos;
+    stalls.advance(ticked && !wasPaused ? health.discount(nowNanos - lastTickNanos) : 0);
     ticked = true;
     lastTickNanos = nowNanos;
     List<Change> changes = new ArrayList<>();

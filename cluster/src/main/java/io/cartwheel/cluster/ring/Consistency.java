@@ -11,6 +11,9 @@ public enum Consistency {
   /** Transactions at majorities of owners, with stored locks: safe under any failure. */
   LINEARIZABLE;
 
+  /** Transactional keys stay isolated while any number of nodes stall for up to this long. */
+  public static final long MAX_STALL_MILLIS = 2_000;
+
   /** The n of a linearizable keyspace. */
   public static final int STRICT_COPIES = 3;
 

@@ -98,6 +98,19 @@ public interface Ring {
     return Long.MAX_VALUE;
   }
 
+  /**
+   * Whether a member has been silent too briefly to rule out a stall of {@link
+   * io.cartwheel.cluster.ring.Consistency#MAX_STALL_MILLIS}, although it may be unreachable.
+   */
+  default boolean mayBePaused(NodeName member) {
+    return false;
+  }
+
+  /** Whether a node, perhaps this one, may have restarted and not been in sync since. */
+  default boolean isRecovering(NodeName node) {
+    return false;
+  }
+
   /** Whether a peer's heartbeats show that it receives nothing from this node. */
   default boolean isDeaf(NodeName peer) {
     return false;

@@ -142,6 +142,7 @@ public abstract class CoordinatorCall extends Operation implements Calls.TimedAn
       if (how.outcome() != Outcome.LATE) {
         attempts.onNotExecuted();
       }
+      awaitOwners();
       onRefused(how);
     }
   }
@@ -212,6 +213,13 @@ public abstract class CoordinatorCall extends Operation implements Calls.TimedAn
     return shard.time().isOutOfPatience(silentSinceNanos, SILENT_TIMEOUTS);
   }
 
+  /** A request that may have been executed is not sent again, so more time would not help it. */
+  private void awaitOwners() {
+    if (attempts.isResendable() || attempts.state() == Attempts.State.READY) {
+      FallbackRule.forRead(shard, route).extend(deadline, route.owners(), quorum());
+    }
+  }
+
   protected boolean hasTimedOut() {
     return deadline.leftNanos() <= 0
         && deadline.hasPassed(quorum().size(), attemptId < 0 && isAwaited(attemptId));
@@ -234,6 +242,7 @@ public abstract class CoordinatorCall extends Operation implements Calls.TimedAn
   @Override
   protected final void onTimer() {
     CoordinatorSettings settings = shard.settings();
+    awaitOwners();
     long now = shard.time().nanos();
     if (hasTimedOut()) {
       giveUp(lastRefusal());

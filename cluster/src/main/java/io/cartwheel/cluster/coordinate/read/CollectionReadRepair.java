@@ -1,6 +1,8 @@
 package io.cartwheel.cluster.coordinate.read;
 
 import io.cartwheel.cluster.collection.tree.CacheMiss;
+import io.cartwheel.cluster.coordinate.operation.FallbackRule;
+import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.ReadMessages;
@@ -45,26 +47,28 @@ public final class CollectionReadRepair extends QuorumRead {
       Plan plan,
       @Nullable Lock locker,
       Consumer<CollectionReadRepair> done) {
-    this(shard, key, shard.ring().ownersOf(key.key()), plan, locker, done);
+    this(shard, key, KeyReplicas.of(shard.ring(), key.key()), plan, locker, done);
   }
 
   private CollectionReadRepair(
       RequestShard shard,
       LocalElements.Held key,
-      Owners owners,
+      KeyReplicas replicas,
       Plan plan,
       @Nullable Lock locker,
       Consumer<CollectionReadRepair> done) {
-    super(shard, owners, locker == null ? owners.selfFirst() : lockable(shard, owners), plan);
+    super(
+        shard,
+        replicas.owners(),
+        locker == null ? replicas.owners().selfFirst() : lockable(shard, replicas.owners()),
+        plan,
+        new FallbackRule(shard, replicas.keyspace().consistency(), locker != null));
     this.locker = locker;
     this.key = key;
     this.done = done;
   }
 
-  /**
-   * A fallback is locked only in place of an owner that is down. In place of one that is merely
-   * slow, it would leave a quorum of owners that know nothing of the lock.
-   */
+  /** The nodes that the executor is going to unlock. Any other would be left to lock recovery. */
   private static List<NodeName> lockable(RequestShard shard, Owners owners) {
     List<NodeName> nodes = new ArrayList<>(owners.selfFirst().subList(0, owners.copies()));
     nodes.addAll(owners.fallbacksInUse(shard.ring()::isReachable));

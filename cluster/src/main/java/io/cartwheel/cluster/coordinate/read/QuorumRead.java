@@ -2,6 +2,7 @@ package io.cartwheel.cluster.coordinate.read;
 
 import io.cartwheel.cluster.coordinate.operation.AttemptResult;
 import io.cartwheel.cluster.coordinate.operation.Deadline;
+import io.cartwheel.cluster.coordinate.operation.FallbackRule;
 import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.environment.Backoff;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Asks the replicas of a partition until a quorum has answered: for a row, for the digest of a
  * collection, or for a page of a scan. A replica that fails, or is silent for too long, is replaced
- * by the next candidate, and asked again when none is left.
+ * by the next candidate that the {@link FallbackRule} admits, and asked again when none is left.
  */
 public abstract class QuorumRead extends Operation implements Calls.TimedAnswer {
   /** In a busy cluster, the wait before replicas are asked again grows by up to this factor. */
@@ -52,6 +53,7 @@ public abstract class QuorumRead extends Operation implements Calls.TimedAnswer 
   protected final Owners owners;
   protected final Plan plan;
   protected final ReadTracker tracker;
+  private final @Nullable FallbackRule rule;
   private int timesAskedAgain;
 
   /** A bit for each owner that has refused, by its place. */
@@ -60,11 +62,23 @@ public abstract class QuorumRead extends Operation implements Calls.TimedAnswer 
   private boolean hasMetBlockedLock;
   private boolean isBlocked;
 
+  /** For a read that asks only owners, in the order given. */
+  protected QuorumRead(RequestShard shard, Owners owners, List<NodeName> candidates, Plan plan) {
+    this(shard, owners, candidates, plan, null);
+  }
+
   /**
    * @param candidates in the order in which to ask them: the owners, then perhaps fallbacks
+   * @param rule applies unless the plan says that any answers will do
    */
-  protected QuorumRead(RequestShard shard, Owners owners, List<NodeName> candidates, Plan plan) {
+  protected QuorumRead(
+      RequestShard shard,
+      Owners owners,
+      List<NodeName> candidates,
+      Plan plan,
+      @Nullable FallbackRule rule) {
     super(shard);
+    this.rule = plan.essential == null ? null : rule;
     this.owners = owners;
     this.plan = plan;
     this.tracker =
@@ -72,7 +86,8 @@ public abstract class QuorumRead extends Operation implements Calls.TimedAnswer 
             candidates,
             owners.copies(),
             plan.quorum,
-            node -> shard.reports().isCurrent(owners.partition(), node));
+            node -> shard.reports().isCurrent(owners.partition(), node),
+            this.rule);
   }
 
   /** Sends a replica the question; returns false if it has certainly not left. */
@@ -98,14 +113,9 @@ public abstract class QuorumRead extends Operation implements Calls.TimedAnswer 
    */
   protected void fetchMissing() {}
 
-  /** Whether fallbacks are not to be asked yet, because more owners may be about to connect. */
-  protected boolean holdsFallbacks() {
-    return shard.isConnecting();
-  }
-
   /** Begins, or goes on: asks whoever must be asked now, and ends if enough have answered. */
   public final void step() {
-    tracker.holdFallbacks(holdsFallbacks());
+
     for (NodeName node = next(); node != null; node = next()) {
       tracker.onAsked(node, shard.time().nanos());
       if (!ask(node)) {
@@ -125,9 +135,14 @@ public abstract class QuorumRead extends Operation implements Calls.TimedAnswer 
     } else if (plan.awaitsReturns
         || isFetching()
         || tracker.mayYetAnswer(reachable())
-        || tracker.isAnySilent()) {
+        || tracker.isAnySilent()
+        || (shard.isConnecting() && tracker.holdsFallbacks())) {
       long waitedNanos = tracker.longestWaitNanos(shard.time().nanos());
       setTimer(Math.min(silenceNanos() - waitedNanos, plan.deadline.leftNanos()));
+      if (timesAskedAgain > 0 && rule != null) {
+        // No event tells that an owner has failed, so the back-off must not delay finding out.
+        setTimer(shard.settings().replicaTimeoutNanos());
+      }
     } else {
       finish(End.TOO_FEW);
     }
@@ -257,6 +272,9 @@ public abstract class QuorumRead extends Operation implements Calls.TimedAnswer 
   protected void onTimer() {
     long now = shard.time().nanos();
     tracker.onTimeout(now - silenceNanos());
+    if (plan.awaitsReturns && rule != null) {
+      rule.extend(plan.deadline, owners, plan.quorum);
+    }
     if (plan.deadline.leftNanos() <= 0) {
       if (tracker.hasMet(plan.quorum) && isComplete()) {
         finish(End.ENOUGH);

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.coordinate.read;
 
+import io.cartwheel.cluster.coordinate.operation.FallbackRule;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Quorum;
 import java.util.Arrays;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * needed. Otherwise every answer counts, because availability comes first. But then all reachable
  * owners are asked, and awaited until they have been silent for too long, because an acknowledged
  * write may be held only by the one that has not just come back. Fallbacks come last and are never
- * current: they are asked if too few owners can be asked, or if owners are silent.
+ * current: the {@link FallbackRule} says when they are asked and counted.
  */
 public final class ReadTracker {
   private enum State {
@@ -39,12 +40,14 @@ public final class ReadTracker {
   private final State[] states;
   private final boolean[] current;
   private final long[] askedAtNanos;
-  private boolean holdsFallbacks;
+
+  /** Null if any answer counts, so that fallbacks also replace owners that are only slow. */
+  private final @Nullable FallbackRule rule;
 
   /** All candidates are owners. */
   public ReadTracker(
       List<NodeName> candidates, Quorum quorum, Predicate<NodeName> believedCurrent) {
-    this(candidates, candidates.size(), quorum, believedCurrent);
+    this(candidates, candidates.size(), quorum, believedCurrent, null);
   }
 
   /**
@@ -53,7 +56,12 @@ public final class ReadTracker {
    * @param believedCurrent which of them last said that they were current
    */
   public ReadTracker(
-      List<NodeName> candidates, int owners, Quorum quorum, Predicate<NodeName> believedCurrent) {
+      List<NodeName> candidates,
+      int owners,
+      Quorum quorum,
+      Predicate<NodeName> believedCurrent,
+      @Nullable FallbackRule rule) {
+    this.rule = rule;
     this.candidates = candidates;
     this.owners = owners;
     this.quorum = quorum;
@@ -75,11 +83,15 @@ public final class ReadTracker {
     return candidates;
   }
 
-  /**
-   * Says whether fallbacks are not to be asked yet, because more owners may be about to connect.
-   */
-  void holdFallbacks(boolean holds) {
-    holdsFallbacks = holds;
+  /** Whether there are fallbacks that may not be asked yet. */
+  boolean holdsFallbacks() {
+    return rule != null
+        && states.length > owners
+        && !rule.needsFallbacks(candidates.subList(0, owners), quorum);
+  }
+
+  private int askable() {
+    return holdsFallbacks() ? owners : states.length;
   }
 
   /** The next node to ask, or null if enough have answered or are awaited, or nobody is left. */
@@ -93,7 +105,7 @@ public final class ReadTracker {
       return owner;
     }
     NodeName unreachable = null;
-    for (int i = 0; i < (holdsFallbacks ? owners : states.length); i++) {
+    for (int i = 0, end = onlyCurrent ? owners : askable(); i < end; i++) {
       if (states[i] == State.UNASKED && (current[i] || !onlyCurrent)) {
         if (reachable.test(candidates.get(i))) {
           return candidates.get(i);
@@ -107,8 +119,9 @@ public final class ReadTracker {
   /** Whether enough have answered, and nobody else has to be heard. */
   public boolean isEnough(Predicate<NodeName> reachable) {
     boolean onlyCurrent = onlyCurrentCount(reachable);
-    return quorum.isMetBy(candidates, i -> is(i, State.ANSWERED, onlyCurrent))
-        && (onlyCurrent || (unaskedOwner(reachable) == null && !isOwnerAwaited()));
+    return onlyCurrent
+        ? haveCurrentMet()
+        : hasMet(quorum) && unaskedOwner(reachable) == null && !isOwnerAwaited();
   }
 
   /** The first owner that can be reached and has not been asked, or null. */
@@ -134,7 +147,7 @@ public final class ReadTracker {
   public boolean mayYetAnswer(Predicate<NodeName> reachable) {
     for (int i = 0; i < states.length; i++) {
       if (states[i] == State.ASKED
-          || (states[i] == State.UNASKED && reachable.test(candidates.get(i)))) {
+          || (states[i] == State.UNASKED && i < askable() && reachable.test(candidates.get(i)))) {
         return true;
       }
     }
@@ -160,21 +173,34 @@ public final class ReadTracker {
     return indexOf(node) < owners;
   }
 
-  /** How many have answered, current or not. */
+  /** How many answers count, current or not. */
   public int answered() {
     int count = 0;
-    for (State state : states) {
-      count += state == State.ANSWERED ? 1 : 0;
+    for (int i = 0; i < states.length; i++) {
+      count += counts(i, rule) ? 1 : 0;
     }
     return count;
   }
 
   /** Whether those that have answered, current or not, meet a quorum. */
   public boolean hasMet(Quorum other) {
-    return other.isMetBy(candidates, i -> states[i] == State.ANSWERED);
+    return hasMet(other, rule);
   }
 
-  /** The same for the owners among them. */
+  /** The same under another rule than that by which they were asked. */
+  boolean hasMet(Quorum other, @Nullable FallbackRule by) {
+    return other.isMetBy(candidates, i -> counts(i, by));
+  }
+
+  private boolean counts(int i, @Nullable FallbackRule by) {
+    return states[i] == State.ANSWERED
+        && (by == null
+            || current[i]
+            || (i < owners && !by.mayHaveLostLocks(candidates.get(i)))
+            || by.countsFallbacks(candidates.subList(0, owners), this::hasAnswered));
+  }
+
+  /** Whether the owners that have answered meet a quorum. */
   boolean haveOwnersMet(Quorum other) {
     return other.isMetBy(candidates, i -> i < owners && states[i] == State.ANSWERED);
   }
@@ -225,10 +251,12 @@ public final class ReadTracker {
     states[indexOf(node)] = State.SILENT;
   }
 
-  /** Whoever was asked by {@code sinceNanos} and has not answered has been silent for too long. */
+  /** Stops awaiting the nodes that were asked by {@code sinceNanos}, and those that have failed. */
   public void onTimeout(long sinceNanos) {
     for (int i = 0; i < states.length; i++) {
-      if (states[i] == State.ASKED && askedAtNanos[i] <= sinceNanos) {
+      if (states[i] == State.ASKED
+          && (askedAtNanos[i] <= sinceNanos
+              || (rule != null && rule.hasFailed(candidates.get(i))))) {
         states[i] = State.SILENT;
       }
     }

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.coordinate.read;
 
 import io.cartwheel.cluster.coordinate.operation.AttemptResult;
+import io.cartwheel.cluster.coordinate.operation.FallbackRule;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.environment.ByteBudget;
@@ -64,7 +65,7 @@ final class RowQuorumRead extends QuorumRead {
       Plan plan,
       boolean wantsValues,
       BiConsumer<RowQuorumRead, End> done) {
-    super(shard, key.owners(), key.owners().selfFirst(), plan);
+    super(shard, key.owners(), key.owners().selfFirst(), plan, FallbackRule.forRead(shard, key));
     this.entry = key.entry();
     this.wantsValues = wantsValues;
     this.done = done;
@@ -94,12 +95,6 @@ final class RowQuorumRead extends QuorumRead {
   /** If the read has ended too early, answers that lack a wanted value are left out. */
   ReadResolver answers() {
     return answers;
-  }
-
-  /** A write's read-check has too little time to wait for connections. */
-  @Override
-  protected boolean holdsFallbacks() {
-    return plan.awaitsReturns() && super.holdsFallbacks();
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.cartwheel.cluster.coordinate.read;
 
 import io.cartwheel.cluster.coordinate.operation.AttemptResult;
 import io.cartwheel.cluster.coordinate.operation.CoordinatorSettings;
+import io.cartwheel.cluster.coordinate.operation.FallbackRule;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.environment.ByteBudget;
@@ -125,7 +126,10 @@ public final class RowReadCheck extends ReadCheck {
   private void onRows(int k, RowQuorumRead quorumRead, QuorumRead.End end) {
     hasMoved |= end == QuorumRead.End.MOVED;
     isLocked |= end == QuorumRead.End.LOCKED;
-    boolean isRead = quorumRead.tracker.hasMet(keys.get(k).policy().read());
+    // A blind write has asked fallbacks in place of slow owners, which is not enough for a reply.
+    KeyReplicas key = keys.get(k);
+    boolean isRead =
+        quorumRead.tracker.hasMet(key.policy().read(), FallbackRule.forRead(shard, key));
     ReadResolver answers = quorumRead.answers();
     Row merged = answers.merged();
     onLearned(

@@ -94,7 +94,7 @@ public final class Transactions implements TransactionRoute {
     Contention contention = new Contention();
     for (Ports of : ports) {
       Promises promises = new Promises(of.shard.ring(), of.storage, of.shard.rows());
-      Fences fences = new Fences(promises, shards.size());
+      Fences fences = new Fences(promises, of.shard.loop(), shards.size());
       shards.add(
           new TransactionShard(
               new ExecutorShard(

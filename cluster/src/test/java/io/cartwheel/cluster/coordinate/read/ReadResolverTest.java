@@ -128,7 +128,7 @@ class ReadResolverTest {
 
   @Test
   void addFetched_ofAFallbackThatHasHandedOnWhatItTold_doesNotCount() {
-    ReadTracker tracker = new ReadTracker(NODES, 1, new Quorum(2), n -> true);
+    ReadTracker tracker = new ReadTracker(NODES, 1, new Quorum(2), n -> true, null);
     ReadResolver quorum = new ReadResolver(tracker);
     Row row = overwrite(Row.EMPTY, "v");
     quorum.add(NODES.get(0), Row.EMPTY, true);

@@ -78,7 +78,8 @@ class ReadTrackerTest {
   @Test
   void whereTooFewAreCurrent_allReachableOwnersAreHeardOrSilent() {
     List<NodeName> up = NODES.subList(0, 3);
-    ReadTracker tracker = new ReadTracker(NODES, 3, new Quorum(2), n -> n.equals(NODES.get(2)));
+    ReadTracker tracker =
+        new ReadTracker(NODES, 3, new Quorum(2), n -> n.equals(NODES.get(2)), null);
     up.forEach(node -> assertEquals(node, ask(tracker, up)));
     assertNull(tracker.next(up::contains));
     tracker.onAnswered(NODES.get(0), false);

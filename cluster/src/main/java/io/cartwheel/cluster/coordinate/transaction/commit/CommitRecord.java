@@ -7,6 +7,7 @@ import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.message.TransactionFormats;
 import io.cartwheel.cluster.message.TransactionMessages.OwnedShare;
 import io.cartwheel.cluster.message.TransactionMessages.Slice;
+import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.NodeName;
@@ -44,11 +45,10 @@ public final class CommitRecord {
     }
 
     /** If so, only owners count towards its quorum. */
-    boolean isLinearizable(Keyspaces keyspaces) {
-      return keyspaces.hasLinearizable()
-          && slices.stream()
-              .flatMap(slice -> slice.rows().stream())
-              .anyMatch(row -> keyspaces.isLinearizable(row.entry()));
+    /** The highest level among the keys that it changes. */
+    Consistency consistency(Keyspaces keyspaces) {
+      return keyspaces.consistencyOf(
+          slices.stream().flatMap(slice -> slice.rows().stream()).map(KeyedRow::entry).toList());
     }
 
     long largestSliceBytes() {

@@ -1,7 +1,9 @@
 package io.cartwheel.cluster.coordinate.transaction.commit;
 
+import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.message.Attempt;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.shard.Promise;
 import io.cartwheel.cluster.shard.Promises;
 import io.cartwheel.cluster.version.ByteReader;
@@ -13,16 +15,23 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * The attempts whose records one shard refuses. Fences that locks of linearizable keys rely on are
- * stored, so that a late record is refused after a restart too. On the shard's loop only.
+ * The attempts whose records one shard refuses. A fence that an owner has been told of is stored,
+ * so that a late record is refused after a restart too. On the shard's loop only.
  */
 public final class Fences {
   /** Beyond so many fences, the oldest gives way to a refusal of all attempts up to its age. */
   private static final int MAX_FENCES = 4_096;
 
+  /** Outlasts an executor's stall, its retries of the record, and a second stall amid those. */
+  private static final long BRIEF_MILLIS = 4 * Consistency.MAX_STALL_MILLIS;
+
+  /**
+   * @param isStored whether it stays on the disk for good
+   */
   private record Fence(long age, boolean isStored) {}
 
   private final Promises promises;
+  private final EventLoop loop;
   private final int shard;
   private final Map<RequestId, Fence> fences = new LinkedHashMap<>();
   private long fencedAge;
@@ -30,7 +39,8 @@ public final class Fences {
   /**
    * @param shard its index
    */
-  public Fences(Promises promises, int shard) {
+  public Fences(Promises promises, EventLoop loop, int shard) {
+    this.loop = loop;
     this.promises = promises;
     this.shard = shard;
   }
@@ -46,7 +56,10 @@ public final class Fences {
         ByteReader subject = new ByteReader(promise.subject());
         RequestId id = new RequestId(subject.readLong(), subject.readLong());
         if (Message.AboutAttempt.shardOf(id, shards) == shard) {
-          fences.put(id, new Fence(ageIn(promise), true));
+          fences.put(id, new Fence(ageIn(promise), !isBrief(promise)));
+          if (isBrief(promise)) {
+            removeFromDiskLater(id);
+          }
         }
       }
     }
@@ -67,6 +80,39 @@ public final class Fences {
     promises.put(Promise.Kind.FENCE, subjectOf(attempt.id()), bytesOf(attempt.age()));
     trim();
     promises.whenSynced(synced);
+  }
+
+  /**
+   * As {@link #store}, for locks that promise no isolation from an executor that is away for long.
+   */
+  void storeBriefly(Attempt attempt, Runnable synced) {
+    add(attempt);
+    if (!isStored(attempt.id())) {
+      byte[] details = new ByteWriter().writeLong(attempt.age()).writeBoolean(true).finish();
+      promises.put(Promise.Kind.FENCE, subjectOf(attempt.id()), details);
+      removeFromDiskLater(attempt.id());
+    }
+    promises.whenSynced(synced);
+  }
+
+  /** A byte after the age marks it. */
+  private static boolean isBrief(Promise fence) {
+    return fence.details().length > Long.BYTES;
+  }
+
+  private void removeFromDiskLater(RequestId id) {
+    loop.schedule(
+        BRIEF_MILLIS,
+        () -> {
+          if (!isStored(id)) {
+            promises.remove(Promise.Kind.FENCE, subjectOf(id));
+          }
+        });
+  }
+
+  private boolean isStored(RequestId id) {
+    Fence fence = fences.get(id);
+    return fence != null && fence.isStored;
   }
 
   private void trim() {

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.coordinate.transaction.commit;
 
 import io.cartwheel.cluster.coordinate.operation.Deadline;
+import io.cartwheel.cluster.coordinate.operation.FallbackRule;
 import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.write.replicate.QuorumWrite;
@@ -8,8 +9,10 @@ import io.cartwheel.cluster.message.BulkMessages;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.TransactionMessages.Apply;
 import io.cartwheel.cluster.message.TransactionMessages.Verdict;
+import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
+import io.cartwheel.cluster.ring.Quorum;
 import io.cartwheel.cluster.ring.QuorumPolicy;
 import io.cartwheel.cluster.version.RequestId;
 import java.util.ArrayDeque;
@@ -155,6 +158,11 @@ public final class RecordDelivery extends Operation {
     private final Map<NodeName, Leg> legs = new LinkedHashMap<>(4);
 
     private final List<NodeName> failed = new ArrayList<>(0);
+
+    /** The owners that are not waited for, because they have refused the rows or taken too long. */
+    private final List<NodeName> givenUp = new ArrayList<>(0);
+
+    private @Nullable FallbackRule rule;
     private boolean hasQuorum;
 
     ShareDelivery(CommitRecord.Share share) {
@@ -175,6 +183,7 @@ public final class RecordDelivery extends Operation {
     protected void start() {
       legs.clear();
       failed.clear();
+      givenUp.clear();
       super.start();
     }
 
@@ -214,11 +223,44 @@ public final class RecordDelivery extends Operation {
           leg.send();
         }
       }
+      if (!hasQuorum) {
+        retryOwners();
+      }
+    }
+
+    /** An owner that was replaced while it stalled gets the rows after all. */
+    private void retryOwners() {
+      for (NodeName owner : owners.committed()) {
+        if (isMissing(owner) && mayTake(owner) && !legs.containsKey(owner)) {
+          send(owner, owner);
+        }
+      }
+    }
+
+    private boolean isMissing(NodeName owner) {
+      return lacksRows(owner) && !givenUp.contains(owner);
+    }
+
+    /**
+     * Until W owners have the rows, a quorum of owners could miss them once the locks have ended.
+     */
+    private boolean isAwaitingOwners() {
+      return !rule().countsFallbacks(owners.committed(), owner -> !isMissing(owner));
+    }
+
+    private FallbackRule rule() {
+      if (rule == null) {
+        rule = new FallbackRule(shard, share.consistency(shard.ring().keyspaces()), true);
+      }
+      return rule;
     }
 
     private void onFailed(Leg leg) {
       legs.remove(leg.owner);
       failed.add(leg.target);
+      if (leg.target.equals(leg.owner) && rule().responds(leg.owner)) {
+        givenUp.add(leg.owner);
+      }
       replace(leg.owner);
     }
 
@@ -233,7 +275,14 @@ public final class RecordDelivery extends Operation {
     }
 
     void onProgress() {
-      if (!hasQuorum && meets(QuorumPolicy.recorded(share.w(), owners.copies()))) {
+      Quorum w = QuorumPolicy.recorded(share.w(), owners.copies());
+      if (!hasQuorum
+          && storedOwners() < w.size()
+          && (meets(w) || legs.isEmpty())
+          && isAwaitingOwners()) {
+        return;
+      }
+      if (!hasQuorum && meets(w)) {
         hasQuorum = true;
         fewestOwners = Math.min(fewestOwners, storedOwners());
         if (--belowQuorum == 0) {
@@ -315,7 +364,7 @@ public final class RecordDelivery extends Operation {
         } else {
           legs.remove(owner);
           if (target.equals(owner)
-              || (!owners.include(target) && !share.isLinearizable(shard.ring().keyspaces()))) {
+              || (!owners.include(target) && rule().level() != Consistency.LINEARIZABLE)) {
             onStored(target);
           }
         }

@@ -2,6 +2,7 @@ package io.cartwheel.cluster.coordinate.transaction.commit;
 
 import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.memory.OverdraftBudget;
 import io.cartwheel.cluster.message.Attempt;
 import io.cartwheel.cluster.message.BulkMessages.ApplyAll;
@@ -193,7 +194,11 @@ public final class Witness {
       decideStrictly(from, asked, kept);
       return;
     }
-    if (kept == null) {
+    if (kept == null && shard.ring().isActive(Feature.BRIEF_FENCES) && !shard.rows().isStalled()) {
+      // An executor that is only paused may still send the record, after this node's restart.
+      fences.storeBriefly(asked.attempt(), () -> shard.send(from, new Verdict(asked.id(), false)));
+      return;
+    } else if (kept == null) {
       fences.add(asked.attempt());
     } else if (kept.record.isComplete() && !kept.isStored) {
       // Neither answer would be true yet; the owner asks again.

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.coordinate.transaction.execute;
 
 import io.cartwheel.cluster.coordinate.operation.Deadline;
+import io.cartwheel.cluster.coordinate.operation.FallbackRule;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.request.Failure;
@@ -205,7 +206,7 @@ final class Batch extends Operation implements BatchAttempt.Listener {
       return;
     }
     long now = shard.time().machineNanos();
-    faultNanos = Math.min(faultNanos, now);
+    faultNanos = key != null && isAwaitingOwners(key) ? now : Math.min(faultNanos, now);
     if (why.suspect() != null && !suspects.add(why.suspect())) {
       // All have failed: each gets another chance.
       suspects.clear();
@@ -216,6 +217,14 @@ final class Batch extends Operation implements BatchAttempt.Listener {
         running,
         member ->
             shard.time().isOutOfPatience(Math.max(faultNanos, member.arrivalNanos()), timeouts));
+  }
+
+  /** The wait for a stalled owner uses up no patience, and has the limit of a wait for a lock. */
+  private boolean isAwaitingOwners(Key key) {
+    KeyReplicas replicas = KeyReplicas.of(shard.ring(), key);
+    return FallbackRule.forLock(shard, replicas)
+            .isAwaitingOwners(replicas.owners(), replicas.policy().lock())
+        && members.stream().allMatch(member -> shard.time().mayAwaitLock(member.arrivalNanos()));
   }
 
   private boolean lacksQuorum(@Nullable Key key) {

@@ -267,11 +267,17 @@ final class BatchAttempt implements Run.Host {
    * Whether a new attempt would have more: with one witness, one failure could leave it in doubt.
    */
   private boolean lacksWitnesses() {
+    int reachable = reachablePeers(attempt.witnesses());
+    return reachable < WitnessChoice.WITNESSES
+        && reachable < reachablePeers(WitnessChoice.of(shard.ring()));
+  }
+
+  private int reachablePeers(List<NodeName> nodes) {
     int reachable = 0;
-    for (NodeName node : attempt.witnesses()) {
+    for (NodeName node : nodes) {
       reachable += !node.equals(shard.self()) && shard.ring().isReachable(node) ? 1 : 0;
     }
-    return reachable < WitnessChoice.WITNESSES && reachable < WitnessChoice.of(shard.ring()).size();
+    return reachable;
   }
 
   private void onSent(CommitRecord record, RecordSender.Decision decision) {

@@ -15,6 +15,7 @@ final class WitnessChoice {
   static final int WITNESSES = 2;
 
   // What counts against a candidate. Each penalty outweighs all smaller ones together.
+  private static final int UNREACHABLE = 8;
   private static final int IN_EXECUTORS_RACK = 4;
   private static final int IN_WITNESS_RACK = 2;
   private static final int ABOUT_TO_GO = 1;
@@ -22,8 +23,8 @@ final class WitnessChoice {
   private WitnessChoice() {}
 
   /**
-   * The reachable peers with the lowest penalties. Among equals, those that follow this node in a
-   * preference list come first, which spreads the records over all members.
+   * The peers with the lowest penalties. Among equals, those that follow this node in a preference
+   * list come first, which spreads the records over all members.
    */
   static List<NodeName> of(Ring ring) {
     List<NodeName> all = ring.owners(0).preferenceList();
@@ -34,7 +35,7 @@ final class WitnessChoice {
       int lowest = Integer.MAX_VALUE;
       for (int i = 1; i <= all.size() && lowest > 0; i++) {
         NodeName node = all.get((own + i) % all.size());
-        if (!node.equals(ring.self()) && ring.isReachable(node) && !chosen.contains(node)) {
+        if (!node.equals(ring.self()) && mayAnswer(ring, node) && !chosen.contains(node)) {
           int penalty = penalty(ring, node, chosen);
           best = penalty < lowest ? node : best;
           lowest = Math.min(lowest, penalty);
@@ -48,11 +49,23 @@ final class WitnessChoice {
     return chosen;
   }
 
+  /**
+   * A peer that may only be paused is better than none. It stores the record when it wakes, so that
+   * the death of the other witness leaves nothing in doubt.
+   */
+  private static boolean mayAnswer(Ring ring, NodeName node) {
+    return ring.isReachable(node)
+        || (ring.mayBePaused(node)
+            && ring.silentNanos(node) != Long.MAX_VALUE
+            && !ring.reachable().isEmpty());
+  }
+
   private static int penalty(Ring ring, NodeName node, List<NodeName> chosen) {
     Ownership ownership = Objects.requireNonNull(ring.ownership());
     boolean isFit = !ring.isStopping(node) && !ring.isToGo(node) && !ring.isImpaired(node);
     return (ownership.shareRack(node, ring.self()) ? IN_EXECUTORS_RACK : 0)
         + (!chosen.isEmpty() && ownership.shareRack(node, chosen.get(0)) ? IN_WITNESS_RACK : 0)
+        + (ring.isReachable(node) ? 0 : UNREACHABLE)
         + (isFit ? 0 : ABOUT_TO_GO);
   }
 }

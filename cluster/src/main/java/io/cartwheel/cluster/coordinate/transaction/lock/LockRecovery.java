@@ -6,6 +6,7 @@ import io.cartwheel.cluster.message.Attempt;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.TransactionMessages.Inquire;
 import io.cartwheel.cluster.message.TransactionMessages.Verdict;
+import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.NodeName;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +20,10 @@ import java.util.List;
 final class LockRecovery extends Operation {
   /** An executor or a witness may be silent for so many request timeouts. */
   private static final int PATIENCE = 3;
+
+  /** A witness that has only stalled must get to answer, however short the request timeout is. */
+  private static final long MIN_PATIENCE_NANOS =
+      Consistency.MAX_STALL_MILLIS * NANOS_PER_MILLI * 3 / 2;
 
   private final Attempt attempt;
   private final Runnable onOrphaned;
@@ -48,7 +53,8 @@ final class LockRecovery extends Operation {
 
   @Override
   protected void onTimer() {
-    long patienceNanos = PATIENCE * shard.settings().requestTimeoutNanos();
+    long patienceNanos =
+        Math.max(MIN_PATIENCE_NANOS, PATIENCE * shard.settings().requestTimeoutNanos());
     boolean isSilent = shard.time().nanos() - heardNanos >= patienceNanos;
     setTimer(shard.settings().replicaTimeoutNanos());
     if (asksWitnesses && isSilent) {

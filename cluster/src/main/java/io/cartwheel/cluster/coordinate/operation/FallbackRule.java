@@ -1,0 +1,89 @@
+package io.cartwheel.cluster.coordinate.operation;
+
+import io.cartwheel.cluster.ring.Consistency;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.Owners;
+import io.cartwheel.cluster.ring.Quorum;
+import io.cartwheel.cluster.shard.Ring;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * Decides when a fallback may count toward the quorum of a read, a read-check, a lock or a commit.
+ *
+ * <p>Two quorums of owners always intersect, and a quorum with a fallback need not intersect any
+ * other. So a fallback counts only once <b>every owner has answered or has failed</b>. A slow owner
+ * has not failed: it may be the only node that holds a value or a lock. An owner that has restarted
+ * has forgotten its locks, so where those matter it counts like a fallback until it is in sync.
+ *
+ * <p>Plain writes are exempt. They depend on no earlier value, and any node can store them.
+ *
+ * @param level the consistency level of the keys
+ * @param isForLock whether the quorum is to take a lock, or to store a transaction's rows
+ */
+public record FallbackRule(RequestShard shard, Consistency level, boolean isForLock) {
+  /**
+   * Bounds the wait where a request timeout is short: one stall, and the time to notice its end.
+   */
+  private static final long MAX_WAIT_MILLIS = 2 * Consistency.MAX_STALL_MILLIS;
+
+  public static FallbackRule forRead(RequestShard shard, KeyReplicas key) {
+    return new FallbackRule(shard, key.keyspace().consistency(), false);
+  }
+
+  public static FallbackRule forLock(RequestShard shard, KeyReplicas key) {
+    return new FallbackRule(shard, key.keyspace().consistency(), true);
+  }
+
+  /** Whether fallbacks, and owners that {@link #mayHaveLostLocks}, count now. */
+  public boolean countsFallbacks(List<NodeName> owners, Predicate<NodeName> hasAnswered) {
+    return owners.stream().allMatch(owner -> hasAnswered.test(owner) || hasFailed(owner));
+  }
+
+  /** Whether so many owners have failed that the others are no quorum. */
+  public boolean needsFallbacks(List<NodeName> owners, Quorum quorum) {
+    return !quorum.isMetBy(owners, i -> !hasFailed(owners.get(i)));
+  }
+
+  /** Whether a request may go on without this owner. */
+  public boolean hasFailed(NodeName owner) {
+    Ring ring = shard.ring();
+    if (ring.isReachable(owner)) {
+      // A storage engine that has made no progress for seconds still serves reads.
+      return isForLock && ring.isStalled(owner);
+    }
+    return !shard.isConnecting() && !(level.isTransactional() && ring.mayBePaused(owner));
+  }
+
+  /** Whether an owner counts only like a fallback, unless it says that its replica is in sync. */
+  public boolean mayHaveLostLocks(NodeName owner) {
+    // The locks of linearizable keys are stored.
+    return level != Consistency.LINEARIZABLE
+        && (isForLock || level.isTransactional())
+        && shard.ring().isRecovering(owner);
+  }
+
+  /** Whether enough nodes respond for a quorum, and only this rule makes a request wait. */
+  public boolean isAwaitingOwners(Owners owners, Quorum quorum) {
+    List<NodeName> all = owners.committed();
+    return level != Consistency.LINEARIZABLE
+        && !countsFallbacks(all, this::responds)
+        && !quorum.isMetBy(all, i -> responds(all.get(i)) && !mayHaveLostLocks(all.get(i)))
+        && owners.count(this::responds) >= quorum.size();
+  }
+
+  /** Keeps the time in which a request {@link #isAwaitingOwners} from using up its deadline. */
+  public void extend(Deadline deadline, Owners owners, Quorum quorum) {
+    if (isAwaitingOwners(owners, quorum)
+        && (deadline.isExtensible() || deadline.waitedMillis() < MAX_WAIT_MILLIS)) {
+      deadline.allow(shard.settings().requestTimeoutNanos());
+    }
+  }
+
+  /** Whether a node has shown a sign of life just now, so that it is neither paused nor down. */
+  public boolean responds(NodeName node) {
+    return node.equals(shard.self())
+        || (shard.ring().isReachable(node)
+            && shard.ring().silentNanos(node) < shard.settings().attemptTimeoutNanos());
+  }
+}
