@@ -48,7 +48,7 @@ final class ConfigChange {
       if (ConfigNames.isSlowToSet(name)) {
         byte[] bytes = value.getBytes(StandardCharsets.ISO_8859_1);
         ofSecurity.put(name, new String(bytes, StandardCharsets.UTF_8));
-      } else {
+      } else if (ConfigNames.isMutable(name)) {
         plain.put(name, value);
       }
     }

@@ -1,13 +1,13 @@
 package io.cartwheel.server;
 
 import io.cartwheel.resp.command.EncodingLimits;
+import io.cartwheel.server.settings.ConfigValues;
 import io.cartwheel.server.settings.SecuritySettings;
 import io.cartwheel.server.settings.Setting;
 import io.cartwheel.server.settings.SettingTable;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The names that CONFIG knows. Of Redis's settings it has those that clients ask for. Each of them
@@ -119,15 +119,26 @@ final class ConfigNames {
 
   private ConfigNames() {}
 
-  /** Why CONFIG SET must refuse the setting, and what to do instead; null if it need not. */
-  static @Nullable String immutable(String name, String value) {
-    boolean sameByNature = value.equals(BY_NATURE.get(name));
-    if (CHANGEABLE.contains(ownName(name))
-        || isSlowToSet(name)
-        || KEPT.contains(name)
-        || sameByNature) {
-      return null;
+  /** Whether CONFIG SET can give the setting another value. */
+  static boolean isMutable(String name) {
+    return CHANGEABLE.contains(ownName(name)) || isSlowToSet(name) || KEPT.contains(name);
+  }
+
+  /** Whether a value that CONFIG SET is given means the same as one that CONFIG GET shows. */
+  static boolean isSame(String name, String given, String shown) {
+    if (name.equals("maxmemory")) {
+      return ConfigValues.isZeroSize(given);
+    } else if (BY_NATURE.containsKey(name) || name.equals("appendfsync")) {
+      return given.equalsIgnoreCase(shown);
     }
+    String own = READ_AT_START.getOrDefault(name, name);
+    return given.equals(shown)
+        || SettingTable.ALL.stream()
+            .anyMatch(s -> s.name().equals(own) && ConfigValues.isSame(s, given, shown));
+  }
+
+  /** Why CONFIG SET cannot change an immutable setting, and what to do instead. */
+  static String refusal(String name) {
     if (BY_NATURE.containsKey(name)) {
       String instead =
           name.startsWith("maxmemory")

@@ -128,7 +128,14 @@ final class NodeConfig implements ServerConfig {
 
   @Override
   public @Nullable String immutable(String name, String value) {
-    return ConfigNames.immutable(name, value);
+    if (ConfigNames.isMutable(name)) {
+      return null;
+    }
+    // Secrets are not shown, so the reply never confirms a guess.
+    String shown = all().get(name);
+    return shown != null && ConfigNames.isSame(name, value, shown)
+        ? null
+        : ConfigNames.refusal(name);
   }
 
   @Override

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** CONFIG, at a node with real settings. What Redis also says is said in its words. */
 class ConfigCommandTest {
@@ -120,7 +121,7 @@ class ConfigCommandTest {
       delimiter = '|',
       value = {
         "port 1|: it is read at the start; change cartwheel.resp.port and restart the node",
-        "request-timeout 1s|: it is read at the start; change cartwheel.request-timeout and restart"
+        "request-timeout 7s|: it is read at the start; change cartwheel.request-timeout and restart"
             + " the node",
         "tls-port 1|: it is read at the start; change cartwheel.tls-port and restart" + " the node",
         "max-value-size 1MB|: it must be the same on all nodes; change it in their settings and"
@@ -138,6 +139,7 @@ class ConfigCommandTest {
 
   @Test
   void keyspaces_areThoseOfTheCluster_notOfTheFile() throws IOException {
+    assertEquals("+OK", connection.line("CONFIG SET appendfsync EverySec"));
     try (Connection member = node.connectWhenServing()) {
       assertEquals("+OK", member.line("RING KEYSPACE SET default FSYNC always DURABLE-REPLICAS 1"));
       assertEquals("+OK", member.line("RING KEYSPACE SET wide: N 5"));
@@ -146,12 +148,39 @@ class ConfigCommandTest {
     String shown = connection.line("CONFIG GET keyspaces.*wide*");
     assertTrue(shown.contains("n=5 "), shown);
     assertTrue(connection.line("CONFIG GET appendfsync").endsWith("always"));
+    assertTrue(connection.line("CONFIG SET appendfsync everysec").contains(IMMUTABLE));
   }
 
   @Test
   void whatIsSoByNature_mayBeSaid() throws IOException {
     assertEquals("+OK", connection.line("CONFIG SET appendonly yes maxmemory 0"));
     assertEquals("+OK", connection.ask("CONFIG", "SET", "save", ""));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "maxmemory 0mb",
+        "maxmemory 0G",
+        "appendonly YES",
+        "maxmemory-policy NoEviction",
+        "databases 16",
+        "clock.tolerance 5s",
+        "max-value-size 16mb"
+      })
+  void valueThatAlreadyHolds_isAcceptedInAnySpelling_andChangesNothing(String words)
+      throws IOException {
+    String get = "CONFIG GET " + words.substring(0, words.indexOf(' '));
+    String before = connection.line(get);
+
+    assertEquals("+OK", connection.line("CONFIG SET " + words));
+
+    assertEquals(before, connection.line(get));
+  }
+
+  @Test
+  void immutableSecret_isRefused_evenWithItsValue() throws IOException {
+    assertTrue(connection.ask("CONFIG", "SET", "acl-recovery-password", "").contains(IMMUTABLE));
   }
 
   @Test

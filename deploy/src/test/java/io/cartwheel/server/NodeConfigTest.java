@@ -180,7 +180,7 @@ class NodeConfigTest {
               || EncodingLimits.NAMES.contains(setting.name())
               || SecuritySettings.NAMES.contains(setting.name())
               || setting.name().startsWith("client");
-      assertEquals(changeable, config.immutable(setting.name(), "1") == null, setting.name());
+      assertEquals(changeable, config.immutable(setting.name(), "another") == null, setting.name());
     }
     assertFalse(config.knows("nonsense"));
   }

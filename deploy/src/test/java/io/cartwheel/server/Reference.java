@@ -7,14 +7,12 @@ import io.cartwheel.server.monitoring.PrometheusName;
 import io.cartwheel.server.monitoring.StateGauges;
 import io.cartwheel.server.settings.Setting;
 import io.cartwheel.server.settings.SettingTable;
-import io.cartwheel.server.settings.Settings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -65,9 +63,8 @@ enum Reference {
   }
 
   private static String settings() {
-    NodeConfig config = new NodeConfig(new Settings(Map.of()));
     return "\n## Node settings\n"
-        + settings(SettingTable.ALL, name -> config.immutable(name, "") == null)
+        + settings(SettingTable.ALL, ConfigNames::isMutable)
         + "\n## Keyspace settings\n"
         + settings(SettingTable.KEYSPACE, name -> false);
   }

@@ -4,6 +4,7 @@ import io.cartwheel.resp.command.OutputLimits;
 import io.cartwheel.resp.push.EventFilter;
 import io.cartwheel.server.support.UserError;
 import java.util.Locale;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,19 @@ public final class ConfigValues {
               : value;
       default -> value;
     };
+  }
+
+  /** Whether a given value is another spelling of the present one. A wrong value is not. */
+  public static boolean isSame(Setting setting, String given, String present) {
+    String own = ownSpelling(setting, given);
+    return isParsed(setting, own)
+        && isParsed(setting, present)
+        && Objects.equals(setting.parse(own), setting.parse(present));
+  }
+
+  /** Whether a value is a size of no bytes, in any unit. */
+  public static boolean isZeroSize(String value) {
+    return Objects.equals(Setting.sizeBytes(value), 0L);
   }
 
   /** What Redis says about a wrong value; null if it is right. */

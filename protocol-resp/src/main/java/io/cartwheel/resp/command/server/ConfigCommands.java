@@ -93,12 +93,7 @@ final class ConfigCommands {
     }
     List<Reply> pairs = new ArrayList<>();
     Map<String, String> all = new TreeMap<>(call.services().config().all());
-    if (call.databases().isClusterPort()) {
-      all.put("databases", "1");
-    }
-    if (call.services().mode() == ServerMode.STANDALONE) {
-      all.put("cluster-enabled", "no");
-    }
+    all.putAll(ofThisPort(call));
     all.forEach(
         (name, value) -> {
           if (patterns.stream().anyMatch(pattern -> pattern.matches(name))) {
@@ -107,6 +102,18 @@ final class ConfigCommands {
           }
         });
     return new Reply.Map(pairs);
+  }
+
+  /** The immutable settings that this port shows differently from the node. */
+  private static Map<String, String> ofThisPort(Call call) {
+    Map<String, String> values = new TreeMap<>();
+    if (call.databases().isClusterPort()) {
+      values.put("databases", "1");
+    }
+    if (call.services().mode() == ServerMode.STANDALONE) {
+      values.put("cluster-enabled", "no");
+    }
+    return values;
   }
 
   private static Plan planSet(Call call) {
@@ -164,7 +171,8 @@ final class ConfigCommands {
     for (int i = 2; i < call.argc(); i += 2) {
       String name = name(call, i);
       String value = Args.text(call.arg(i + 1));
-      String reason = config.immutable(name, value);
+      boolean holds = value.equalsIgnoreCase(ofThisPort(call).get(name));
+      String reason = holds ? null : config.immutable(name, value);
       if (reason != null) {
         throw failed(name, reason);
       }
