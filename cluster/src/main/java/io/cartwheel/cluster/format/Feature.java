@@ -126,7 +126,13 @@ public enum Feature {
   GATEWAYS(5),
 
   /** A witness stores the fences of all attempts, most of them only for seconds. */
-  BRIEF_FENCES(5);
+  BRIEF_FENCES(5),
+
+  /** The query for a member's keyspaces, which precedes the deletions of a flush. */
+  KEYSPACE_QUERY(5),
+
+  /** The largest layer of a merged Bloom filter takes the new items, and comes last in a dump. */
+  BLOOM_LAYER_ORDER(5);
 
   private final int version;
 

@@ -11,11 +11,13 @@ import io.cartwheel.cluster.version.MalformedException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,6 +34,7 @@ final class FanOut<T> implements Calls.Answer {
   private final Consumer<SortedMap<NodeName, T>> done;
   private final SortedMap<NodeName, T> answers = new TreeMap<>();
   private final List<Long> open = new ArrayList<>();
+  private Predicate<Set<NodeName>> isEnough = answered -> false;
   private EventLoop.@Nullable Timer timer;
 
   /**
@@ -49,7 +52,7 @@ final class FanOut<T> implements Calls.Answer {
 
   /** For the questions of a {@link Topic}. */
   static <T> FanOut<T> ofTopic(
-      Shard shard, Function<ByteReader, T> read, Consumer<SortedMap<NodeName, T>> done) {
+      Shard shard, Function<ByteReader, @Nullable T> read, Consumer<SortedMap<NodeName, T>> done) {
     return new FanOut<>(
         shard,
         reply ->
@@ -57,6 +60,12 @@ final class FanOut<T> implements Calls.Answer {
                 ? read.apply(new ByteReader(told.answer()))
                 : null,
         done);
+  }
+
+  /** Lets it end early, once the nodes that have answered meet a condition. */
+  FanOut<T> until(Predicate<Set<NodeName>> condition) {
+    isEnough = condition;
+    return this;
   }
 
   /** Skips the nodes that cannot be reached. */
@@ -98,7 +107,7 @@ final class FanOut<T> implements Calls.Answer {
   }
 
   private void onCallEnded(long id) {
-    if (open.remove(id) && open.isEmpty()) {
+    if (open.remove(id) && (open.isEmpty() || isEnough.test(answers.keySet()))) {
       end();
     }
   }

@@ -1,11 +1,13 @@
 package io.cartwheel.cluster.inspect;
 
+import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** The flushes of all nodes, which run in their front ends. Safe for use by all threads. */
 public interface FlushesView {
@@ -58,4 +60,12 @@ public interface FlushesView {
    * @param done gets the answers of those that gave one, on a loop of the node
    */
   void flushes(boolean stops, Consumer<SortedMap<NodeName, OfNode>> done);
+
+  /**
+   * Reads the keyspaces with every acknowledged change, also one that this node has missed. Before
+   * the cluster version allows that, gives this node's.
+   *
+   * @param done called on a loop of the node; with null if fewer than half of the members answer
+   */
+  void readKeyspaces(Consumer<@Nullable Keyspaces> done);
 }

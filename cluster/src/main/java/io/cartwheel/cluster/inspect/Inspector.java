@@ -10,6 +10,7 @@ import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.ConflictPage;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.ring.Share;
@@ -29,6 +30,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -186,6 +188,13 @@ public final class Inspector implements ConflictsView, HotKeysView, FlushesView,
                     .ask(nodes, node -> question, timeoutMillis));
   }
 
+  @Override
+  public void readKeyspaces(Consumer<@Nullable Keyspaces> done) {
+    long timeoutMillis = (long) BUSY_TIMEOUTS * requestTimeoutMillis;
+    home.loop()
+        .execute(() -> new KeyspaceQuery(home, requestTimeoutMillis, timeoutMillis, done).ask());
+  }
+
   private <T> void askAll(
       LongFunction<Message> question,
       Function<ByteReader, T> read,
@@ -229,6 +238,8 @@ public final class Inspector implements ConflictsView, HotKeysView, FlushesView,
       reporter.report(question.readString(), reply);
     } else if (topic == Topic.FLUSHES.code) {
       flushes.inspect(question.readBoolean(), own -> reply.accept(own.encode()));
+    } else if (topic == Topic.KEYSPACES.code) {
+      reply.accept(KeyspaceQuery.answer(home.ring(), question));
     } else if (topic == Topic.HOT_KEYS.code) {
       reply.accept(
           new ByteWriter().writeList(sample.busiest(home.nanos()), HotKey::write).finish());

@@ -17,7 +17,10 @@ enum Topic {
   /** The keys that the node's clients name most often. */
   HOT_KEYS(4),
   /** The node's flushes, which the question can also stop. */
-  FLUSHES(5);
+  FLUSHES(5),
+
+  /** The node's keyspaces, if they differ from the asker's. */
+  KEYSPACES(6);
 
   /** The first byte of the question. */
   final int code;

@@ -136,4 +136,8 @@ public final class Ownership {
           wanted -> wanted.stream().map(name -> names.computeIfAbsent(name, n -> n)).toList());
     }
   }
+
+  public boolean isMember(NodeName node) {
+    return members.stream().anyMatch(member -> member.name().equals(node));
+  }
 }

@@ -94,6 +94,23 @@ class OperatorChecksTest {
   }
 
   @Test
+  void unprotectedKeyspacesWithinAKeptOne_areNamed() throws Exception {
+    assertEquals("+OK", admin.ask("RING", "KEYSPACE", "SET", "jobs:mail:", "FSYNC", "always"));
+    assertEquals("+OK", admin.ask("RING", "KEYSPACE", "SET", "jobs:", "DB", "2", "FSYNC", "no"));
+    int port = cluster.node(0).port();
+
+    String set =
+        BackupTool.succeed(
+                "ring", "keyspace", "set", "jobs:", "flush", "keep", "--wait", "-p", port)
+            .text();
+    String doctor = BackupTool.runWith(userOf("doctor"), "doctor").text();
+
+    for (String text : List.of(set, doctor)) {
+      assertTrue(text.contains("within it: 'jobs:mail:', 'jobs:' DB 2"), text);
+    }
+  }
+
+  @Test
   void unsavedSecret_makesAStopUnsafe_whicheverNodeIsAsked() throws IOException {
     try (RawClient rotated = new RawClient(cluster.node(1).port(), 60_000)) {
       String name = "127.0.0.1:" + cluster.node(1).port();

@@ -5,6 +5,8 @@ import com.typesafe.config.ConfigValueFactory;
 import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.NodeClient;
 import io.cartwheel.server.client.Replies;
+import io.cartwheel.server.doctor.Finding;
+import io.cartwheel.server.doctor.FlushCheck;
 import io.cartwheel.server.doctor.PrefixCheck;
 import io.cartwheel.server.support.UserError;
 import java.io.IOException;
@@ -119,8 +121,7 @@ final class RingCommand implements Callable<Integer> {
   /** Follows an accepted KEYSPACE SET prefix [option value ...]. */
   private void warnOfPrefix() {
     if (words.size() < 3
-        || !String.join(" ", words.subList(0, 2)).equalsIgnoreCase("keyspace set")
-        || List.of("", "default").contains(words.get(2))) {
+        || !String.join(" ", words.subList(0, 2)).equalsIgnoreCase("keyspace set")) {
       return;
     }
     String database = null;
@@ -128,12 +129,20 @@ final class RingCommand implements Callable<Integer> {
       database = words.get(i).equalsIgnoreCase("db") ? words.get(i + 1) : database;
     }
     try (NodeClient client = node.connect()) {
-      PrefixCheck.check(client, words.get(2), database)
-          .ifPresent(
-              found -> System.err.println("warning: " + found.problem() + ". " + found.advice()));
+      String prefix = words.get(2).equals("default") ? "" : words.get(2);
+      if (!prefix.isEmpty()) {
+        PrefixCheck.check(client, prefix, database).ifPresent(RingCommand::warn);
+      }
+      if (words.stream().skip(3).anyMatch("flush"::equalsIgnoreCase)) {
+        FlushCheck.of(client).findingsWithin(prefix, database).forEach(RingCommand::warn);
+      }
     } catch (IOException e) {
       System.err.println("warning: the prefix was not checked: " + e.getMessage());
     }
+  }
+
+  private static void warn(Finding found) {
+    System.err.println("warning: " + found.problem() + ". " + found.advice());
   }
 
   private String answer(NodeClient client) throws IOException {

@@ -104,7 +104,7 @@ public final class FrontEnd {
             new FunctionStore(backend.system()),
             new Flushes(
                 backend.coordinator(),
-                () -> backend.ring().admin().keyspaces().inEffect(),
+                done -> backend.ring().flushes().readKeyspaces(done),
                 loops.get(0),
                 clock,
                 metrics),

@@ -324,11 +324,7 @@ public final class Console implements Services {
     if (flushes == null) {
       flushes =
           new Flushes(
-              faults,
-              ring.admin().keyspaces()::inEffect,
-              flushTime.newLoop(),
-              flushTime,
-              frontMetrics);
+              faults, ring.flushes()::readKeyspaces, flushTime.newLoop(), flushTime, frontMetrics);
     }
     return flushes;
   }

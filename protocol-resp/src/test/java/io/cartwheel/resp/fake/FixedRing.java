@@ -10,6 +10,7 @@ import io.cartwheel.cluster.node.RingAdmin;
 import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.ConflictPage;
+import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.Load;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
@@ -204,6 +205,11 @@ public final class FixedRing implements RingView {
     return new FlushesView() {
       @Override
       public void serveFlushes(Local local) {}
+
+      @Override
+      public void readKeyspaces(Consumer<Keyspaces> done) {
+        done.accept(admin().keyspaces().inEffect());
+      }
 
       @Override
       public void flushes(boolean stops, Consumer<SortedMap<NodeName, OfNode>> done) {

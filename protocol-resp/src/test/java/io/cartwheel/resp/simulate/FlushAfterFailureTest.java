@@ -2,9 +2,11 @@ package io.cartwheel.resp.simulate;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.VirtualNetwork;
+import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.message.ExchangeMessages;
 import io.cartwheel.cluster.message.MergeAll;
 import io.cartwheel.cluster.message.MergeMessages;
@@ -24,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** FLUSHALL while an acknowledged write has yet to reach some owners of its key. */
+/** FLUSHALL while an acknowledged write or setting has yet to reach some nodes. */
 class FlushAfterFailureTest {
   private static final String KEY = "k";
   private static final long DETECTION_MILLIS = 2_000;
@@ -106,6 +108,52 @@ class FlushAfterFailureTest {
     assertEquals(List.of("OK"), at(first, "FLUSHALL"));
 
     assertEmptyOnceHealed();
+  }
+
+  @ParameterizedTest(name = "of {0} nodes")
+  @ValueSource(ints = {3, 5})
+  void flush_sparesKeptKeys_atANodeThatHasMissedTheSetting(int nodes) {
+    start(nodes);
+    SimulatedNode stale = preferred.get(0);
+    SimulatedNode other = preferred.get(1);
+    assertEquals(List.of("OK"), at(other, "MSET", KEY, "v", "plain", "v"));
+    split(List.of(stale), preferred.subList(1, nodes));
+    assertEquals(List.of("OK"), at(other, "RING", "KEYSPACE", "SET", KEY, "FLUSH", "keep"));
+    simulation.network.heal();
+    simulation.network.setWeather(
+        (from, to, message, drawnNanos) ->
+            new VirtualNetwork.Passage(
+                message instanceof Control.TellKeyspaces || message instanceof Control.TellTable
+                    ? List.of()
+                    : List.of(drawnNanos),
+                false));
+    simulation.await("contact", stale::reachesAll);
+
+    assertEquals(List.of("OK"), at(stale, "FLUSHALL"));
+
+    assertFalse(stale.process().node().ring().admin().keyspaces().inEffect().hasOptions());
+    assertEquals(List.of(KEY), at(other, "KEYS", "*"));
+  }
+
+  @Test
+  void flush_deletesNothing_atACutOffNodeThatIsItsOwnQuorum() {
+    start(3);
+    SimulatedNode alone = preferred.get(0);
+    SimulatedNode other = preferred.get(1);
+    assertEquals(List.of("OK"), at(alone, "SET", KEY, "v"));
+    assertEquals(
+        List.of("OK"), at(other, "RING", "KEYSPACE", "SET", "default", "N", 1, "R", 1, "W", 1));
+    simulation.await(
+        "the new quorums",
+        () -> !alone.process().node().ring().admin().keyspaces().status().change().isUnderWay());
+    split(List.of(alone), preferred.subList(1, 3));
+    assertEquals(List.of("OK"), at(other, "RING", "KEYSPACE", "SET", KEY, "FLUSH", "keep"));
+
+    Call flush = new Call("FLUSHALL").orError("NOQUORUM");
+    simulation.query(new Connection(simulation, alone), List.of(flush));
+
+    assertTrue(flush.texts().get(0).startsWith("-NOQUORUM a flush needs half"), flush::toString);
+    assertEquals(List.of("v"), at(alone, "GET", KEY));
   }
 
   private void writeToFallbacksOnly() {

@@ -87,7 +87,7 @@ final class Flush {
       return Reply.err(
           "the flush was ended by RING FLUSH STOP; the keys that it has deleted stay deleted");
     } else if (refusal != null) {
-      return new Reply.Error("READONLY " + refusal);
+      return new Reply.Error(refusal);
     }
     return flushed == partitions
         ? Reply.OK

@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The flushes that run at one node. At a site that may not write some keys, a first pass looks for
@@ -51,6 +51,12 @@ public final class Flushes {
       ReadOnlyKeys readOnly,
       WriteLedger ledger) {}
 
+  /** As {@link FlushesView#readKeyspaces}. */
+  @FunctionalInterface
+  public interface KeyspaceReader {
+    void read(Consumer<@Nullable Keyspaces> done);
+  }
+
   /** A RING FLUSH STOP that waits for the commands up to a number. */
   private record Stop(long lastNumber, Runnable reply) {}
 
@@ -67,11 +73,11 @@ public final class Flushes {
   private long admitted;
 
   /**
-   * @param keyspaces those in effect, which say what keys a flush skips
+   * @param keyspaces tells which keys a flush skips
    */
   public Flushes(
       Coordinator coordinator,
-      Supplier<Keyspaces> keyspaces,
+      KeyspaceReader keyspaces,
       EventLoop loop,
       Clock clock,
       FrontMetrics metrics) {

@@ -39,11 +39,16 @@ final class PartitionFlush {
   private static final int BUSY_PAGE_RETRIES = 40;
 
   /**
-   * @param refusal why a key may not be deleted at this site
+   * @param refusal the error that ends the whole flush
    */
   record Outcome(boolean isComplete, @Nullable String refusal) {
     static final Outcome COMPLETE = new Outcome(true, null);
     static final Outcome FAILED = new Outcome(false, null);
+    static final Outcome KEYSPACES_UNKNOWN =
+        new Outcome(
+            false,
+            "NOQUORUM a flush needs half of the members, to learn which keys are kept; repeat the"
+                + " command when more nodes are reachable");
   }
 
   private final FlushPorts ports;
@@ -125,26 +130,39 @@ final class PartitionFlush {
       retry(BUSY_PAGE_RETRIES, this::read);
     } else if (result.failure() != null) {
       end(Outcome.FAILED);
-    } else if (pass.deletes()) {
-      List<Key> keys = withoutKept(result.value().keys());
-      hasFoundKeys |= !keys.isEmpty();
-      delete(result.value(), keys);
     } else {
-      check(result.value());
+      ScanPage page = result.value();
+      skipKept(
+          page.keys(), pass.deletes() ? keys -> delete(page, keys) : keys -> check(page, keys));
     }
   }
 
-  /** Asked for each page, so that the setting also protects keys from a flush that has begun. */
-  private List<Key> withoutKept(List<Key> keys) {
-    Keyspaces keyspaces = ports.keyspaces().get();
-    return keys.stream().filter(key -> !keyspaces.of(key).survivesFlush()).toList();
+  /**
+   * Continues with the keys that are not kept. Replicas never refuse a tombstone, so the members
+   * are asked first: this node may have missed the setting. They are asked for each page, so that
+   * the setting also protects keys from a flush that has begun.
+   */
+  private void skipKept(List<Key> keys, Consumer<List<Key>> then) {
+    if (keys.isEmpty()) {
+      then.accept(keys);
+    } else {
+      ports.keyspaces().read(latest -> ports.loop().execute(() -> onKeyspaces(latest, keys, then)));
+    }
   }
 
-  private void check(ScanPage page) {
-    for (Key key : withoutKept(page.keys())) {
+  private void onKeyspaces(@Nullable Keyspaces latest, List<Key> keys, Consumer<List<Key>> then) {
+    if (latest == null) {
+      end(Outcome.KEYSPACES_UNKNOWN);
+    } else {
+      then.accept(keys.stream().filter(key -> !latest.of(key).survivesFlush()).toList());
+    }
+  }
+
+  private void check(ScanPage page, List<Key> keys) {
+    for (Key key : keys) {
       String reason = pass.sought().refusalOf(key.database(), key.key());
       if (reason != null) {
-        end(new Outcome(false, "nothing was deleted, because " + reason));
+        end(new Outcome(false, "READONLY nothing was deleted, because " + reason));
         return;
       }
     }
@@ -159,6 +177,7 @@ final class PartitionFlush {
       end(Outcome.FAILED);
       return;
     }
+    hasFoundKeys |= !keys.isEmpty();
     Result<?>[] results = new Result<?>[keys.size()];
     Fanout.run(
         keys.size(),
@@ -194,7 +213,7 @@ final class PartitionFlush {
       } else if (failure instanceof Failure.Busy) {
         busy.add(keys.get(i));
       } else if (failure instanceof Failure.ReadOnly refused) {
-        failed = new Outcome(false, "the flush has stopped midway: " + refused.reason());
+        failed = new Outcome(false, "READONLY the flush has stopped midway: " + refused.reason());
       } else if (failed == null) {
         failed = Outcome.FAILED;
       }
@@ -203,7 +222,7 @@ final class PartitionFlush {
     if (failed != null) {
       end(failed);
     } else if (!busy.isEmpty()) {
-      retry(BUSY_RETRIES, () -> delete(page, withoutKept(busy)));
+      retry(BUSY_RETRIES, () -> skipKept(busy, left -> delete(page, left)));
     } else {
       onPageDone(page);
     }

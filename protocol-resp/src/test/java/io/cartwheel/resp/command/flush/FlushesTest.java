@@ -32,7 +32,7 @@ class FlushesTest {
   private final Flushes flushes =
       new Flushes(
           console.faults,
-          console.ring.admin().keyspaces()::inEffect,
+          console.ring.flushes()::readKeyspaces,
           time.newLoop(),
           time,
           console.frontMetrics());
