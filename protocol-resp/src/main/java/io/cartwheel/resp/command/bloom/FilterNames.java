@@ -14,8 +14,7 @@ import java.nio.ByteBuffer;
  * </pre>
  *
  * A layer's name is its whole geometry, so different layers that were created concurrently are both
- * kept. Of those with one index, the one with the greatest capacity sorts last, and takes the new
- * items. Those of equal size share their blocks, which can only add false positives.
+ * kept. Those of equal index and size share their blocks, which can only add false positives.
  */
 final class FilterNames {
   /** An add rewrites one block for each probe, and each block costs a row and an index item. */

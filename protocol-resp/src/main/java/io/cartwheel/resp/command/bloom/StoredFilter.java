@@ -8,6 +8,7 @@ import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Elements;
 import io.cartwheel.cluster.collection.Ranking;
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.version.KeyType;
 import io.cartwheel.resp.bloom.FilterException;
 import io.cartwheel.resp.bloom.FilterHeader;
@@ -22,6 +23,8 @@ import io.cartwheel.resp.protocol.RedisNumbers;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,6 +56,11 @@ final class StoredFilter {
   private final Draft key;
   private final Elements counts;
   private final Elements blocks;
+
+  /** In the order of their names, which begin with their indexes. */
+  private final List<Layer> stored = new ArrayList<>();
+
+  /** In the order of their capacities. The last layer takes the new items. */
   private final List<Layer> layers = new ArrayList<>();
 
   /** The blocks of the last layer that have been changed, by their numbers. */
@@ -72,7 +80,11 @@ final class StoredFilter {
     this.counts = key.elements(ElementKind.FILTER_LAYER);
     this.blocks = key.elements(ElementKind.FILTER_BLOCK);
     for (byte[] name : counts.byName().names(0, counts.size())) {
-      layers.add(FilterNames.layerIn(name));
+      stored.add(FilterNames.layerIn(name));
+    }
+    layers.addAll(stored);
+    if (Feature.BLOOM_LAYER_ORDER.isActiveAt(key.execution().coordinator().clusterVersion())) {
+      layers.sort(Comparator.comparingLong(Layer::capacity));
     }
   }
 
@@ -111,8 +123,18 @@ final class StoredFilter {
     return !layers.isEmpty();
   }
 
+  /**
+   * The layers in the order of a dump, for a command that adds none. Redis adds items to the last
+   * one, so a merged filter ends with its largest. A filter that a header can have created keeps
+   * that header's order, to which the cursors of its chunks refer.
+   */
   List<Layer> layers() {
-    return layers;
+    for (int i = 0; i < stored.size(); i++) {
+      if (stored.get(i).index() != i || !stored.get(i).growth().equals(last().growth())) {
+        return layers;
+      }
+    }
+    return stored;
   }
 
   /** How many bits have been tested or set. */
@@ -122,7 +144,10 @@ final class StoredFilter {
 
   FilterHeader header() {
     List<Element> all = counts.byName().range(0, counts.size());
-    return new FilterHeader(layers, all.stream().map(StoredFilter::countIn).toList());
+    Map<Layer, Long> items = new HashMap<>();
+    all.forEach(count -> items.put(FilterNames.layerIn(count.name()), countIn(count)));
+    List<Layer> ordered = layers();
+    return new FilterHeader(ordered, ordered.stream().map(items::get).toList());
   }
 
   void create(FilterHeader header) throws ReplyException {

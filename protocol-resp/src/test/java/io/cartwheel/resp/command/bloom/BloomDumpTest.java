@@ -94,6 +94,16 @@ class BloomDumpTest {
   }
 
   @Test
+  void headerWithALargerLayerFirst_keepsItsOrder() throws FilterException {
+    List<Layer> layers = List.of(Layer.first(1_000, 0.01, GROWTH), Layer.first(10, 0.01, GROWTH));
+    String header = text(new FilterHeader(layers, List.of(1L, 2L)).encode());
+
+    assertEquals(OK, console.run("BF.LOADCHUNK", "k", "1", header));
+
+    assertEquals(header, header("k"));
+  }
+
+  @Test
   void chunk_neverClearsABit_andStaysWithinALayer() {
     console.line("BF.ADD k a");
     assertEquals(OK, console.run("BF.LOADCHUNK", "k", "145", "\0".repeat(144)));
