@@ -342,9 +342,12 @@ public final class ShardSyncState {
     return table != null && copies.areFilled();
   }
 
-  /** How many of this shard's own replicas are not current; from any thread. */
+  /**
+   * How many of this shard's own replicas are not current; from any thread. Without a table all
+   * partitions count, because an emptied node may own any of them.
+   */
   int notCurrent() {
-    return notCurrent;
+    return isCounted ? notCurrent : replicas.length;
   }
 
   private boolean isOwn(int place) {

@@ -41,7 +41,7 @@ public final class NodeMetrics {
           gauge(
               NOT_CURRENT,
               "partitions of this node that may have missed a write and wait to be"
-                  + " compared with their other owners"),
+                  + " compared with their other owners; all, while it has no ring"),
           gauge(UNSCANNED, "partitions that this node has yet to scan after its start"),
           gauge(
               WITHOUT_VOTE,

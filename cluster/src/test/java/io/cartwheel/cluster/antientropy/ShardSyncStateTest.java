@@ -198,4 +198,14 @@ class ShardSyncStateTest {
     emptied.onMissed(SHARED);
     assertTrue(emptied.isFilled(), "it has held everything once");
   }
+
+  @Test
+  void emptiedNode_neverCountsZero_beforeItHasFetched() {
+    ShardSyncState emptied = shard(true);
+    assertEquals(2, emptied.notCurrent(), "before it knows what it owns");
+
+    emptied.onRing();
+
+    assertEquals(1, emptied.notCurrent());
+  }
 }
