@@ -28,7 +28,7 @@ function ioredis(mode, isTuned, nodes) {
     client,
     pop: async (key) => (await client.brpop(key, 1))?.[1],
     listen: async (inbox) => {
-      await client.subscribe("news");
+      await client.subscribe(process.env.CHANNEL);
       client.on("message", (_, text) => inbox(text));
     },
   };
@@ -60,7 +60,7 @@ async function nodeRedis(mode, isTuned, nodes) {
   return {
     client,
     pop: async (key) => (await client.brPop(key, 1))?.element,
-    listen: (inbox) => client.subscribe("news", inbox),
+    listen: (inbox) => client.subscribe(process.env.CHANNEL, inbox),
   };
 }
 

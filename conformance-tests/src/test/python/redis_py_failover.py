@@ -28,7 +28,7 @@ def connect(mode, is_tuned, ports):
     if mode == "cluster":
         return redis.RedisCluster(startup_nodes=[ClusterNode(HOST, port) for port in ports], **options(3, 10))
     sentinel = redis.Sentinel([(HOST, port) for port in ports], sentinel_kwargs=options(1, 0))
-    return sentinel.master_for("mymaster", **options(3, 1))
+    return sentinel.master_for("mymaster", **options(3, 0))
 
 
 def run(role, prefix, _library, mode, tuned, ports):
@@ -42,8 +42,10 @@ def run(role, prefix, _library, mode, tuned, ports):
             if client is None:
                 client = connect(mode, tuned == "true", [int(port) for port in ports.split(",")])
             if role == "SUBSCRIBER":
+                if mode == "cluster" and tuned == "true":
+                    client.nodes_manager.initialize()
                 with client.pubsub(ignore_subscribe_messages=True) as subscriber:
-                    subscriber.subscribe("news")
+                    subscriber.subscribe(os.environ["CHANNEL"])
                     for message in subscriber.listen():
                         report(time.time(), int(message["data"]))
             elif role == "WORKER":

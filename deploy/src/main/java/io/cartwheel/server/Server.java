@@ -311,9 +311,12 @@ final class Server implements AutoCloseable {
       http.onStopping();
       migrations.close();
       if (sentinel != null) {
+        sentinel.resign();
+      }
+      resp.handOverAndClose();
+      if (sentinel != null) {
         sentinel.close();
       }
-      resp.close();
       node.close();
       http.close();
       security.close();

@@ -7,6 +7,7 @@ import io.cartwheel.cluster.inspect.FlushesView;
 import io.cartwheel.cluster.inspect.HotKeysView;
 import io.cartwheel.cluster.inspect.Inspector;
 import io.cartwheel.cluster.membership.Membership;
+import io.cartwheel.cluster.membership.MembershipView;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.shard.Ring;
@@ -128,6 +129,13 @@ final class NodeRing implements RingView {
   @Override
   public void scrub() {
     upkeep.scrub.run();
+  }
+
+  /** Allocates nothing, because the front end asks for every command. */
+  @Override
+  public boolean isInMinority() {
+    MembershipView view = membership.view();
+    return 2 * (view.reachable().inOrder().size() + 1) < view.members().size();
   }
 
   @Override

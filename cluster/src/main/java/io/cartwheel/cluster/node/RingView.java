@@ -10,6 +10,7 @@ import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.ring.PartitionSet;
+import io.cartwheel.cluster.state.Condition;
 import io.cartwheel.cluster.state.NodeState;
 import java.util.HashSet;
 import java.util.List;
@@ -47,6 +48,24 @@ public interface RingView {
 
   /** All members in order of their names, this node among them. */
   List<Peer> members();
+
+  default boolean isMember() {
+    return members().stream().anyMatch(peer -> peer.member().name().equals(self()));
+  }
+
+  /** Whether a member reaches fewer than half of the members, itself included. */
+  default boolean isInMinority() {
+    List<Peer> all = members();
+    return 2 * all.stream().filter(Peer::reachable).count() < all.size();
+  }
+
+  /**
+   * Whether this member lacks a quorum that the unreachable ones may have, so that clients are
+   * better off there.
+   */
+  default boolean isCutOff() {
+    return isInMinority() && isMember() && state().has(Condition.NO_QUORUM);
+  }
 
   /**
    * The partitions that this node answers for when exactly one node is to answer for each; none

@@ -8,6 +8,7 @@ import io.cartwheel.conformance.failover.Client.Role;
 import io.cartwheel.conformance.injection.LinkProxy;
 import io.cartwheel.conformance.kit.TestNode;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,9 +25,9 @@ import java.util.stream.Collectors;
  * The processes of a trial's clients, and their HAProxy.
  *
  * <p>A process gets one argument for each client: {@code PREFIX LIBRARY MODE TUNED PORT,...}, where
- * the prefix begins the client's keys. It uses TLS if the variable {@code CA_FILE} is set. For each
- * step it prints {@code PREFIX ROLE START END NUMBER [ERROR]}, with times in milliseconds since
- * 1970. Its writers stop when its input ends.
+ * the prefix begins the client's keys. Its subscribers listen to the variable {@code CHANNEL}. It
+ * uses TLS if the variable {@code CA_FILE} is set. For each step it prints {@code PREFIX ROLE START
+ * END NUMBER [ERROR]}, with times in milliseconds since 1970. Its writers stop when its input ends.
  */
 final class Applications implements AutoCloseable {
   private static final Path PYTHON = Path.of("../.cartwheel/redis-py-7.4.0/bin/python");
@@ -109,6 +110,8 @@ final class Applications implements AutoCloseable {
         new StringBuilder(
             block.group(1).replace(":6379", ":" + rig.balancerPort).replace("leastconn", "first"));
     for (TestNode node : nodes) {
+      // A node's first probe is slow, and HAProxy would lead the clients past it.
+      URI.create("http://" + node.httpAddress() + "/health/live").toURL().openStream().close();
       config.append(
           "  server n%d 127.0.0.1:%d check port %d\n"
               .formatted(node.port(), rig.dataPort(node), Rig.httpPort(node)));
@@ -119,6 +122,7 @@ final class Applications implements AutoCloseable {
 
   private void launch(List<String> command) throws IOException {
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+    builder.environment().put("CHANNEL", channel());
     if (rig.authority != null) {
       builder.environment().put("CA_FILE", rig.authority.authority().toString());
     }
@@ -141,6 +145,10 @@ final class Applications implements AutoCloseable {
     } else {
       System.out.println(text);
     }
+  }
+
+  String channel() {
+    return keyPrefix + "news";
   }
 
   String prefixOf(Client client) {

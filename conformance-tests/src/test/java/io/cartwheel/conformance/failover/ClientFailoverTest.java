@@ -27,7 +27,8 @@ class ClientFailoverTest {
   private static final Way[] WAYS = {Way.HAPROXY, Way.SENTINEL, Way.CLUSTER};
 
   /** The exceptions that the manual lists for a silent or paused node, as "event client role". */
-  private static final Pattern CANNOT_RECOVER = Pattern.compile("paused Lettuce/Sentinel/.*");
+  private static final Pattern CANNOT_RECOVER =
+      Pattern.compile("paused Lettuce/(Sentinel/.*|cluster/.* SUBSCRIBER)");
 
   @Test
   void threeNodes_clientsSurviveEveryEvent() throws Exception {

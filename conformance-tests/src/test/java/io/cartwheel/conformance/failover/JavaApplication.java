@@ -110,7 +110,8 @@ final class JavaApplication {
               Optional.ofNullable(library.pop(prefix + ":jobs"))
                   .ifPresent(job -> report(startMillis, job));
           case SUBSCRIBER ->
-              library.listen("news", text -> report(System.currentTimeMillis(), text));
+              library.listen(
+                  System.getenv("CHANNEL"), text -> report(System.currentTimeMillis(), text));
         }
       } catch (RuntimeException e) {
         report(startMillis, number + " " + e.getClass().getSimpleName() + ": " + e.getMessage());

@@ -122,7 +122,7 @@ final class Trial {
         for (Client client : clients) {
           feeder.send("LPUSH", applications.prefixOf(client) + ":jobs", String.valueOf(number));
         }
-        feeder.send("PUBLISH", "news", String.valueOf(number));
+        feeder.send("PUBLISH", applications.channel(), String.valueOf(number));
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(PACE_MILLIS));
         for (int i = 0; i <= clients.size(); i++) {
           feeder.read();

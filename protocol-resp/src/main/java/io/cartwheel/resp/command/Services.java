@@ -55,6 +55,11 @@ public interface Services {
    */
   PartitionSet scope();
 
+  /** Whether this node is cut off, and gives its slots to the owners that it cannot reach. */
+  default boolean disownsSlots() {
+    return false;
+  }
+
   /** The databases that clients of this port can name. */
   Databases databases();
 

@@ -43,6 +43,11 @@ public final class FrontMetrics {
           counter("connections.closed-output", "connections closed because clients did not read"),
           counter("connections.closed-query", "connections closed because clients sent too much"),
           counter("connections.evicted", "connections closed because memory was short"),
+          counter(
+              "connections.shed", "connections closed because the node was cut off or stopping"),
+          counter(
+              "connections.abandoned",
+              "connections whose commands were dropped because their clients gave up"),
           gauge("flush.running", "FLUSHALL and FLUSHDB commands that run at this node"),
           gauge("flush.partitions-left", "partitions that this node's flushes have yet to finish"),
           counter("flush.keys", "keys that this node's flushes have deleted"),
@@ -64,6 +69,8 @@ public final class FrontMetrics {
   public final Counter connectionsClosedOutput;
   public final Counter connectionsClosedQuery;
   public final Counter connectionsEvicted;
+  public final Counter connectionsShed;
+  public final Counter connectionsAbandoned;
   public final Counter flushes;
   public final Counter flushPartitionsLeft;
   public final Counter flushedKeys;
@@ -94,6 +101,8 @@ public final class FrontMetrics {
     connectionsClosedOutput = registry.counter("connections.closed-output");
     connectionsClosedQuery = registry.counter("connections.closed-query");
     connectionsEvicted = registry.counter("connections.evicted");
+    connectionsShed = registry.counter("connections.shed");
+    connectionsAbandoned = registry.counter("connections.abandoned");
     flushes = registry.counter("flush.running");
     flushPartitionsLeft = registry.counter("flush.partitions-left");
     flushedKeys = registry.counter("flush.keys");
@@ -225,6 +234,8 @@ public final class FrontMetrics {
             connectionsClosedOutput,
             connectionsClosedQuery,
             connectionsEvicted,
+            connectionsShed,
+            connectionsAbandoned,
             flushedKeys,
             keyspaceHits,
             keyspaceMisses,

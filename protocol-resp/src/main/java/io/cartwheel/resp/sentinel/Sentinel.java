@@ -33,6 +33,10 @@ final class Sentinel {
 
   private Topology topology;
   private long masterUpNanos;
+
+  /** When this node last reached the master itself, or chose it. */
+  private long masterReachedNanos;
+
   private boolean isStopped;
 
   /**
@@ -57,6 +61,38 @@ final class Sentinel {
       update();
     }
     return topology;
+  }
+
+  /**
+   * What clients are told. Any node can serve them, so while the master is down they get a stand-in
+   * without waiting for the vote. A Sentinel that does not serve names a node too, because some
+   * libraries ask no further one after nil or {@code s_down}.
+   */
+  synchronized Topology forClients() {
+    Topology now = topology();
+    if (!now.master().isChosen() || now.isMasterUp() || hearsMasterThroughOthers()) {
+      return now;
+    }
+    return now.successor().or(() -> guessBeyondCut(now)).map(now::withStandIn).orElse(now);
+  }
+
+  /** The last beats of a dead master also arrive through others, but only for a moment. */
+  private boolean hearsMasterThroughOthers() {
+    return topology.own().isServing()
+        && !topology.own().isMasterDown()
+        && TimeUnit.NANOSECONDS.toMillis(masterUpNanos - masterReachedNanos) > DOWN_AFTER_MILLIS;
+  }
+
+  /** Of more than two nodes, one can be down while the others serve. So those take turns. */
+  private Optional<Node> guessBeyondCut(Topology now) {
+    List<Node> beyond = now.nodes().stream().filter(node -> !node.isReachable()).toList();
+    if (beyond.isEmpty() || !ring.isCutOff()) {
+      return Optional.empty();
+    } else if (beyond.size() <= 2) {
+      return Optional.of(now.masterNode().filter(beyond::contains).orElse(beyond.get(0)));
+    }
+    long seconds = TimeUnit.NANOSECONDS.toSeconds(clock.monotonicNanos());
+    return Optional.of(beyond.get(Math.floorMod(seconds, beyond.size())));
   }
 
   /** Reads the others' reports, and fails over if that is due. Call it several times a second. */
@@ -87,8 +123,12 @@ final class Sentinel {
     return successor.isPresent();
   }
 
-  /** The node is about to end, so the others need not wait until its connections close. */
+  /** The node is about to end, so a master appoints its successor without a vote. */
   synchronized void stop() {
+    update();
+    if (topology.masterNode().filter(Node::isSelf).isPresent()) {
+      topology.successor().ifPresent(node -> publish(promote(topology, node)));
+    }
     isStopped = true;
     update();
   }
@@ -123,6 +163,9 @@ final class Sentinel {
     long nowNanos = clock.monotonicNanos();
     if (seen.isMasterUp() || !isServing || !master.equals(last.master())) {
       masterUpNanos = nowNanos;
+    }
+    if (seen.isMasterUp() || !isServing || master.epoch() != last.master().epoch()) {
+      masterReachedNanos = nowNanos;
     }
     boolean isDown = TimeUnit.NANOSECONDS.toMillis(nowNanos - masterUpNanos) >= DOWN_AFTER_MILLIS;
     return isDown ? withPeers(new Report(last.runId(), last.address(), true, master, true)) : seen;

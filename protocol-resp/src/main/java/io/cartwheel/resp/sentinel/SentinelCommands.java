@@ -98,7 +98,7 @@ final class SentinelCommands {
         ofMaster("replicas", "Describes the other nodes.", SentinelReplies::replicas),
         ofMaster("slaves", "The same as REPLICAS.", SentinelReplies::replicas),
         ofMaster("sentinels", "Describes the other Sentinels.", SentinelReplies::sentinels),
-        ofMaster("ckquorum", "Checks that a fail-over is possible.", SentinelCommands::checkQuorum),
+        ofMaster("ckquorum", "Checks that a fail-over is possible.", replies -> checkQuorum()),
         ofMaster("failover", "Makes another node the master.", replies -> failOver()),
         subcommand("myid", 2)
             .build(
@@ -141,7 +141,7 @@ final class SentinelCommands {
   }
 
   private SentinelReplies replies() {
-    return new SentinelReplies(settings.masterName(), told.apply(sentinel.topology()));
+    return new SentinelReplies(settings.masterName(), told.apply(sentinel.forClients()));
   }
 
   private Reply role() {
@@ -149,8 +149,8 @@ final class SentinelCommands {
     return new Reply.Array(List.of(Reply.bulk("sentinel"), names));
   }
 
-  private static Reply checkQuorum(SentinelReplies replies) {
-    Topology topology = replies.topology();
+  private Reply checkQuorum() {
+    Topology topology = sentinel.topology();
     String usable =
         topology.nodes().stream().filter(Topology.Node::isUp).count() + " usable Sentinels. ";
     return topology.own().isServing() && topology.successor().isPresent()

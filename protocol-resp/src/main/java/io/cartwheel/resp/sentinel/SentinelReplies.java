@@ -7,9 +7,9 @@ import java.util.List;
 
 /** A topology in the fields of Redis Sentinel's replies. All values are strings, as there. */
 record SentinelReplies(String masterName, Topology topology) {
-  /** Null if this node cannot serve: clients then ask the next Sentinel, which may know better. */
+  /** Null if neither this node nor the master serves: the next Sentinel may know better. */
   Reply masterAddress() {
-    if (!topology.master().isChosen() || !topology.own().isServing()) {
+    if (!topology.master().isChosen() || !(topology.own().isServing() || topology.isMasterUp())) {
       return Reply.NULL_ARRAY;
     }
     Endpoint master = Endpoint.of(topology.master().address());

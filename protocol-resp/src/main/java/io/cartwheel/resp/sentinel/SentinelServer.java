@@ -100,6 +100,11 @@ public final class SentinelServer implements AutoCloseable {
     }
   }
 
+  /** The node is about to stop: its Sentinel names another one from now on. */
+  public void resign() {
+    sentinel.stop();
+  }
+
   /** Not to be called on a loop. */
   @Override
   public void close() {

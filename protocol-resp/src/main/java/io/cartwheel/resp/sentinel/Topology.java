@@ -55,6 +55,17 @@ record Topology(Report own, List<Node> nodes) {
             .toList());
   }
 
+  /** With this node as the master, and as up. */
+  Topology withStandIn(Node standIn) {
+    Master master = new Master(master().epoch(), standIn.address, 0);
+    Report report =
+        new Report(standIn.report.runId(), standIn.report.address(), true, master, false);
+    Node up = new Node(standIn.address, standIn.isSelf, true, report);
+    return new Topology(
+        new Report(own.runId(), own.address(), own.isServing(), master, false),
+        nodes.stream().map(node -> node.equals(standIn) ? up : node).toList());
+  }
+
   /** The same at all Sentinels that reach the same nodes. */
   Optional<Node> successor() {
     return replicas().stream().filter(Node::isUp).findFirst();

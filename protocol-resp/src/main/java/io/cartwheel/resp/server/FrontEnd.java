@@ -21,6 +21,7 @@ import io.cartwheel.resp.push.Trackers;
 import io.cartwheel.resp.server.control.Monitors;
 import io.cartwheel.resp.server.control.NodeServices;
 import io.cartwheel.resp.server.control.Pause;
+import io.cartwheel.resp.server.control.Shedding;
 import io.cartwheel.resp.server.dispatch.ClientState;
 import io.cartwheel.resp.server.flow.ClientBudget;
 import io.cartwheel.resp.server.flow.ConcurrencyLimiter;
@@ -30,8 +31,6 @@ import io.netty.channel.Channel;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -98,6 +97,7 @@ public final class FrontEnd {
             backend.process(),
             backend.clock(),
             pause,
+            new Shedding(backend.ring(), clock),
             new Monitors(backend.clock()),
             router,
             scripts,
@@ -126,6 +126,8 @@ public final class FrontEnd {
     router.start();
     if (services.facts().mode() != ServerMode.SENTINEL) {
       services.flushes().serve(services.ring().flushes());
+      shares.forEach(share -> share.loop.execute(() -> share.pauses.start(() -> closed)));
+      shares.get(0).loop.execute(this::watchQuorum);
     }
     shares.forEach(this::sweepLater);
     measureLater(shares.get(0));
@@ -180,6 +182,7 @@ public final class FrontEnd {
     if (session != null) {
       session.client().login().become(account);
       session.client().name(name);
+      session.shedding().exempt();
     }
     return session != null;
   }
@@ -207,6 +210,15 @@ public final class FrontEnd {
     return (ip.indexOf(':') >= 0 ? "[" + ip + "]" : ip) + ":" + address.getPort();
   }
 
+  private void watchQuorum() {
+    if (services.shedding().onTick()) {
+      registry.all().forEach(session -> session.loop().execute(session::onCutOff));
+    }
+    if (!closed) {
+      shares.get(0).loop.schedule(Shedding.TICK_MILLIS, this::watchQuorum);
+    }
+  }
+
   private void sweepLater(SessionScheduler scheduler) {
     scheduler.loop.schedule(
         SWEEP_MILLIS,
@@ -231,6 +243,15 @@ public final class FrontEnd {
         });
   }
 
+  /** As {@link ClientHandover#run}. */
+  void handOver(Runnable closePlainPorts) {
+    try {
+      new ClientHandover(services, registry).run(closePlainPorts);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
   /**
    * Answers what has been read, and closes all connections; those that are left after the timeout
    * get no answer. Not to be called on a loop.
@@ -239,13 +260,9 @@ public final class FrontEnd {
     closed = true;
     registry.unpause();
     List<Session> open = registry.all();
-    CountDownLatch left = new CountDownLatch(open.size());
-    for (Session session : open) {
-      session.onceClosed(left::countDown);
-      session.loop().execute(session::finish);
-    }
+    open.forEach(session -> session.loop().execute(session.shedding()::dismiss));
     try {
-      if (!left.await(timeoutMillis, TimeUnit.MILLISECONDS)) {
+      if (!ClientHandover.awaitClosed(open, timeoutMillis)) {
         registry.all().forEach(Session::disconnect);
       }
     } catch (InterruptedException e) {

@@ -25,9 +25,13 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +48,8 @@ public final class RespServer implements AutoCloseable {
   /** After so many without an answer a client is dead, in about as long as it was silent before. */
   private static final int KEEPALIVE_PROBES = 3;
 
+  private static final long CLOSE_MILLIS = 3_000;
+
   private static final String NOT_TLS = "-ERR this port requires TLS\r\n";
 
   private final NettyLoops loops;
@@ -52,6 +58,7 @@ public final class RespServer implements AutoCloseable {
   private final Services services;
   private final AcceptLimit acceptLimit;
   private final List<Channel> listening = new ArrayList<>();
+  private final Set<Channel> clusterPorts = new HashSet<>();
   private boolean isStarted;
   private volatile boolean closed;
 
@@ -149,6 +156,9 @@ public final class RespServer implements AutoCloseable {
     }
     synchronized (listening) {
       listening.add(bound.channel());
+      if (face.clusterFace()) {
+        clusterPorts.add(bound.channel());
+      }
     }
     return (InetSocketAddress) bound.channel().localAddress();
   }
@@ -231,7 +241,22 @@ public final class RespServer implements AutoCloseable {
   /** As {@link #close(long)}, with a few seconds. */
   @Override
   public void close() {
-    close(3000);
+    close(CLOSE_MILLIS);
+  }
+
+  /** As {@link #close()} and within the same time, but first moves the clients to other nodes. */
+  public void handOverAndClose() {
+    long begunNanos = backend.clock().monotonicNanos();
+    frontEnd.handOver(() -> stopListening(port -> !clusterPorts.contains(port)));
+    long tookMillis = TimeUnit.NANOSECONDS.toMillis(backend.clock().monotonicNanos() - begunNanos);
+    // A pause during the handover must not take the time for the last replies.
+    close(Math.max(CLOSE_MILLIS / 2, CLOSE_MILLIS - tookMillis));
+  }
+
+  private void stopListening(Predicate<Channel> ports) {
+    synchronized (listening) {
+      listening.stream().filter(ports).forEach(port -> port.close().awaitUninterruptibly());
+    }
   }
 
   /**
@@ -240,9 +265,7 @@ public final class RespServer implements AutoCloseable {
    */
   public void close(long timeoutMillis) {
     closed = true;
-    synchronized (listening) {
-      listening.forEach(channel -> channel.close().awaitUninterruptibly());
-    }
+    stopListening(port -> true);
     frontEnd.close(timeoutMillis);
   }
 }

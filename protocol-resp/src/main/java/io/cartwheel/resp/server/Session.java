@@ -15,6 +15,7 @@ import io.cartwheel.resp.server.dispatch.PendingCall;
 import io.cartwheel.resp.server.dispatch.SessionCommands;
 import io.cartwheel.resp.server.dispatch.SessionIntake;
 import io.cartwheel.resp.server.dispatch.SessionReplies;
+import io.cartwheel.resp.server.dispatch.SessionShedding;
 import io.cartwheel.resp.server.flow.ClientMemory;
 import io.cartwheel.resp.server.flow.ReadGate;
 import io.cartwheel.resp.server.flow.ServerLimits;
@@ -71,6 +72,9 @@ final class Session implements SessionTurn.Host {
   /** Whether the client has said, in good order, that it will send no more. */
   private boolean saidAll;
 
+  /** Whether its next bytes may be a late retransmission: see {@link #onCutOff}. */
+  private boolean mayBeLate;
+
   private volatile boolean closing;
 
   private volatile boolean gone;
@@ -125,6 +129,10 @@ final class Session implements SessionTurn.Host {
 
   ClientState client() {
     return client;
+  }
+
+  SessionShedding shedding() {
+    return commands.shedding();
   }
 
   @Override
@@ -196,9 +204,34 @@ final class Session implements SessionTurn.Host {
     count();
   }
 
-  /** The client sends no more; what it has sent is answered, then the connection is closed. */
+  /**
+   * The client sends no more; what it has sent is answered, then the connection is closed. But a
+   * client that has closed while this node could not answer has given its commands up.
+   */
   void onInputEnd() {
-    saidAll = true;
+    if (saidAll || !(mayBeLate || scheduler.pauses.isWaking())) {
+      saidAll = true;
+      finish();
+      return;
+    }
+    if (!input.isParsed() || replies.first() != null) {
+      metrics.connectionsAbandoned.inc();
+    }
+    disconnect();
+  }
+
+  /**
+   * The node has begun shedding. An unused connection stays open, since it may be an operator's. If
+   * the cut has hit its client too, its first command can arrive long after that has given up.
+   */
+  void onCutOff() {
+    mayBeLate = !shedding().usesData();
+    shedding().onCutOff();
+  }
+
+  @Override
+  public void hangUp() {
+    output.lingerAtClose();
     finish();
   }
 
@@ -220,7 +253,7 @@ final class Session implements SessionTurn.Host {
   }
 
   /** No more bytes are read; what was read is answered, then the connection is closed. */
-  void finish() {
+  private void finish() {
     finishing = true;
     input.end();
     await();
@@ -325,6 +358,7 @@ final class Session implements SessionTurn.Host {
   @Override
   public void take(int most) {
     running = true;
+    mayBeLate &= input.isParsed();
     try {
       waiting = turn.run(most);
       if (gone) {
@@ -364,7 +398,11 @@ final class Session implements SessionTurn.Host {
    */
   private void pauseOrRead() {
     boolean enough = input.hasEnough();
-    boolean pause = (enough && !watch.isDeaf()) || !memory.mayRead();
+    boolean seeksEnd =
+        enough
+            && scheduler.pauses.isWaking()
+            && input.maySeekEnd(services.config().queryBufferLimitBytes());
+    boolean pause = (enough && !watch.isDeaf() && !seeksEnd) || !memory.mayRead();
     input.pause(pause);
     if (pause || enough) {
       scheduler.watch(this);

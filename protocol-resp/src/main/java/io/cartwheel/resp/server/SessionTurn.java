@@ -5,6 +5,7 @@ import io.cartwheel.resp.server.dispatch.PendingCall;
 import io.cartwheel.resp.server.dispatch.SessionCommands;
 import io.cartwheel.resp.server.dispatch.SessionIntake;
 import io.cartwheel.resp.server.dispatch.SessionReplies;
+import io.cartwheel.resp.server.dispatch.SessionShedding;
 import io.cartwheel.resp.server.flow.ReadGate;
 import io.cartwheel.resp.server.flow.SessionScheduler;
 import io.cartwheel.resp.server.io.SessionInput;
@@ -63,6 +64,11 @@ final class SessionTurn {
   boolean run(int most) {
     int begun = 0;
     while (!session.isGone()) {
+      if (scheduler.pauses.isWaking()) {
+        replies.send();
+        scheduler.watch(session);
+        return false;
+      }
       PendingCall next = commands.peek();
       if (next == null) {
         replies.send();
@@ -70,6 +76,15 @@ final class SessionTurn {
           return false;
         }
         continue;
+      }
+      SessionShedding.Verdict verdict = commands.shedding().judge(next);
+      if (verdict == SessionShedding.Verdict.SKIP) {
+        commands.skip(next);
+        continue;
+      } else if (verdict == SessionShedding.Verdict.WAIT) {
+        replies.send();
+        scheduler.watch(session);
+        return false;
       }
       if (parseAhead(next)) {
         continue;

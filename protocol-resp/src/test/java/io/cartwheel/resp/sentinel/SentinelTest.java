@@ -11,6 +11,7 @@ import io.cartwheel.resp.fake.ManualClock;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -110,6 +111,42 @@ class SentinelTest {
         List.of("127.0.0.1:700" + index), masters().stream().map(Master::address).toList());
   }
 
+  /** The node to which this one's Sentinel sends clients. */
+  private int namedBy(int index) {
+    Reply.Array address =
+        (Reply.Array)
+            new SentinelReplies("m", nodes.get(index).sentinel.forClients()).masterAddress();
+    return Integer.parseInt(new String(((Reply.Bulk) address.items().get(1)).bytes(), UTF_8))
+        - 7000;
+  }
+
+  @Test
+  void killedMaster_hasAStandInBeforeTheVote() {
+    start(3);
+
+    nodes.get(0).isAlive = false;
+
+    for (int tick = 0; tick < 20; tick++) {
+      run(100);
+      assertEquals(List.of(1, 1), List.of(namedBy(1), namedBy(2)));
+    }
+  }
+
+  @Test
+  void isolatedOneOfFive_namesTheOthersInTurn_andPublishesNoGuess() {
+    start(5);
+
+    cut(0, true, 1, 2, 3, 4);
+    Set<Integer> named = new HashSet<>();
+    for (int second = 0; second < 4; second++) {
+      run(1_000);
+      named.add(namedBy(0));
+    }
+
+    assertEquals(Set.of(1, 2, 3, 4), named);
+    assertEquals(0, nodes.get(0).switches());
+  }
+
   @Test
   void killedMaster_isReplacedOnceAtAllNodes_andDoesNotTakeItsRoleBack() {
     start(5);
@@ -139,6 +176,7 @@ class SentinelTest {
 
     cut(0, true, 1);
     run(10_000);
+    assertEquals(0, namedBy(1));
     cut(0, true, 2);
     run(200);
     cut(0, false, 1, 2);
@@ -148,13 +186,12 @@ class SentinelTest {
   }
 
   @Test
-  void isolatedMaster_namesNobody_andFollowsTheOthersAfterwards() {
+  void isolatedMaster_namesAnotherNode_andFollowsTheOthersAfterwards() {
     start(3);
 
     cut(0, true, 1, 2);
     run(5_000);
-    Topology isolated = nodes.get(0).sentinel.topology();
-    assertEquals(Reply.NULL_ARRAY, new SentinelReplies("m", isolated).masterAddress());
+    assertEquals(1, namedBy(0));
     assertFalse(nodes.get(0).sentinel.failOver());
     cut(0, false, 1, 2);
     run(5_000);
@@ -167,6 +204,8 @@ class SentinelTest {
     start(3);
 
     nodes.get(0).sentinel.stop();
+    assertEquals(1, nodes.get(0).switches());
+    assertEquals(1, namedBy(0));
     run(5_000);
 
     assertMaster(1);

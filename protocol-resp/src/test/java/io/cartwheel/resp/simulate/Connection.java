@@ -8,6 +8,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import java.io.ByteArrayOutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -17,6 +18,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Queue;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * in-memory channel and back.
  */
 final class Connection {
+  private static final Pattern BLOCKING = Pattern.compile("B[LRZ]M?(POP|MOVE).*|BLOCK");
+
   /** The cluster, and the database that the connection has selected. */
   final Simulation simulation;
 
@@ -36,6 +40,7 @@ final class Connection {
   private final ServerEnd channel = new ServerEnd();
   private final Queue<Pending> pending = new ArrayDeque<>();
   private final ByteArrayOutputStream received = new ByteArrayOutputStream();
+  private final long shedBefore;
   private boolean open = true;
 
   /** Takes the keys of each message of CLIENT TRACKING; none stands for all. */
@@ -53,20 +58,31 @@ final class Connection {
         node,
         database,
         simulation.random.nextLong(20_000, 300_000),
-        simulation.random.nextInt(node.process().loops().size()));
+        simulation.random.nextInt(node.process().loops().size()),
+        false);
   }
 
   /** With this delay in each direction, to the loop with this index. */
   Connection(Simulation simulation, SimulatedNode node, long delayNanos, int index) {
-    this(simulation, node, 0, delayNanos, index);
+    this(simulation, node, 0, delayNanos, index, false);
+  }
+
+  static Connection toClusterPort(Simulation simulation, SimulatedNode node) {
+    return new Connection(simulation, node, 0, CostMeter.DELAY_NANOS, 0, true);
   }
 
   private Connection(
-      Simulation simulation, SimulatedNode node, int database, long delayNanos, int index) {
+      Simulation simulation,
+      SimulatedNode node,
+      int database,
+      long delayNanos,
+      int index,
+      boolean isClusterPort) {
     this.database = database;
     this.simulation = simulation;
     this.time = simulation.time;
     this.node = node;
+    this.shedBefore = node.total("connections.shed");
     this.delayNanos = delayNanos;
     SimulatedNode.ServerProcess process = node.process();
 
@@ -74,7 +90,7 @@ final class Connection {
     process.onKilled().add(() -> time.after(delayNanos, this::onBroken));
     atServer(
         () -> {
-          if (!process.frontEnd().open(channel, index, false)) {
+          if (!process.frontEnd().open(channel, index, isClusterPort)) {
             throw new AssertionError(node + " refuses a connection");
           }
           channel
@@ -105,7 +121,12 @@ final class Connection {
       bytes.writeBytes(call.encode());
     }
     if (open) {
-      atServer(() -> channel.writeInbound(Unpooled.wrappedBuffer(bytes.toByteArray())));
+      atServer(
+          () -> {
+            if (channel.isOpen()) {
+              channel.writeInbound(Unpooled.wrappedBuffer(bytes.toByteArray()));
+            }
+          });
     } else {
       endAll(Call.Outcome.REFUSED);
     }
@@ -114,6 +135,12 @@ final class Connection {
   /** Resets the connection, as when the client's process dies. */
   void reset() {
     atServer(channel::close);
+    onBroken();
+  }
+
+  /** Says in good order that no more commands follow, as a client does that closes its socket. */
+  void endOutput() {
+    atServer(() -> channel.pipeline().fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE));
     onBroken();
   }
 
@@ -141,9 +168,16 @@ final class Connection {
   }
 
   private void onClosedByServer() {
-    if (open) {
+    if (open && node.total("connections.shed") == shedBefore) {
       throw new AssertionError(node + " has closed a connection that waits for " + pending);
     }
+    // A node that sends a client away has answered every command that it has begun, but for a
+    // cancelled wait.
+    open = false;
+    boolean wasBlocked =
+        !pending.isEmpty()
+            && pending.element().call.words.stream().anyMatch(BLOCKING.asMatchPredicate());
+    endAll(wasBlocked ? Call.Outcome.UNKNOWN : Call.Outcome.REFUSED);
   }
 
   private void onBroken() {

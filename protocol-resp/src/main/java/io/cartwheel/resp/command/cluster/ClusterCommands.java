@@ -107,7 +107,10 @@ public final class ClusterCommands {
             .complexity("O(N), N the number of partitions")
             .build(
                 "Returns runs of slots with the member that heads each.",
-                local(call -> ring.apply(call).slots(call.services().ring()))));
+                local(
+                    call ->
+                        ring.apply(call)
+                            .slots(call.services().ring(), call.services().disownsSlots()))));
     all.add(
         cluster("shards", 2, "7.0.0")
             .flags("loading", "stale")
@@ -115,14 +118,20 @@ public final class ClusterCommands {
             .complexity("O(N), N the number of partitions")
             .build(
                 "Returns each member with the slots it heads.",
-                local(call -> ring.apply(call).shards(call.services().ring()))));
+                local(
+                    call ->
+                        ring.apply(call)
+                            .shards(call.services().ring(), call.services().disownsSlots()))));
     all.add(
         cluster("nodes", 2, "3.0.0")
             .tips(NONDETERMINISTIC)
             .complexity("O(N), N the number of partitions")
             .build(
                 "Returns a line for each member.",
-                local(call -> ring.apply(call).nodes(call.services().ring()))));
+                local(
+                    call ->
+                        ring.apply(call)
+                            .nodes(call.services().ring(), call.services().disownsSlots()))));
     all.add(
         cluster("info", 2, "3.0.0")
             .tips(NONDETERMINISTIC)

@@ -57,13 +57,15 @@ final class ClusterMap {
    * @param members in order of their names
    * @param drained the members that clients are to leave
    * @param usesTls whether the clients that ask do
+   * @param disownsSlots whether to choose the masters as the unreachable nodes presumably do
    */
   ClusterMap(
       RingView ring,
       @Nullable Ownership ownership,
       List<RingView.Peer> members,
       Set<NodeName> drained,
-      boolean usesTls) {
+      boolean usesTls,
+      boolean disownsSlots) {
     partitions = ownership == null ? List.of() : ownership.all().toList();
     for (RingView.Peer peer : members) {
       Member member = usesTls ? peer.member().overTls() : peer.member();
@@ -79,7 +81,8 @@ final class ClusterMap {
               member.name().equals(ring.self())));
     }
     for (Owners owners : partitions) {
-      Node head = nodes.get(owners.head(this::isReachable, drained::contains));
+      Node head =
+          nodes.get(owners.head(name -> isReachable(name) != disownsSlots, drained::contains));
       if (head != null) {
         append(owners.partition(), head);
       }
@@ -98,12 +101,12 @@ final class ClusterMap {
     }
   }
 
-  private static String host(String address) {
+  static String host(String address) {
     String host = address.substring(0, Math.max(0, address.lastIndexOf(':')));
     return host.startsWith("[") && host.endsWith("]") ? host.substring(1, host.length() - 1) : host;
   }
 
-  private static int port(String address) {
+  static int port(String address) {
     return Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
   }
 

@@ -27,7 +27,11 @@ final class RingReplies {
 
   /** All that the replies depend on. An ownership is equal only to itself. */
   private record Basis(
-      NodeName self, @Nullable Ownership ownership, List<Seen> members, Set<NodeName> drained) {}
+      NodeName self,
+      @Nullable Ownership ownership,
+      List<Seen> members,
+      Set<NodeName> drained,
+      boolean disownsSlots) {}
 
   private record Told(Basis basis, Reply slots, Reply shards, Reply nodes, String info) {}
 
@@ -38,16 +42,16 @@ final class RingReplies {
     this.usesTls = usesTls;
   }
 
-  Reply slots(RingView ring) {
-    return told(ring).slots;
+  Reply slots(RingView ring, boolean disownsSlots) {
+    return told(ring, disownsSlots).slots;
   }
 
-  Reply shards(RingView ring) {
-    return told(ring).shards;
+  Reply shards(RingView ring, boolean disownsSlots) {
+    return told(ring, disownsSlots).shards;
   }
 
-  Reply nodes(RingView ring) {
-    return told(ring).nodes;
+  Reply nodes(RingView ring, boolean disownsSlots) {
+    return told(ring, disownsSlots).nodes;
   }
 
   Reply info(Call call) {
@@ -57,7 +61,7 @@ final class RingReplies {
         "cluster_state:"
             + (ring.state().isReady() ? "ok" : "fail")
             + "\r\n"
-            + told(ring).info
+            + told(ring, call.services().disownsSlots()).info
             + "cluster_stats_messages_sent:"
             + metrics.counter("transport.messages.sent").getCount()
             + "\r\ncluster_stats_messages_received:"
@@ -65,7 +69,7 @@ final class RingReplies {
             + "\r\ntotal_cluster_links_buffer_limit_exceeded:0\r\n");
   }
 
-  private Told told(RingView ring) {
+  private Told told(RingView ring, boolean disownsSlots) {
     Ownership ownership = ring.ownership();
     List<RingView.Peer> members = ring.members();
     List<Seen> seen = new ArrayList<>(members.size());
@@ -75,10 +79,10 @@ final class RingReplies {
             .map(peer -> peer.member().name())
             .filter(ring.admin().drain()::isDrained)
             .collect(Collectors.toSet());
-    Basis now = new Basis(ring.self(), ownership, seen, drained);
+    Basis now = new Basis(ring.self(), ownership, seen, drained, disownsSlots);
     Told told = last;
     if (told == null || !told.basis.equals(now)) {
-      ClusterMap map = new ClusterMap(ring, ownership, members, drained, usesTls);
+      ClusterMap map = new ClusterMap(ring, ownership, members, drained, usesTls, disownsSlots);
       told =
           new Told(
               now,
@@ -157,6 +161,8 @@ final class RingReplies {
   private static Reply nodes(ClusterMap map) {
     StringBuilder text = new StringBuilder();
     for (ClusterMap.Node node : map.nodes()) {
+      // Lettuce keeps its commands for a failed node until that is gone, or flagged noaddr.
+      String failed = map.headedBy(node).isEmpty() ? ",fail,noaddr" : ",fail";
       text.append(node.id())
           .append(' ')
           .append(node.host())
@@ -165,7 +171,7 @@ final class RingReplies {
           .append('@')
           .append(node.peerPort())
           .append(node.myself() ? " myself,master" : " master")
-          .append(node.reachable() ? "" : ",fail")
+          .append(node.reachable() ? "" : failed)
           .append(" - 0 0 ")
           .append(map.epoch())
           .append(node.reachable() ? " connected" : " disconnected");

@@ -40,6 +40,7 @@ public record NodeServices(
     NodeProcess process,
     Clock clock,
     Pause pause,
+    Shedding shedding,
     Monitors monitors,
     PushRouter switchboard,
     ScriptCache scripts,
@@ -52,6 +53,11 @@ public record NodeServices(
   @Override
   public PartitionSet scope() {
     return clusterFace ? ring.headed() : PartitionSet.ALL;
+  }
+
+  @Override
+  public boolean disownsSlots() {
+    return shedding.disownsSlots();
   }
 
   @Override
@@ -79,6 +85,7 @@ public record NodeServices(
         process,
         clock,
         pause,
+        shedding,
         monitors,
         switchboard,
         scripts,

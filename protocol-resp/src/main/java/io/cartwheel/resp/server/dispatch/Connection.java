@@ -46,6 +46,11 @@ public interface Connection {
   /** Closes the connection once the replies so far have left. */
   void closeAfterReplies();
 
+  /**
+   * Reads no more, answers what has been read, and closes while the client may still be sending.
+   */
+  void hangUp();
+
   /** Closes the connection at once. From any thread. */
   void disconnect();
 

@@ -167,6 +167,13 @@ public final class PendingCall extends ParsedCommand implements Recipient, Clien
     return !state.isRunning() && state != State.ANSWERED && state != State.FAILED;
   }
 
+  /** Whether the call has had no effect, also in a batch that has failed, and has no reply yet. */
+  boolean isUntouched() {
+    return (state == State.WAITING || state == State.UNTRACKED || state == State.TRACKING)
+        && !isItem()
+        && (solo == null || solo == SoloRun.USUAL);
+  }
+
   void answerBy(ReplyItems all) {
     moveTo(State.BY_ITEMS);
     items = all;

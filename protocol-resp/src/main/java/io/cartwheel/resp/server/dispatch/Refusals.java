@@ -86,7 +86,11 @@ public final class Refusals {
 
   /** Whether this node can have given this error without asking others. */
   static boolean isQuick(Reply reply) {
-    return reply instanceof Reply.Error error && !error.text().startsWith("NOQUORUM");
+    return reply instanceof Reply.Error && !isNoQuorum(reply);
+  }
+
+  static boolean isNoQuorum(Reply reply) {
+    return reply instanceof Reply.Error error && error.text().startsWith("NOQUORUM");
   }
 
   /** Whether these words come from a browser that was lured here. */

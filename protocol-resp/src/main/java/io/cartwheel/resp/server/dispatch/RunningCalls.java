@@ -26,6 +26,7 @@ final class RunningCalls implements PendingCall.Host {
   final ClientState client;
   final PlanExecutor executor;
   final CommandObserver observer;
+  final SessionShedding shedding;
 
   private final Connection connection;
   private final SessionScheduler scheduler;
@@ -54,6 +55,7 @@ final class RunningCalls implements PendingCall.Host {
             services.switchboard()::onMiss,
             client.ledger());
     this.observer = new CommandObserver(client, replies);
+    this.shedding = new SessionShedding(connection, client, replies);
     this.connection = connection;
     this.scheduler = scheduler;
     this.order = order;
@@ -135,6 +137,7 @@ final class RunningCalls implements PendingCall.Host {
       // A SUBSCRIBE in a transaction takes effect after the commit, long after its check.
       connection.review();
     }
+    shedding.onReply(call, reply);
     connection.onAnswered();
   }
 
@@ -262,7 +265,7 @@ final class RunningCalls implements PendingCall.Host {
       onValue(call, bytes);
     }
     call.moveTo(end);
-    call.silent |= isDropped && call.mayBlock();
+    call.silent |= call.mayBlock() && (isDropped || shedding.suppresses(call, reply));
     replies.answer(call, reply, bytes);
     if (!call.isItem()) {
       if (call.spec().order() != Order.READING && !isDropped) {

@@ -65,6 +65,10 @@ public final class SessionCommands {
     this.replies = replies;
   }
 
+  public SessionShedding shedding() {
+    return running.shedding;
+  }
+
   /** The next command that may begin, or null. */
   public @Nullable PendingCall peek() {
     PendingCall first = replies.first();
@@ -97,6 +101,13 @@ public final class SessionCommands {
       track(next);
     } else {
       execute(next);
+    }
+  }
+
+  /** Passes over the command that {@link #peek} has returned, because it is cancelled. */
+  public void skip(PendingCall next) {
+    if (!tracked.remove(next)) {
+      order.poll();
     }
   }
 

@@ -115,6 +115,7 @@ public final class SessionIntake {
     }
     PendingCall call = next.spec().order() == Order.BLOCK ? withBlock(next) : next;
     observer.onArrived(call);
+    commands.shedding().onArrived(call);
     if (call.isRead()) {
       call.watched = client.transaction().watchedIfAnyOf(call.keys());
     }

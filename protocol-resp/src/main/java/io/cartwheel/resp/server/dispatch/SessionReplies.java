@@ -149,6 +149,31 @@ public final class SessionReplies {
     }
   }
 
+  /** Whether a later command has begun. One that was answered as it was parsed does not count. */
+  boolean owesReplyAfter(PendingCall call) {
+    return pending.stream()
+        .filter(later -> later.number > call.number && !later.isUntouched())
+        .anyMatch(later -> later.hasBegun || later.state() != PendingCall.State.ANSWERED);
+  }
+
+  /** Forgets the commands from this number on, after a call with each. None may have begun. */
+  void dropFrom(long number, Consumer<PendingCall> onDropped) {
+    while (!pending.isEmpty() && pending.getLast().number >= number) {
+      PendingCall call = pending.removeLast();
+      wordBytes -= call.bytes;
+      replyBytes -= call.replyBytes;
+      onDropped.accept(call);
+    }
+  }
+
+  /** The command that is blocked, or may be about to block; null for none. */
+  @Nullable PendingCall blocked() {
+    return pending.stream()
+        .filter(call -> call.mayBlock() && call.state().isRunning() && !call.isInBatch)
+        .findFirst()
+        .orElse(null);
+  }
+
   /** Whose reply leaves next: the oldest command, or an item of its reply; null for none. */
   public @Nullable PendingCall first() {
     PendingCall item = items.peek();

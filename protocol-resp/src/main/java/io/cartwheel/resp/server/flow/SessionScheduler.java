@@ -53,6 +53,7 @@ public final class SessionScheduler {
   public final Batches batches;
   public final ClientBudget budget;
   public final StepClock time;
+  public final PauseDetector pauses;
   public final ReadBuffers readBuffers = new ReadBuffers();
   private final Set<Member> members = new LinkedHashSet<>();
   private final ConcurrencyLimiter limiter;
@@ -104,6 +105,7 @@ public final class SessionScheduler {
       long stallMillis) {
     this.stalled = new StalledCommands(loop, clock, stallMillis, this::takeLater);
     this.time = new StepClock(loop, clock);
+    this.pauses = new PauseDetector(loop, time, this::onTick);
     this.loop = loop;
     this.batches = new Batches(loop);
     this.budget = budget;

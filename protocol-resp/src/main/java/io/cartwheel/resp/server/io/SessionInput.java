@@ -22,6 +22,9 @@ public final class SessionInput implements ClientBudget.Taker {
   /** The same when memory is short; less than what is read of a new client at once. */
   private static final int ENOUGH_BYTES_WHEN_SHORT = 1024;
 
+  /** The most that Linux keeps for a socket that its process has closed, by default. */
+  private static final int SEND_BUFFER_BYTES = 4 << 20;
+
   private final Channel channel;
   private final @Nullable TlsHandler tls;
   private final EventLoop loop;
@@ -143,6 +146,12 @@ public final class SessionInput implements ClientBudget.Taker {
     return wordWaits || (!parsedAll && backlog.bytes() + decoder.unparsedBytes() > enough);
   }
 
+  /** Whether to read on although there is enough, to find out whether the client has closed. */
+  public boolean maySeekEnd(long queryLimitBytes) {
+    return !budget.isShort()
+        && queryBytes() + wordBytes() < Math.min(SEND_BUFFER_BYTES, queryLimitBytes / 2);
+  }
+
   /** Stops reading the socket, or goes on. */
   public void pause(boolean pause) {
     if (pause != paused && !ended) {
@@ -153,8 +162,10 @@ public final class SessionInput implements ClientBudget.Taker {
 
   /** Reads nothing more from the socket, ever. */
   public void end() {
-    ended = true;
-    channel.config().setAutoRead(false);
+    if (!ended) {
+      ended = true;
+      channel.config().setAutoRead(false);
+    }
   }
 
   /** Forgets what has arrived and is not yet a command. */

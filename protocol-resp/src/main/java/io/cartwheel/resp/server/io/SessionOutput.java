@@ -12,8 +12,9 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.channel.socket.DuplexChannel;
+import io.netty.handler.ssl.SslHandler;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.Future;
@@ -55,6 +56,9 @@ public final class SessionOutput {
   /** How much memory an idle connection keeps. */
   private static final int KEPT_BYTES = 1024;
 
+  /** Several round trips, after which the client has seen the end of the output. */
+  private static final long LINGER_MILLIS = 200;
+
   private final Channel channel;
   private final SessionScheduler scheduler;
   private final FrontMetrics metrics;
@@ -79,6 +83,8 @@ public final class SessionOutput {
   private long sentBytes;
   private boolean flushComes;
   private boolean closeComes;
+  private boolean lingers;
+  private boolean hasEnded;
 
   /** Whether replies are under way that can soon leave together with what is here. */
   private boolean moreToCome;
@@ -226,6 +232,14 @@ public final class SessionOutput {
     }
   }
 
+  /**
+   * Has the close end only the output at first, and discard the input for a moment. Closing a
+   * socket with unread bytes resets the connection, which can cost the client its last replies.
+   */
+  public void lingerAtClose() {
+    lingers = true;
+  }
+
   private void cutSink() {
     if (sink.size() > 0) {
       add(sink.toByteArray());
@@ -344,8 +358,20 @@ public final class SessionOutput {
   }
 
   private void closeIfSent() {
-    if (closeComes && waitingBytes() == 0) {
-      channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+    if (closeComes && waitingBytes() == 0 && !hasEnded) {
+      hasEnded = true;
+      channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(sent -> close());
+    }
+  }
+
+  private void close() {
+    if (lingers && channel instanceof DuplexChannel socket && !socket.isInputShutdown()) {
+      channel.config().setAutoRead(true);
+      scheduler.loop.schedule(LINGER_MILLIS, channel::close);
+      SslHandler tls = channel.pipeline().get(SslHandler.class);
+      Future<?> unused = tls == null ? socket.shutdownOutput() : tls.closeOutbound();
+    } else {
+      Future<?> unused = channel.close();
     }
   }
 }

@@ -98,7 +98,8 @@ class ClusterCommandsTest {
         lines[1]);
     assertTrue(
         lines[2].endsWith(" connected 1024-2047 4096-5119 7168-8191 10240-11263 13312-14335"));
-    assertTrue(lines[3].strip().endsWith(" 127.0.0.1:8002@17002 master,fail - 0 0 1 disconnected"));
+    assertTrue(
+        lines[3].strip().endsWith(" 127.0.0.1:8002@17002 master,fail,noaddr - 0 0 1 disconnected"));
     assertEquals("$40\r\n" + a + "\r\n", console.line("CLUSTER MYID"));
   }
 
@@ -158,15 +159,16 @@ class ClusterCommandsTest {
   @Test
   void topology_isEncodedOnce_untilTheRingChanges() {
     RingReplies replies = new RingReplies(false);
-    Reply first = replies.slots(console.ring);
+    Reply first = replies.slots(console.ring, false);
     assertInstanceOf(Reply.Encoded.class, first);
-    assertSame(first, replies.slots(console.ring));
+    assertSame(first, replies.slots(console.ring, false));
 
     console.ring.unreachable("b");
 
     assertFalse(
         Arrays.equals(
-            RespEncoder.encode(first, 2), RespEncoder.encode(replies.slots(console.ring), 2)));
+            RespEncoder.encode(first, 2),
+            RespEncoder.encode(replies.slots(console.ring, false), 2)));
   }
 
   @Test

@@ -26,12 +26,12 @@ public class ClusterSlotsBenchmark {
 
   @Benchmark
   public byte[] cached() {
-    return RespEncoder.encode(replies.slots(ring), 2);
+    return RespEncoder.encode(replies.slots(ring, false), 2);
   }
 
   /** The first after a change, which also prepares SHARDS, NODES and INFO, in both versions. */
   @Benchmark
   public byte[] uncached() {
-    return RespEncoder.encode(new RingReplies(false).slots(ring), 2);
+    return RespEncoder.encode(new RingReplies(false).slots(ring, false), 2);
   }
 }
