@@ -40,7 +40,12 @@ check_tools_for() { # stage
       { has prometheus && has promtool; } || require Prometheus prometheus
       ;;
     bench) check_fonts; check_applications ;;
-    apps) check_applications ;;
+    apps)
+      check_applications
+      check_haproxy
+      [ -x /usr/sbin/nft ] || recommend nftables nftables
+      ;;
+    safety) check_haproxy ;;
     backup) { has rclone && has fusermount3; } || recommend "rclone and FUSE" rclone fuse3 ;;
     storage)
       [ -x /usr/sbin/mariadbd ] || recommend MariaDB mariadb-server
@@ -53,6 +58,8 @@ check_tools_for() { # stage
       ;;
   esac
 }
+
+check_haproxy() { [ -x /usr/sbin/haproxy ] || recommend HAProxy haproxy; }
 
 check_common_tools() {
   { has redis-cli && has redis-server; } || require Redis redis-tools redis-server
@@ -112,7 +119,8 @@ download_tools_for() { # stage
       install_server etcd "$etcd_version"
       install_server kvrocks "$kvrocks_version"
       ;;
-    apps) install_applications ;;
+    apps) install_applications; install_redis_py ;;
+    safety) install_redis_py ;;
     backup) conda_install servers/seaweedfs-4.18 weed seaweedfs=4.18 ;;
     storage) conda_install mysql mysqld mysql-server=9.6.0 ;;
     # The tests need root for their chroots and namespaces, and are skipped without it.
@@ -155,6 +163,9 @@ install_applications() {
   npm_install conformance-tests/src/test/apps/node "Bull and BullMQ"
   install_python_applications
 }
+
+# Debian's redis-py and Celery's are too old for the tests of failover.
+install_redis_py() { conda_install redis-py-7.4.0 python python=3.13 redis-py=7.4.0; }
 
 install_python_applications() {
   conda_install python celery python=3.13 celery=5.6.3 redis-py=5.3.0 rq=2.4.1 huey=2.6.0 django=6.0.3 \

@@ -6,12 +6,14 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.cartwheel.conformance.failover.Client.Role;
 import io.cartwheel.conformance.injection.LinkProxy;
+import io.cartwheel.conformance.kit.Await;
 import io.cartwheel.conformance.kit.TestNode;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -64,7 +66,12 @@ final class Applications implements AutoCloseable {
       startBalancer(nodes);
     }
     Map<List<String>, List<String>> commands = new LinkedHashMap<>();
-    for (Client client : clients) {
+    // The JVM starts first, because it is slow to connect while the others take the processors.
+    List<Client> jvmFirst =
+        clients.stream()
+            .sorted(Comparator.comparing(client -> -Client.LIBRARIES.indexOf(client.library())))
+            .toList();
+    for (Client client : jvmFirst) {
       String ports =
           rig.portsFor(client.way(), nodes).stream()
               .map(String::valueOf)
@@ -82,6 +89,7 @@ final class Applications implements AutoCloseable {
     }
     for (List<String> command : commands.values()) {
       launch(command);
+      Await.quietly("a first step", 180_000, () -> !steps.isEmpty());
     }
   }
 

@@ -2,6 +2,7 @@ package io.cartwheel.conformance.failover;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.cartwheel.conformance.failover.Client.Role;
 import io.cartwheel.conformance.failover.Client.Way;
@@ -9,7 +10,6 @@ import io.cartwheel.conformance.injection.FaultyCluster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 /**
  * Five libraries lose their node, in each way of connecting. Prints the manual's tables of gaps.
  * The properties {@code failover.events} and {@code failover.clients} select by regular expression,
- * as in {@code killed|cut-off} and {@code Jedis/cluster/tuned}.
+ * as in {@code killed|cut-off} and {@code Jedis/cluster}.
  */
 @Tag("long")
 @Tag("apps")
@@ -32,9 +32,12 @@ class ClientFailoverTest {
 
   @Test
   void threeNodes_clientsSurviveEveryEvent() throws Exception {
-    List<Client> clients = new ArrayList<>(Client.all(true, WAYS));
-    clients.addAll(Client.all(false, WAYS));
-    check(3, false, clients, Event.values());
+    check(3, false, Client.all(true, WAYS), Event.values());
+  }
+
+  @Test
+  void threeNodes_defaultClientsFollowTheSignals() throws Exception {
+    check(3, false, Client.all(false, WAYS), Event.values());
   }
 
   @Test
@@ -51,21 +54,21 @@ class ClientFailoverTest {
       throws Exception {
     Applications.assumeInstalled();
     List<Client> clients = selected("failover.clients", all);
+    List<Event> chosen = selected("failover.events", List.of(events));
+    assumeTrue(
+        !chosen.contains(Event.SILENT) || PacketFilter.isAvailable(),
+        "a silent node needs root and nftables");
     List<Outcome> outcomes = new ArrayList<>();
     try (Rig rig =
         new Rig(FaultyCluster.prepare(nodes, "node.loops=1", "cluster.partitions=32"), usesTls)) {
-      for (Event event : selected("failover.events", List.of(events))) {
+      for (Event event : chosen) {
         outcomes.addAll(
             Trial.run(rig, event, clients, (client, role) -> mustRecover(event, client, role)));
       }
     }
-    outcomes.stream()
-        .collect(Collectors.groupingBy(outcome -> outcome.client().isTuned()))
-        .forEach(
-            (isTuned, some) ->
-                System.out.printf(
-                    "%nWith %s settings:%n%n%s",
-                    isTuned ? "the manual's" : "default", Outcome.table(some)));
+    System.out.printf(
+        "%n%d nodes, %s settings:%n%n%s",
+        nodes, clients.get(0).isTuned() ? "the manual's" : "default", Outcome.table(outcomes));
     assertEquals(List.of(), outcomes.stream().filter(ClientFailoverTest::isFailure).toList());
   }
 

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -53,6 +54,7 @@ final class JavaApplication {
     if (authority != null) {
       trust(Path.of(authority));
     }
+    List<Thread> threads = new ArrayList<>();
     for (String argument : arguments) {
       String[] words = argument.split(" ", -1);
       List<Integer> ports = Stream.of(words[4].split(",", -1)).map(Integer::valueOf).toList();
@@ -62,9 +64,10 @@ final class JavaApplication {
         JavaApplication application = new JavaApplication(words[0], role);
         // One after the other, or the loading of classes would run into the timeouts.
         Library library = application.connect(words[1], options);
-        new Thread(() -> application.run(library)).start();
+        threads.add(new Thread(() -> application.run(library)));
       }
     }
+    threads.forEach(Thread::start);
     System.in.readAllBytes();
     isWriting = false;
   }

@@ -1,7 +1,6 @@
 package io.cartwheel.conformance.failover;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
 import java.util.List;
@@ -11,7 +10,18 @@ import java.util.stream.Collectors;
 final class PacketFilter {
   private static final String TABLE = "ip cartwheel_test_" + ProcessHandle.current().pid();
 
+  private static final String NFT = "/usr/sbin/nft";
+
   private PacketFilter() {}
+
+  static boolean isAvailable() {
+    try {
+      apply("list tables\n");
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
+  }
 
   /** The ports expire, so that a test run that is killed does not block them for good. */
   static void drop(List<Integer> ports) throws IOException {
@@ -35,11 +45,13 @@ final class PacketFilter {
   }
 
   private static void apply(String rules) throws IOException {
-    Process nft = new ProcessBuilder("nft", "-f", "-").redirectErrorStream(true).start();
+    Process nft = new ProcessBuilder(NFT, "-f", "-").redirectErrorStream(true).start();
     try (var input = nft.outputWriter(UTF_8)) {
       input.write(rules);
     }
     String output = new String(nft.getInputStream().readAllBytes(), UTF_8);
-    assertEquals(0, nft.onExit().join().exitValue(), "nft: " + output);
+    if (nft.onExit().join().exitValue() != 0) {
+      throw new IOException("nft: " + output);
+    }
   }
 }

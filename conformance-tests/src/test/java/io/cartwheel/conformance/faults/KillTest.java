@@ -139,6 +139,13 @@ public class KillTest {
         }
         own.node(1).kill();
         own.node(2).kill();
+        assertTrue(client.isClosedByServer());
+      }
+      Await.until(
+          "the node keeps its clients again",
+          60_000,
+          () -> own.node(0).ask("GET", "two:0").startsWith("-NOQUORUM"));
+      try (RawClient client = new RawClient(own.node(0).port())) {
         for (int i = 0; i < Tier.size(1, 2, 5); i++) {
           expectInTime(client, "-NOQUORUM 1 of 2 replicas answered in \\d+ ms", "GET", "two:" + i);
           expectInTime(

@@ -228,7 +228,8 @@ class BatchPromisesTest {
   void withoutAQuorum_theFirstWriteFailsAsSoonAsItDoesAlone() {
     simulation.nodes.get(1).kill();
     simulation.nodes.get(2).kill();
-    simulation.time.advanceMillis(10_000);
+    // Until then the node sends its clients away.
+    simulation.time.advanceMillis(11_000);
 
     List<Call> calls =
         send(

@@ -10,10 +10,12 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a client sees when its own node is paused or cut off, in virtual time. */
+@Tag("slow")
 class OwnNodeFailureTest {
   @TempDir Path directory;
 
@@ -84,7 +86,7 @@ class OwnNodeFailureTest {
     Connection explicit = after("GET", "a", "R", 1);
 
     cutOff();
-    pass(2_000);
+    pass(2_500);
 
     closed.forEach(connection -> assertFalse(connection.isOpen()));
     assertNull(pop.reply);

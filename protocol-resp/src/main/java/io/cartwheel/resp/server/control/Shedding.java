@@ -46,7 +46,7 @@ public final class Shedding {
   private volatile int reachedNodes;
   private volatile boolean isStopping;
   private int ticks;
-  private long confirmedNanos;
+  private long cutNanos;
 
   public Shedding(RingView ring, Clock clock) {
     this.ring = ring;
@@ -71,13 +71,11 @@ public final class Shedding {
     refresh();
     if (phase == Phase.CONFIRMING && ++ticks == CONFIRMING_TICKS) {
       LOG.warn("cut off from a quorum: sending clients away for up to {} s", SHEDDING_SECONDS);
-      confirmedNanos = clock.monotonicNanos();
       phase = Phase.SHEDDING;
       return true;
     }
     if (phase == Phase.SHEDDING
-        && TimeUnit.NANOSECONDS.toSeconds(clock.monotonicNanos() - confirmedNanos)
-            >= SHEDDING_SECONDS) {
+        && TimeUnit.NANOSECONDS.toSeconds(clock.monotonicNanos() - cutNanos) >= SHEDDING_SECONDS) {
       phase = Phase.ALONE;
     }
     return false;
@@ -89,6 +87,7 @@ public final class Shedding {
       reachedNodes = (int) ring.members().stream().filter(RingView.Peer::reachable).count();
       if (phase == Phase.SERVING) {
         ticks = 0;
+        cutNanos = clock.monotonicNanos();
         phase = Phase.CONFIRMING;
       }
     } else if (ring.ownership() != null) {
