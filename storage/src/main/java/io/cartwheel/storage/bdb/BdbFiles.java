@@ -10,9 +10,9 @@ import com.sleepycat.je.EnvironmentConfig;
 import com.sleepycat.je.EnvironmentStats;
 import com.sleepycat.je.Transaction;
 import io.cartwheel.storage.Compaction;
-import io.cartwheel.storage.DataDirectory;
 import io.cartwheel.storage.DiskUsage;
 import io.cartwheel.storage.RowFiles;
+import io.cartwheel.storage.SealFile;
 import io.cartwheel.storage.StorageException;
 import io.cartwheel.storage.StorageIterator;
 import io.cartwheel.storage.Table;
@@ -20,7 +20,6 @@ import io.cartwheel.storage.WriteBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -102,10 +101,12 @@ final class BdbFiles implements RowFiles {
     Environment environment = null;
     boolean opened = false;
     try {
+      String seal = SealFile.prepare(data, ".jdb");
+      long sealed = seal == null ? 0 : SealFile.parse(seal);
       environment = new Environment(data.toFile(), config);
       refuseUnknownTables(directory, environment, tables);
       BdbFiles files = new BdbFiles(data, environment, tables, !isSalvaged);
-      files.refuseLostSeals();
+      files.refuseLostSeals(sealed);
       opened = true;
       return files;
     } catch (IOException | DatabaseException e) {
@@ -136,13 +137,8 @@ final class BdbFiles implements RowFiles {
     }
   }
 
-  private void refuseLostSeals() throws IOException {
-    Path file = data.resolve(SEALED);
-    String text = Files.exists(file) ? Files.readString(file).trim() : "0";
-    if (!text.matches("[0-9]{1,18}")) {
-      throw new IOException(SEALED + " holds no number");
-    }
-    if (countSeals() < Long.parseLong(text)) {
+  private void refuseLostSeals(long sealed) throws IOException {
+    if (countSeals() < sealed) {
       throw new IOException("the last changes are missing");
     }
   }
@@ -238,7 +234,7 @@ final class BdbFiles implements RowFiles {
     byte[] bytes = ByteBuffer.allocate(Long.BYTES).putLong(count).array();
     seals.put(null, COUNT, new DatabaseEntry(bytes));
     environment.flushLog(true);
-    DataDirectory.replace(data, SEALED, count + "\n");
+    SealFile.write(data, Long.toString(count));
   }
 
   /** A database for a while; it is gone when closed. Not from two threads at once. */

@@ -29,6 +29,8 @@ final class Register {
   private static final String FORMAT_NAME = "format";
   private static final String OPENINGS = "openings";
   private static final String TABLE = "table ";
+  private static final Map<String, String> FIRST_ENTRIES =
+      Map.of(FORMAT_NAME, "" + FORMAT, OPENINGS, "0");
 
   /** The shortest limit is PostgreSQL's, which cuts longer names without a word. */
   private static final int LONGEST_NAME = 63;
@@ -104,8 +106,7 @@ final class Register {
     }
     if (id == null) {
       add(connection, ID, claim.id());
-      add(connection, FORMAT_NAME, "" + FORMAT);
-      add(connection, OPENINGS, "0");
+
     } else if (!id.equals(claim.id())) {
       throw claim.isMade() ? lost("there are those of another node") : taken();
     } else if (Integer.parseInt(entries.getOrDefault(FORMAT_NAME, "" + FORMAT)) > FORMAT) {
@@ -116,6 +117,12 @@ final class Register {
               + ", this release reads up to "
               + FORMAT
               + "; use the release that wrote them or a later one");
+    }
+    // A crash in the first opening can have left any of them out.
+    for (Map.Entry<String, String> entry : FIRST_ENTRIES.entrySet()) {
+      if (!entries.containsKey(entry.getKey())) {
+        add(connection, entry.getKey(), entry.getValue());
+      }
     }
     checkTables(connection, entries);
     return countOpening(connection, entries);

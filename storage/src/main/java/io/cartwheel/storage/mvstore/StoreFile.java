@@ -1,17 +1,16 @@
 package io.cartwheel.storage.mvstore;
 
 import io.cartwheel.storage.Compaction;
-import io.cartwheel.storage.DataDirectory;
 import io.cartwheel.storage.DiskFullException;
 import io.cartwheel.storage.DiskUsage;
 import io.cartwheel.storage.RowFiles;
+import io.cartwheel.storage.SealFile;
 import io.cartwheel.storage.StorageException;
 import io.cartwheel.storage.StorageIterator;
 import io.cartwheel.storage.Table;
 import io.cartwheel.storage.WriteBatch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -21,7 +20,6 @@ import java.util.Map;
 import org.h2.mvstore.MVMap;
 import org.h2.mvstore.MVStore;
 import org.h2.mvstore.MVStoreException;
-import org.h2.mvstore.RandomAccessStore;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * bytes of each.
  *
  * <p>MVStore opens what it finds whole, which after a crash may be more than was synced, with holes
- * in it, and after damage less, without a word. So a file beside it says which version was the last
- * to be {@linkplain #seal sealed}. An opening goes back to that one, and insists on it; until the
+ * in it, and after damage less, without a word. So a {@link SealFile} says which version was the
+ * last to be {@linkplain #seal sealed}. {@link ChunkFile} opens that one, and no other; until the
  * next is sealed, nothing of it is overwritten.
  *
  * <p>To shrink the file, MVStore moves chunks, after which no earlier version can be found. No row
@@ -40,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class StoreFile implements RowFiles {
   private static final String FILE = "rows.mv";
-  private static final String SEALED = "SEALED";
+
   private static final String MOVING = " moving";
   private static final String TABLE = "table.";
   private static final String SIZES = "sizes";
@@ -103,9 +101,15 @@ final class StoreFile implements RowFiles {
     MVStore store = null;
     boolean opened = false;
     try {
-      store = openStore(data, settings);
-      goBack(store, data);
+      String seal = SealFile.prepare(data, FILE);
+      long version = seal == null ? 0 : SealFile.parse(seal.replace(MOVING, ""));
+      boolean isExact = seal != null && !seal.endsWith(MOVING);
+      store = openSealed(data, settings, version, isExact);
       refuseUnknownTables(directory, store, tables);
+      ((ChunkFile) store.getFileStore()).eraseLaterChunks();
+      if (!isExact) {
+        SealFile.write(data, Long.toString(store.getCurrentVersion()));
+      }
       StoreFile file = new StoreFile(data, store, tables);
       opened = true;
       return file;
@@ -118,39 +122,53 @@ final class StoreFile implements RowFiles {
     }
   }
 
-  private static MVStore openStore(Path data, MvStoreSettings settings) {
-    MVStore.Builder builder =
-        new MVStore.Builder()
-            .fileName(data.resolve(FILE).toAbsolutePath().toString())
-            .autoCommitDisabled()
-            .pageSplitSize(PAGE_BYTES)
-            .cacheSize((int) (settings.cacheSizeBytes() >> 20));
-    MVStore store = (settings.isCompressed() ? builder.compress() : builder).open();
+  /** Opens the version that was sealed last. Writes nothing to a file that lacks it. */
+  private static MVStore openSealed(
+      Path data, MvStoreSettings settings, long sealed, boolean isExact) throws IOException {
+    MVStore store = isExact ? openByHeader(data, settings, sealed) : null;
+    if (store == null) {
+      store = openStore(data, settings, isExact ? sealed : Long.MAX_VALUE, true);
+    }
+    if (store.getCurrentVersion() < sealed) {
+      store.closeImmediately();
+      throw new IOException("the last changes in " + FILE + " are missing");
+    }
+    return store;
+  }
+
+  /** Null if the header does not lead to the sealed version. */
+  private static @Nullable MVStore openByHeader(Path data, MvStoreSettings settings, long sealed) {
+    try {
+      MVStore store = openStore(data, settings, sealed, false);
+      if (store.getCurrentVersion() == sealed) {
+        return store;
+      }
+      store.closeImmediately();
+      return null;
+    } catch (MVStoreException e) {
+      // An earlier version may be partly overwritten. If this is damage, the scan reports it.
+      return null;
+    }
+  }
+
+  private static MVStore openStore(
+      Path data, MvStoreSettings settings, long latestVersion, boolean scansAll) {
+    Map<String, Object> config =
+        Map.of("pageSplitSize", PAGE_BYTES, "cacheSize", (int) (settings.cacheSizeBytes() >> 20));
+    ChunkFile file = new ChunkFile(config, latestVersion, scansAll);
+    file.open(data.resolve(FILE).toAbsolutePath().toString(), false, null);
+    MVStore.Builder builder = new MVStore.Builder().adoptFileStore(file).autoCommitDisabled();
+    MVStore store;
+    try {
+      store = (settings.isCompressed() ? builder.compress() : builder).open();
+    } catch (RuntimeException e) {
+      file.close();
+      throw e;
+    }
     // What is needed is held by its version, and each is synced before the next is written.
     store.setRetentionTime(0);
     store.setVersionsToKeep(0);
     return store;
-  }
-
-  /** Goes back to the version that was sealed last. */
-  private static void goBack(MVStore store, Path data) throws IOException {
-    Path file = data.resolve(SEALED);
-    String text = Files.exists(file) ? Files.readString(file).trim() : "0";
-    boolean wasMoving = text.endsWith(MOVING);
-    text = text.replace(MOVING, "");
-    if (!text.matches("[0-9]{1,18}")) {
-      throw new IOException(SEALED + " holds no number");
-    }
-    long version = Long.parseLong(text);
-    if (store.getCurrentVersion() < version) {
-      throw new IOException("the last changes in " + FILE + " are missing");
-    }
-    if (wasMoving) {
-      store.sync();
-      DataDirectory.replace(data, SEALED, store.getCurrentVersion() + "\n");
-    } else if (store.getCurrentVersion() > version) {
-      store.rollbackTo(version);
-    }
   }
 
   private static void refuseUnknownTables(Path directory, MVStore store, List<Table> tables) {
@@ -266,7 +284,7 @@ final class StoreFile implements RowFiles {
   }
 
   private void markSealed() throws IOException {
-    DataDirectory.replace(data, SEALED, store.getCurrentVersion() + "\n");
+    SealFile.write(data, Long.toString(store.getCurrentVersion()));
     MVStore.TxCounter before = sealed;
     sealed = store.registerVersionUsage();
     store.deregisterVersionUsage(before);
@@ -335,15 +353,14 @@ final class StoreFile implements RowFiles {
   }
 
   private boolean moveChunks(int limitBytes) throws IOException {
-    RandomAccessStore file = (RandomAccessStore) store.getFileStore();
+    ChunkFile file = (ChunkFile) store.getFileStore();
     sealVersion();
     long before = file.size();
     // Chunks that are in the way go to the end of the file first.
     long liveBytes = before / 100 * file.getFillRate();
     DiskFullException.requireRoom(data, Math.min(limitBytes, liveBytes) + MARGIN_BYTES);
-    DataDirectory.replace(data, SEALED, store.getCurrentVersion() + MOVING + "\n");
-    file.compactMoveChunks(COMPACTED_PERCENT, limitBytes, store);
-    store.sync();
+    SealFile.write(data, store.getCurrentVersion() + MOVING);
+    file.moveChunks(COMPACTED_PERCENT, limitBytes);
     markSealed();
     return file.size() < before;
   }

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /**
  * A Java process that has an engine open, for tests that need a second process, or one to kill. It
@@ -28,6 +29,7 @@ final class EngineProcess implements AutoCloseable {
   static final int BATCH_ENTRIES = 10;
 
   private static final int BATCH_LIMIT = 1_000_000;
+  private static final String WORKLOAD = "workload=";
 
   private final Process process;
   private final BufferedReader out;
@@ -43,7 +45,7 @@ final class EngineProcess implements AutoCloseable {
   static EngineProcess hold(
       Path scratch, String engine, Path directory, Map<String, String> settings)
       throws IOException {
-    return start(scratch, "hold", engine, directory, settings);
+    return start(scratch, command(scratch, "hold", engine, directory, settings));
   }
 
   /** Starts a process that writes batches 0, 1, 2... and prints each number once acknowledged. */
@@ -54,7 +56,29 @@ final class EngineProcess implements AutoCloseable {
       Durability durability,
       Map<String, String> settings)
       throws IOException {
-    return start(scratch, durability.name(), engine, directory, settings);
+    return start(scratch, command(scratch, durability.name(), engine, directory, settings));
+  }
+
+  /** Runs a workload to its end, and returns the system calls within the directory's parent. */
+  static List<SystemCall> trace(
+      Path scratch,
+      String engine,
+      Path directory,
+      CrashWorkload workload,
+      Map<String, String> settings)
+      throws IOException {
+    Path trace = scratch.resolve("trace");
+    List<String> command = new ArrayList<>(SystemCall.tracer(trace));
+    // Keeps RocksDB's library out of the crash images.
+    command.add("-EROCKSDB_SHAREDLIB_DIR=" + scratch);
+    command.addAll(command(scratch, WORKLOAD + workload.seed(), engine, directory, settings));
+    try (EngineProcess traced = start(scratch, command)) {
+      while (traced.readLine() != null) {}
+      if (traced.process.onExit().join().exitValue() != 0) {
+        throw new AssertionError("the process failed: " + Files.readString(traced.errors));
+      }
+    }
+    return SystemCall.read(trace, directory.getParent());
   }
 
   static byte[] key(long batch, int entry) {
@@ -95,9 +119,8 @@ final class EngineProcess implements AutoCloseable {
     kill();
   }
 
-  private static EngineProcess start(
-      Path scratch, String task, String engine, Path directory, Map<String, String> settings)
-      throws IOException {
+  private static List<String> command(
+      Path scratch, String task, String engine, Path directory, Map<String, String> settings) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of("-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
@@ -106,6 +129,10 @@ final class EngineProcess implements AutoCloseable {
     command.addAll(List.of("-cp", System.getProperty("java.class.path")));
     command.addAll(List.of(EngineProcess.class.getName(), task, engine, directory.toString()));
     settings.forEach((name, value) -> command.add(name + "=" + value));
+    return command;
+  }
+
+  private static EngineProcess start(Path scratch, List<String> command) throws IOException {
     Path errors = Files.createTempFile(scratch, "process", ".err");
     return new EngineProcess(
         new ProcessBuilder(command).redirectError(errors.toFile()).start(), errors);
@@ -118,8 +145,14 @@ final class EngineProcess implements AutoCloseable {
       String[] setting = arguments[i].split("=", 2);
       settings.put(setting[0], setting[1]);
     }
-    StorageEngine engine =
-        StorageEngines.open(arguments[1], Path.of(arguments[2]), List.of(ROWS, META), settings);
+    Supplier<StorageEngine> opener =
+        () ->
+            StorageEngines.open(arguments[1], Path.of(arguments[2]), List.of(ROWS, META), settings);
+    if (arguments[0].startsWith(WORKLOAD)) {
+      new CrashWorkload(Long.parseLong(arguments[0].substring(WORKLOAD.length()))).run(opener);
+      return;
+    }
+    StorageEngine engine = opener.get();
     System.out.println("open");
     if (arguments[0].equals("hold")) {
       // Ends with whoever started it, too.

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
  * and here what an engine refuses to open. Every refusal is one line, names the directory, and says
  * what to do.
  */
-public abstract class StorageEngineContract extends LifecycleContract {
+public abstract class StorageEngineContract extends PowerLossContract {
 
   @Test
   void aDamagedDirectoryIsRefused() throws IOException {

@@ -17,7 +17,8 @@
  * most of the refusing.
  *
  * <p>Start with {@link io.cartwheel.storage.contract.StorageEngineContract}. Its parts are {@link
- * io.cartwheel.storage.contract.TableContract} (what tables hold and show) and {@link
- * io.cartwheel.storage.contract.LifecycleContract} (closing, killing, copying).
+ * io.cartwheel.storage.contract.TableContract} (what tables hold and show), {@link
+ * io.cartwheel.storage.contract.LifecycleContract} (closing, killing, copying) and {@link
+ * io.cartwheel.storage.contract.PowerLossContract}.
  */
 package io.cartwheel.storage.contract;

@@ -56,6 +56,11 @@ abstract class ServerContract extends JdbcContract {
   }
 
   @Override
+  protected boolean writesFiles() {
+    return false;
+  }
+
+  @Override
   Map<String, String> connection() {
     return server.settings();
   }
