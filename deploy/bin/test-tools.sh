@@ -48,6 +48,7 @@ check_tools_for() { # stage
     safety) check_haproxy ;;
     backup) { has rclone && has fusermount3; } || recommend "rclone and FUSE" rclone fuse3 ;;
     storage)
+      has strace || recommend strace strace
       [ -x /usr/sbin/mariadbd ] || recommend MariaDB mariadb-server
       exists '/usr/lib/postgresql/*/bin/postgres' || recommend PostgreSQL postgresql
       ;;

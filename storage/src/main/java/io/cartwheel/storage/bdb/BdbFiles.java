@@ -34,8 +34,9 @@ import org.jspecify.annotations.Nullable;
  * An open Berkeley DB: a database for each table.
  *
  * <p>Its log ends at the first thing in the last file that is wrong, without a word. So each {@link
- * #seal} is counted in the database and in a file beside it, and an opening that finds fewer is
- * refused.
+ * #seal} is counted in the database and in a {@link SealFile}, and an opening that finds fewer is
+ * refused. A commit after the gap proves no damage, since a power loss can keep later pages and
+ * lose earlier ones.
  */
 final class BdbFiles implements RowFiles {
   private static final String TABLE = "table.";
@@ -89,7 +90,6 @@ final class BdbFiles implements RowFiles {
     config.setConfigParam(EnvironmentConfig.MAX_MEMORY, "" + settings.cacheSizeBytes());
     config.setConfigParam(EnvironmentConfig.LOG_FILE_MAX, "" + LOG_FILE_BYTES);
     config.setConfigParam(EnvironmentConfig.CLEANER_MIN_UTILIZATION, "" + settings.usedPercent());
-    config.setConfigParam(EnvironmentConfig.HALT_ON_COMMIT_AFTER_CHECKSUMEXCEPTION, "true");
     config.setConfigParam(EnvironmentConfig.FILE_LOGGING_LEVEL, "OFF");
     // By default it refuses to write where less than 5 GB of the disk are free.
     config.setConfigParam(EnvironmentConfig.FREE_DISK, "0");

@@ -2,12 +2,14 @@ package io.cartwheel.storage.rocksdb;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.List;
 import java.util.zip.CRC32C;
 
@@ -76,6 +78,19 @@ final class Manifest {
           end = type == FULL || type == LAST ? start + at : end;
         }
       }
+    }
+  }
+
+  /** Whether the bytes from an offset on are all zero within some sector. */
+  static boolean hasBlankSector(Path manifest, long offset) throws IOException {
+    try (InputStream in = Files.newInputStream(manifest)) {
+      in.skipNBytes(offset);
+      byte[] part =
+          in.readNBytes((int) (SectorReader.SECTOR_BYTES - offset % SectorReader.SECTOR_BYTES));
+      while (!Arrays.equals(part, new byte[part.length])) {
+        part = in.readNBytes(SectorReader.SECTOR_BYTES);
+      }
+      return part.length > 0;
     }
   }
 

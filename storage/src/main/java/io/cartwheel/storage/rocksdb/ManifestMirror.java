@@ -105,6 +105,24 @@ final class ManifestMirror {
     return manifest.equals(current()) ? null : data.resolve(CURRENT);
   }
 
+  /**
+   * Removes an edit of which a power loss has left only some pages; RocksDB would take it for
+   * damage. Such an edit lies beyond the mirror, and has a sector that was never written.
+   */
+  void dropTornEdit() throws IOException {
+    Path manifest = mirroredManifest();
+    if (manifest == null || Files.notExists(manifest)) {
+      return;
+    }
+    long mirrorBytes = Files.size(mirrorOf(manifest));
+    long validBytes = Manifest.validBytes(manifest);
+    if (mirrorBytes > 0
+        && validBytes >= mirrorBytes
+        && Manifest.hasBlankSector(manifest, validBytes)) {
+      Manifest.dropInvalidEnd(manifest);
+    }
+  }
+
   /** Writes the manifest and {@code CURRENT} into another directory, mended if they are damaged. */
   void copyManifestTo(Path target) throws IOException {
     Path damaged = findDamage() == null ? null : mirroredManifest();

@@ -13,6 +13,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Properties;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,7 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileWriter;
 import org.rocksdb.Status;
+import org.rocksdb.WALRecoveryMode;
 
 /** An open RocksDB with everything native that must live as long as it, closed in order. */
 final class OpenDatabase implements AutoCloseable {
@@ -90,9 +92,11 @@ final class OpenDatabase implements AutoCloseable {
   private EnvOptions fileEnvironment;
 
   private final ManifestMirror mirror;
+  private final SyncMark syncMark;
 
   private OpenDatabase(Path data) {
     this.mirror = new ManifestMirror(data);
+    this.syncMark = new SyncMark(data);
   }
 
   /**
@@ -128,6 +132,17 @@ final class OpenDatabase implements AutoCloseable {
 
   RocksDB db() {
     return db;
+  }
+
+  /** Syncs RocksDB's own log. */
+  void syncLog() throws RocksDBException {
+    long sequence = db.getLatestSequenceNumber();
+    db.flushWal(true);
+    syncMark.advance(sequence);
+  }
+
+  SyncMark syncMark() {
+    return syncMark;
   }
 
   ManifestMirror mirror() {
@@ -185,15 +200,20 @@ final class OpenDatabase implements AutoCloseable {
     }
     if (!create) {
       refuseDamagedManifest(directory);
+      mirror.dropTornEdit();
       refuseUnknownTables(directory, tables);
     }
     List<ColumnFamilyHandle> opened = new ArrayList<>();
     DBOptions options = databaseOptions(settings, create);
     fileOptions = keep(new Options(options, familyOptions));
     fileEnvironment = keep(new EnvOptions()).setBytesPerSync(BYTES_PER_SYNC);
+    if (!create && hasAllSyncedWrites(data, options, families)) {
+      options.setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery);
+    }
     db = keep(RocksDB.open(options, data.toString(), families, opened));
     opened.forEach(this::keep);
     mirror.update();
+    syncMark.reset(db.getLatestSequenceNumber());
     for (ColumnFamilyHandle handle : opened) {
       String name = new String(handle.getName(), StandardCharsets.UTF_8);
       Table table = new Table(name);
@@ -224,6 +244,32 @@ final class OpenDatabase implements AutoCloseable {
       }
     }
     return true;
+  }
+
+  /**
+   * Whether RocksDB's log is whole up to the {@link SyncMark}, so that it may end at its first gap.
+   * Changes nothing.
+   */
+  private boolean hasAllSyncedWrites(
+      Path data, DBOptions options, List<ColumnFamilyDescriptor> families) throws IOException {
+    OptionalLong synced = syncMark.read();
+    try (Stream<Path> files = Files.list(data)) {
+      if (synced.isEmpty()
+          || files.noneMatch(
+              file -> file.toString().endsWith(".log") && file.toFile().length() > 0)) {
+        return false;
+      }
+    }
+    List<ColumnFamilyHandle> opened = new ArrayList<>();
+    try (DBOptions lenient =
+            new DBOptions(options).setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery);
+        RocksDB trial = RocksDB.openReadOnly(lenient, data.toString(), families, opened)) {
+      opened.forEach(ColumnFamilyHandle::close);
+      return trial.getLatestSequenceNumber() >= synced.getAsLong();
+    } catch (RocksDBException e) {
+      // The strict opening reports the damage.
+      return false;
+    }
   }
 
   private void refuseDamagedManifest(DataDirectory directory) throws IOException {

@@ -208,7 +208,11 @@ final class RocksDbEngine implements StorageEngine {
           natively.put(handle, operation.key(), operation.value());
         }
       }
+      long earliestEnd = db.getLatestSequenceNumber() + operations.size();
       db.write(options, natively);
+      if (options.sync()) {
+        database.syncMark().advance(earliestEnd);
+      }
     } finally {
       gate.leave();
     }
@@ -319,7 +323,7 @@ final class RocksDbEngine implements StorageEngine {
   public void sync() {
     gate.enter();
     try {
-      db.flushWal(true);
+      database.syncLog();
     } catch (RocksDBException e) {
       throw gate.breakDown(e);
     } finally {
@@ -438,7 +442,7 @@ final class RocksDbEngine implements StorageEngine {
     RocksDBException failure = null;
     try {
       if (!gate.isBroken()) {
-        db.flushWal(true);
+        database.syncLog();
       }
     } catch (RocksDBException e) {
       failure = e;

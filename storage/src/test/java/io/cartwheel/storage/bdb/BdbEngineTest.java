@@ -21,6 +21,8 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Berkeley DB behind its log; and where a test says so, without. */
 @Tag("long")
@@ -77,6 +79,18 @@ class BdbEngineTest extends StorageEngineContract {
   }
 
   @Test
+  void aLostSealIsNoProofOfAnEmptyStore() throws IOException {
+    Path directory = temporary.resolve("db");
+    try (StorageEngine engine = open(directory)) {
+      put(engine, ROWS, "k", "v");
+    }
+
+    Files.delete(directory.resolve("data/SEALED"));
+
+    assertEquals("v", get(open(directory), ROWS, "k"));
+  }
+
+  @Test
   void aFlippedBitIsAnErrorAndNeverAWrongRow() throws IOException {
     Path copy = closedCopy();
     List<String> right;
@@ -106,6 +120,32 @@ class BdbEngineTest extends StorageEngineContract {
       }
     }
     assertTrue(noticed > 5, "noticed: " + noticed);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aHoleBeforeACommitIsDamageOnlyIfThatWasSealed(boolean isSealed) throws IOException {
+    Path directory = temporary.resolve("db");
+    Path file = directory.resolve("data/00000000.jdb");
+    Path seal = directory.resolve("data/SEALED");
+    byte[] earlierSeal;
+    byte[] bytes;
+    try (BackingStore engine = bare(directory)) {
+      engine.load(ROWS, List.of(new Operation(ROWS, bytes("k"), bytes("v"))));
+      earlierSeal = Files.readAllBytes(seal);
+      engine.load(ROWS, List.of(new Operation(ROWS, bytes("k"), bytes("w".repeat(40_000)))));
+      bytes = Files.readAllBytes(file);
+    }
+    Arrays.fill(bytes, 5 * 4096, 6 * 4096, (byte) 0);
+    Files.write(file, bytes);
+
+    if (isSealed) {
+      assertRefused(directory, "damaged");
+
+    } else {
+      Files.write(seal, earlierSeal);
+      assertEquals("v", get(open(directory), ROWS, "k"));
+    }
   }
 
   private BackingStore bare(Path directory) {

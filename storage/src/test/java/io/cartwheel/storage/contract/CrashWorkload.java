@@ -76,7 +76,8 @@ record CrashWorkload(long seed) {
     SplittableRandom random = new SplittableRandom(31 * seed + batch);
     Map<String, String> changes = new TreeMap<>();
     for (int i = random.nextInt(8); i >= 0; i--) {
-      byte[] value = new byte[random.nextInt(5) == 0 ? 0 : random.nextInt(3_000)];
+      int maxBytes = random.nextInt(8) == 0 ? 20_000 : 1_500;
+      byte[] value = new byte[random.nextInt(5) == 0 ? 0 : random.nextInt(maxBytes)];
       random.nextBytes(value);
       changes.put("key" + random.nextInt(KEYS), Base64.getEncoder().encodeToString(value));
     }

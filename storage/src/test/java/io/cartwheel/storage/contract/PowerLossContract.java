@@ -29,6 +29,7 @@ public abstract class PowerLossContract extends LifecycleContract {
   private static final int IMAGES = Integer.getInteger("cartwheel.images", 200);
   private static final long SEED = Long.getLong("cartwheel.seed", 1);
   private static final double[] SURVIVAL_PROBABILITIES = {0.1, 0.5, 0.9};
+  private static final int LARGE_SYNC_BYTES = 8192;
 
   private final CrashWorkload workload = new CrashWorkload(SEED);
 
@@ -81,17 +82,32 @@ public abstract class PowerLossContract extends LifecycleContract {
   }
 
   /**
-   * How many images to take before each call. Most is unsynced just before a sync. A third of the
-   * images goes round the syncs of the first opening.
+   * How many images to take before each call. A third goes round the syncs of the first opening, a
+   * third precedes any sync, and a third precedes a sync of several pages.
    */
   private static int[] crashesBefore(List<SystemCall> calls, SplittableRandom random) {
     int[] syncs = IntStream.range(0, calls.size()).filter(i -> calls.get(i).isSync()).toArray();
+    int[] large =
+        IntStream.range(1, syncs.length)
+            .filter(
+                n ->
+                    calls.subList(syncs[n - 1], syncs[n]).stream()
+                            .mapToInt(SystemCall::writtenBytes)
+                            .sum()
+                        > LARGE_SYNC_BYTES)
+            .map(n -> syncs[n])
+            .toArray();
     long early =
         calls.stream().takeWhile(call -> !call.isOutput()).filter(SystemCall::isSync).count();
     int[] crashes = new int[calls.size()];
     for (int image = 0; image < IMAGES; image++) {
-      crashes[
-          syncs[image < IMAGES / 3 ? (int) (image % (early + 1)) : random.nextInt(syncs.length)]]++;
+      int call =
+          switch (image % 3) {
+            case 0 -> syncs[(int) (image / 3 % (early + 1))];
+            case 1 -> syncs[random.nextInt(syncs.length)];
+            default -> large[random.nextInt(large.length)];
+          };
+      crashes[call]++;
     }
     return crashes;
   }

@@ -65,6 +65,10 @@ record SystemCall(String name, List<String> words) {
     return name.endsWith("sync");
   }
 
+  int writtenBytes() {
+    return name.contains("write") ? result() : 0;
+  }
+
   boolean isOutput() {
     return name.equals("write") && number(0) == 1;
   }

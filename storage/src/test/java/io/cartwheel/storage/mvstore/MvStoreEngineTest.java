@@ -145,6 +145,18 @@ class MvStoreEngineTest extends StorageEngineContract {
   }
 
   @Test
+  void aLostSealIsNoProofOfAnEmptyStore() throws IOException {
+    Path directory = temporary.resolve("db");
+    try (StorageEngine engine = open(directory)) {
+      put(engine, ROWS, "k", "v");
+    }
+
+    Files.delete(directory.resolve("data/SEALED"));
+
+    assertEquals("v", get(open(directory), ROWS, "k"));
+  }
+
+  @Test
   void aFlippedBitIsAnErrorAndNeverAWrongRow() throws IOException {
     Path copy = closedCopy();
     List<String> right;

@@ -115,6 +115,24 @@ class DamagedManifestTest {
   }
 
   @Test
+  void editThatAPowerLossHasTorn_isDropped() throws IOException {
+    byte[] mirrored;
+    try (BackingStore store = open()) {
+      fill(store);
+      mirrored = Files.readAllBytes(mirror());
+      byte[] longKey = new byte[8 << 10];
+      Arrays.fill(longKey, (byte) 9);
+      store.load(ROWS, List.of(new Operation(ROWS, longKey, NEW)));
+    }
+    Files.write(mirror(), mirrored);
+    byte[] torn = Files.readAllBytes(manifest());
+    Arrays.fill(torn, 4096, 8192, (byte) 0);
+    Files.write(manifest(), torn);
+
+    assertLatestRows();
+  }
+
+  @Test
   void checkpoint_hasAMirrorToo() throws IOException {
     try (BackingStore store = open()) {
       fill(store);

@@ -22,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -143,6 +144,24 @@ class RocksDbEngineTest extends StorageEngineContract {
       assertEquals("0".repeat(100), get(engine, ROWS, "key0"));
       assertNull(get(engine, ROWS, "key9"));
     }
+  }
+
+  @Test
+  void aHoleAmongTheUnsyncedPagesOfTheLogEndsIt() throws IOException {
+    Path live = temporary.resolve("live");
+    StorageEngine engine = open(live);
+    put(engine, ROWS, "synced", "v");
+    engine.sync();
+    put(engine, ROWS, "torn", "v".repeat(10_000));
+    put(engine, ROWS, "whole", "v");
+    Path directory = temporary.resolve("db");
+    copyTree(live, directory);
+    Path log = file(directory, ".*\\.log");
+    byte[] bytes = Files.readAllBytes(log);
+    Arrays.fill(bytes, 4096, 8192, (byte) 0);
+    Files.write(log, bytes);
+
+    assertEquals(List.of("synced=v"), range(open(directory), ROWS, null, null));
   }
 
   @Test
