@@ -98,6 +98,16 @@ enlarge_old_generation() {
   user_sets '-(Xmn|XX:(NewRatio|NewSize|MaxNewSize)=)' || collector+=(-XX:NewRatio=3)
 }
 
+# A gateway shares its machine with an application. Its heap starts small, and grows only for large values.
+keep_memory_small() {
+  user_sets '-(Xm[snx]|XX:(MaxHeapSize|MaxRAM|NewRatio|NewSize|MaxNewSize))' || java_flags+=(-Xms48m -Xmn16m -Xmx512m)
+  if has_large_pages; then
+    java_flags+=(-XX:-UseTransparentHugePages)
+  fi
+  # Otherwise glibc keeps what the compilers have freed, in an arena for each thread.
+  export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-1}"
+}
+
 # Where the kernel has them turned off, a JVM that asks for them prints a warning into the command's output.
 has_large_pages() { grep -Eqs '\[(always|madvise)]' /sys/kernel/mm/transparent_hugepage/enabled; }
 
@@ -133,7 +143,7 @@ use_class_archive() { # directory, subcommand
   local archive status stamp="$lib/.built"
   archive="$1/classes-$(cksum <<<"$java_version $lib" | cut -d ' ' -f 1).jsa"
   if [ ! -f "$archive" ] || [ "$stamp" -nt "$archive" ] || [ "$stamp" -ot "$archive" ]; then
-    [[ $2 = server || $2 = local ]] && mkdir -p "$1" 2>/dev/null && [ -w "$1" ] || return 0
+    [[ $2 = server || $2 = gateway || $2 = local ]] && mkdir -p "$1" 2>/dev/null && [ -w "$1" ] || return 0
     # Without the user's options, which may choose another collector.
     plain_java "${java_flags[@]}" -XX:+UseSerialGC -XX:ArchiveClassesAtExit="$archive.$$" -Xlog:disable -cp "$lib/*" \
       io.cartwheel.server.TrialRun >/dev/null 2>&1
@@ -155,6 +165,8 @@ launch() { # path of the launcher, directory for the class archive, default dire
   read -r -d '' -a user_flags <<<"${CARTWHEEL_JAVA_OPTS:-}"
   if [ "${1:-}" = server ]; then
     choose_collector
+  elif [ "${1:-}" = gateway ]; then
+    keep_memory_small
   elif [[ ${1:-} = import || ${1:-} = export || ${1:-} = salvage ]]; then
     # They run long, hold whole values, and may start a temporary node.
     user_sets '-Xms' || java_flags+=(-Xmx1g)

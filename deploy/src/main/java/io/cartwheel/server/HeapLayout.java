@@ -26,7 +26,7 @@ final class HeapLayout {
         heapBytes
             - heapBytes / COLLECTOR_SHARE
             - IDLE_BYTES
-            - settings.engines().writeBufferBytes(heapBytes);
+            - (settings.isGateway() ? 0 : settings.engines().writeBufferBytes(heapBytes));
     HeapArrays arrays = HeapArrays.running();
     return new NodeMemory(
         Math.max(heapBytes / 4, leftBytes),

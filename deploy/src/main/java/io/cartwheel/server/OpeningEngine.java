@@ -5,6 +5,7 @@ import io.cartwheel.cluster.node.Node;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.server.settings.Settings;
 import io.cartwheel.storage.StorageEngine;
+import io.cartwheel.storage.memory.MemoryProvider;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -26,6 +27,11 @@ final class OpeningEngine {
 
   /** Begins to open it. */
   static OpeningEngine start(Settings settings, Path data, int filesEach, boolean isCheckpoint) {
+    if (settings.isGateway()) {
+      return new OpeningEngine(
+          CompletableFuture.completedFuture(MemoryProvider.withoutDirectory(Node.TABLES)),
+          () -> false);
+    }
     String plugins = settings.text("node.plugins-dir");
     Path pluginsDirectory = plugins.isEmpty() ? null : Path.of(plugins);
     return new OpeningEngine(

@@ -1,6 +1,7 @@
 package io.cartwheel.server;
 
 import com.codahale.metrics.MetricRegistry;
+import io.cartwheel.cluster.environment.DiskSpace;
 import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.membership.Build;
 import io.cartwheel.cluster.membership.Restore;
@@ -110,7 +111,8 @@ final class Server implements AutoCloseable {
       String file,
       Supplier<String> secretAtNextStart,
       Consumer<Throwable> onBroken) {
-    Settings settings = StoredNames.withDirectory(given);
+    Settings settings = StoredNames.withDirectory(given).forStart();
+    boolean isGateway = settings.isGateway();
     long heapBytes = Runtime.getRuntime().maxMemory();
     settings.checkFits(heapBytes);
     long startNanos = System.nanoTime();
@@ -148,12 +150,15 @@ final class Server implements AutoCloseable {
               new NettyNode.Host(
                   settings.loops(),
                   Io.named(settings.text("node.io")),
-                  new DataDisk(data, settings.minFreeDisk()),
+                  isGateway ? DiskSpace.AMPLE : new DataDisk(data, settings.minFreeDisk()),
                   random(),
                   metrics,
                   haltNode,
-                  new Build(
-                      DataFormat.SUPPORTED, version -> ClusterVersionFile.tryWrite(data, version)),
+                  isGateway
+                      ? Build.GATEWAY
+                      : new Build(
+                          DataFormat.SUPPORTED,
+                          version -> ClusterVersionFile.tryWrite(data, version)),
                   memory,
                   new SiteSettings(settings).endpoint(security.forPeers())));
     } catch (StartRefusedException e) {
@@ -164,14 +169,16 @@ final class Server implements AutoCloseable {
     }
     opened.set(node);
     log.info(
-        "Cartwheel {}, node {} of cluster {}, data in {}, {} loops",
+        "Cartwheel {}, node {} of cluster {}, {}, {} loops",
         Version.current(),
         settings.nodeName(),
         settings.text("cluster.name"),
-        data,
+        isGateway ? "a gateway" : "data in " + data,
         settings.loops());
     try {
-      CheckpointMark.remove(data);
+      if (!isGateway) {
+        CheckpointMark.remove(data);
+      }
       node.start();
       security.start(node::changeSecurity);
       ServerFacts facts =
@@ -223,11 +230,7 @@ final class Server implements AutoCloseable {
       HttpPort http =
           HttpPort.open(settings, node, resp, commands.table(), files, security.forHttp());
       ClientPorts.listen(settings, resp, security.forClients());
-      log.info(
-          "clients: {}, clients of Redis Cluster: {}, peers: {}",
-          settings.respAnnounce(),
-          settings.clusterAnnounce(),
-          settings.peerAnnounce());
+      logAddresses(settings);
       node.measure(() -> resp.services().frontMetrics().commandsPerSecond());
       SentinelServer sentinel =
           SentinelPort.open(
@@ -238,9 +241,11 @@ final class Server implements AutoCloseable {
               files,
               security);
       http.onStarted();
-      migrations.start();
-      node.whenRefilled(new NodeSalvage(settings)::deleteOldFiles);
-      node.whenReady(() -> log.info("serving"));
+      if (!isGateway) {
+        migrations.start();
+        node.whenRefilled(new NodeSalvage(settings)::deleteOldFiles);
+        node.whenReady(() -> log.info("serving"));
+      }
       return new Server(node, resp, sentinel, http, migrations, security);
     } catch (StorageException e) {
       node.halt();
@@ -251,6 +256,18 @@ final class Server implements AutoCloseable {
     } catch (IOException | IllegalStateException e) {
       node.close();
       throw new UserError(UserError.OTHER, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static void logAddresses(Settings settings) {
+    if (settings.isGateway()) {
+      log.info("clients: {}", settings.respAnnounce());
+    } else {
+      log.info(
+          "clients: {}, clients of Redis Cluster: {}, peers: {}",
+          settings.respAnnounce(),
+          settings.clusterAnnounce(),
+          settings.peerAnnounce());
     }
   }
 

@@ -54,8 +54,10 @@ final class EventStream implements Calls.Answer {
 
   /**
    * @param stream as in {@link EventMessages.Notify}
+   * @param lastNumber no earlier batch to this node has had a higher one
    */
-  EventStream(Shard shard, NodeName to, long stream) {
+  EventStream(Shard shard, NodeName to, long stream, long lastNumber) {
+    this.number = lastNumber;
     this.shard = shard;
     this.to = to;
     this.stream = stream;
@@ -67,6 +69,10 @@ final class EventStream implements Calls.Answer {
   void add(ClusterEvent notice, IntConsumer done) {
     waiting.add(new Item(notice, done));
     resume();
+  }
+
+  long lastNumber() {
+    return number;
   }
 
   /** Something for this node has been dropped elsewhere. */
@@ -93,7 +99,7 @@ final class EventStream implements Calls.Answer {
 
   private void sendNext() {
     nextComes = false;
-    if (!shard.ring().isReachable(to)) {
+    if (!shard.ring().mayBeServing(to)) {
       drop();
       return;
     }

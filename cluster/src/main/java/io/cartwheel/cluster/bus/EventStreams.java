@@ -5,10 +5,11 @@ import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.message.ClusterEvent;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.Shard;
+import java.util.Collection;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
 
@@ -22,6 +23,9 @@ final class EventStreams {
   private final Counter dropped;
   private final SortedMap<NodeName, EventStream> streams = new TreeMap<>();
 
+  /** A forgotten gateway may return, and would ignore batches with numbers that it has seen. */
+  private long forgottenNumber;
+
   EventStreams(Shard shard, ByteBudget budget, Counter dropped) {
     this.shard = shard;
     this.budget = budget;
@@ -29,7 +33,8 @@ final class EventStreams {
   }
 
   EventStream to(NodeName node) {
-    return streams.computeIfAbsent(node, name -> new EventStream(shard, name, shard.incarnation()));
+    return streams.computeIfAbsent(
+        node, name -> new EventStream(shard, name, shard.incarnation(), forgottenNumber));
   }
 
   /** Sends a notice for which nobody waits, if there is room for it. */
@@ -47,8 +52,18 @@ final class EventStreams {
    * @param done told how many clients it has reached
    */
   void tellAll(ClusterEvent notice, LongConsumer done) {
-    SortedSet<NodeName> nodes = new TreeSet<>(shard.ring().reachable());
+    SortedSet<NodeName> nodes = shard.ring().servingPeers();
     nodes.add(shard.self());
+    tellEach(nodes, node -> notice, done);
+  }
+
+  /** As {@link #tellAll}, for these nodes. */
+  void tellEach(
+      Collection<NodeName> nodes, Function<NodeName, ClusterEvent> notice, LongConsumer done) {
+    if (nodes.isEmpty()) {
+      done.accept(0);
+      return;
+    }
     IntConsumer sum =
         new IntConsumer() {
           private int missing = nodes.size();
@@ -63,7 +78,7 @@ final class EventStreams {
             }
           }
         };
-    nodes.forEach(node -> to(node).add(notice, sum));
+    nodes.forEach(node -> to(node).add(notice.apply(node), sum));
   }
 
   /** Returns false, and counts the notice as dropped, if there is none. */
@@ -85,6 +100,14 @@ final class EventStreams {
       stream.resume();
     } else if (stream != null) {
       stream.drop();
+    }
+  }
+
+  void forget(NodeName gateway) {
+    EventStream stream = streams.remove(gateway);
+    if (stream != null) {
+      stream.drop();
+      forgottenNumber = Math.max(forgottenNumber, stream.lastNumber());
     }
   }
 }

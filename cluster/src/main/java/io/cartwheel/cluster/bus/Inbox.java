@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeMap;
 
 /**
@@ -37,6 +39,9 @@ final class Inbox {
     /** The latest call that has brought it. */
     private long callId;
 
+    /** What its answer waits for: the taking of all notices, and each that is being passed on. */
+    private int open = 1;
+
     Taken(NodeName from, EventMessages.Notify batch) {
       this.from = from;
       this.number = batch.number();
@@ -49,6 +54,7 @@ final class Inbox {
   private final Interests interests;
   private final EventStreams streams;
   private final Changes changes;
+  private final GatewayRelay relay;
 
   /** The latest batch of each stream. */
   private final Map<NodeName, Map<Long, Taken>> taken = new TreeMap<>();
@@ -59,12 +65,17 @@ final class Inbox {
   private boolean retryComes;
   private ClusterEvent.Interest own = new ClusterEvent.Interest(0, List.of());
   private boolean hasWanted;
+
+  /** The events that this member wants on behalf of its gateways. */
+  private long gatewayEvents;
+
   private volatile ClusterBus.Listener listener = new ClusterBus.Listener() {};
 
   Inbox(Shard shard, Interests interests, EventStreams streams) {
     this.shard = shard;
     this.interests = interests;
     this.streams = streams;
+    this.relay = new GatewayRelay(shard, interests, streams);
     ChangeBursts bursts = new ChangeBursts(shard.loop(), burst -> listener.onChanged(burst));
     this.changes = new Changes(shard, bursts::onWrite);
   }
@@ -82,17 +93,42 @@ final class Inbox {
     own = interest;
     hasWanted |= !interest.isEmpty();
     if (hasWanted) {
-      int nodes = shard.ring().reachable().size() + 1;
-      streams.tellAll(
-          interest,
-          known -> {
-            if (known < nodes) {
-              shard.ring().reachable().forEach(this::beginAnew);
-            }
-            done.run();
-          });
+      SortedSet<NodeName> nodes = shard.ring().servingPeers();
+      nodes.add(shard.self());
+      tellInterest(nodes, done);
     } else {
       done.run();
+    }
+  }
+
+  private void tellInterest(Set<NodeName> nodes, Runnable done) {
+    streams.tellEach(
+        nodes,
+        this::interestFor,
+        known -> {
+          if (known < nodes.size()) {
+            shard.ring().servingPeers().stream().filter(nodes::contains).forEach(this::beginAnew);
+          }
+          done.run();
+        });
+  }
+
+  /** A gateway stores no keys, but its transactions raise events that other gateways may want. */
+  private ClusterEvent.Interest interestFor(NodeName node) {
+    return shard.ring().gateways().contains(node)
+        ? new ClusterEvent.Interest(own.events() | gatewayEvents, List.of())
+        : own;
+  }
+
+  /** Runs the task once all gateways know which events any of them wants. */
+  private void shareGatewayEvents(Runnable done) {
+    SortedSet<NodeName> gateways = shard.ring().gateways();
+    long events = gateways.stream().mapToLong(interests::eventsOf).reduce(0, (a, b) -> a | b);
+    if (events == gatewayEvents) {
+      done.run();
+    } else {
+      gatewayEvents = events;
+      tellInterest(gateways, done);
     }
   }
 
@@ -109,7 +145,7 @@ final class Inbox {
       }
       paused.add(next);
       resume();
-    } else if (batch.number() == last.number && last.left.isEmpty()) {
+    } else if (batch.number() == last.number && last.open == 0) {
       shard.send(from, new EventMessages.Notified(batch.id(), last.receivers));
     } else if (batch.number() == last.number && batch.id() != last.callId) {
       // A call takes one reply: as at a lock, the earlier one tells the sender to keep asking.
@@ -123,11 +159,11 @@ final class Inbox {
     for (int count = paused.size(); count > 0; count--) {
       Taken batch = paused.remove();
       while (!batch.left.isEmpty() && admits(batch.left.element())) {
-        batch.receivers.add(take(batch.from, batch.left.remove()));
+        takeNext(batch);
       }
       changes.onBatchEnded();
       if (batch.left.isEmpty()) {
-        shard.send(batch.from, new EventMessages.Notified(batch.callId, batch.receivers));
+        onStepDone(batch);
       } else {
         paused.add(batch);
       }
@@ -145,9 +181,39 @@ final class Inbox {
     }
   }
 
+  private void takeNext(Taken batch) {
+    ClusterEvent notice = batch.left.remove();
+    int index = batch.receivers.size();
+    batch.receivers.add(take(batch.from, notice));
+    if (!shard.ring().gateways().contains(batch.from)) {
+      return;
+    }
+    if (notice instanceof ClusterEvent.Relayed relayed) {
+      batch.open++;
+      relay.passOn(
+          batch.from,
+          relayed,
+          answer -> {
+            batch.receivers.set(index, answer);
+            onStepDone(batch);
+          });
+    } else if (notice instanceof ClusterEvent.Interest) {
+      batch.open++;
+      shareGatewayEvents(() -> onStepDone(batch));
+    } else if (notice instanceof ClusterEvent.ForSubscribers message) {
+      relay.passOnUnasked(batch.from, message);
+    }
+  }
+
+  private void onStepDone(Taken batch) {
+    if (--batch.open == 0) {
+      shard.send(batch.from, new EventMessages.Notified(batch.callId, batch.receivers));
+    }
+  }
+
   private boolean admits(ClusterEvent notice) {
     boolean isMessage =
-        notice instanceof ClusterEvent.Published || notice instanceof ClusterEvent.Happened;
+        notice instanceof ClusterEvent.ForSubscribers || notice instanceof ClusterEvent.Relayed;
     return !isMessage || listener.admitsMessage();
   }
 
@@ -162,6 +228,9 @@ final class Inbox {
       listener.onEvent(happened.entry(), happened.event(), from.equals(shard.self()));
     } else if (notice instanceof ClusterEvent.Changed changed) {
       changes.onTold(changed);
+    } else if (notice instanceof ClusterEvent.Relayed relayed) {
+      boolean hasArrived = shard.ring().isOutside() && shard.ring().isReachable(from);
+      return hasArrived && relay.isNew(relayed) ? take(from, relayed.notice()) : 0;
     } else if (notice instanceof ClusterEvent.Called called) {
       listener.onCalled(called.tickets());
     } else if (notice instanceof ClusterEvent.Interest interest) {
@@ -180,11 +249,43 @@ final class Inbox {
     beginAnew(peer);
   }
 
+  /** Unlike a member's, a gateway's coming and going invalidates no client's cache. */
+  void onGateway(NodeName gateway, boolean reachable) {
+    if (reachable) {
+      remind(gateway);
+    } else {
+      interests.set(gateway, null);
+      streams.to(gateway).onGap();
+      shareGatewayEvents(() -> {});
+    }
+  }
+
+  private void remind(NodeName gateway) {
+    if (shard.ring().gateways().contains(gateway)) {
+      streams
+          .to(gateway)
+          .add(
+              interestFor(gateway),
+              known -> {
+                if (known == 0) {
+                  remind(gateway);
+                }
+              });
+    }
+  }
+
+  void forget(NodeName gateway) {
+    taken.remove(gateway);
+    interests.set(gateway, null);
+  }
+
   /**
    * A node may have left changes untold, and goes on so until it knows again what this one wants.
    */
   private void beginAnew(NodeName node) {
-    if (hasWanted && shard.ring().isReachable(node)) {
+    if (shard.ring().gateways().contains(node)) {
+      remind(node);
+    } else if (hasWanted && shard.ring().isReachable(node)) {
       streams
           .to(node)
           .add(

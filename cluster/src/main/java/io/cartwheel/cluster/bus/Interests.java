@@ -42,6 +42,16 @@ final class Interests {
     return has(events, event);
   }
 
+  boolean isWantedBy(NodeName node, int event) {
+    return has(eventsOf(node), event);
+  }
+
+  /** A bit for each event that the node wants. */
+  long eventsOf(NodeName node) {
+    ClusterEvent.Interest interest = byNode.get(node);
+    return interest == null ? 0 : interest.events();
+  }
+
   boolean isAnyPrefixWanted() {
     return anyPrefix;
   }

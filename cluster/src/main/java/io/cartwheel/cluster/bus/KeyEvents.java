@@ -26,6 +26,7 @@ final class KeyEvents implements RequestEvents {
 
   private final Interests interests;
   private final EventStreams streams;
+  private final RelaySender relay;
   private final BlockingQueues lines;
   private final Consumer<EntryId> invalidate;
   private final Map<Integer, ArrayDeque<Held>> bySlot = new TreeMap<>();
@@ -36,8 +37,10 @@ final class KeyEvents implements RequestEvents {
   KeyEvents(
       Interests interests,
       EventStreams streams,
+      RelaySender relay,
       BlockingQueues lines,
       Consumer<EntryId> invalidate) {
+    this.relay = relay;
     this.lines = lines;
     this.invalidate = invalidate;
     this.interests = interests;
@@ -101,5 +104,8 @@ final class KeyEvents implements RequestEvents {
   /** Tells of an event before those of the writes that have not ended. */
   void tellNow(ClusterEvent.Happened happened) {
     interests.inEvent(happened.event(), node -> streams.tell(node, happened));
+    if (relay.isNeeded() && interests.isWanted(happened.event()) && streams.reserve(happened)) {
+      relay.send(happened, receivers -> streams.releaseBudget(happened));
+    }
   }
 }

@@ -20,6 +20,7 @@ import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Share;
+import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.shard.ShardService;
 import io.cartwheel.cluster.version.StoredRow;
@@ -96,20 +97,13 @@ public final class NodeBus implements ClusterBus {
 
   @Override
   public void publish(byte[] channel, byte[] payload, boolean sharded, LongConsumer done) {
-    ClusterEvent published = new ClusterEvent.Published(channel, payload, sharded);
-    first
-        .shard
-        .loop()
-        .execute(
-            () -> {
-              for (NodeName gateway : first.shard.ring().sites().gateways()) {
-                first
-                    .shard
-                    .calls()
-                    .tell(gateway, id -> new SiteMessages.Publish(id, channel, payload, sharded));
-              }
-              first.streams.tellAll(published, done);
-            });
+    ClusterEvent.Published published = new ClusterEvent.Published(channel, payload, sharded);
+    first.shard.loop().execute(() -> first.publish(published, done));
+  }
+
+  /** Has clients drop their caches, and blocked ones try again; from any thread. */
+  public void onLeaseEnded() {
+    first.shard.loop().execute(() -> inbox.listener().onLost());
   }
 
   @Override
@@ -178,6 +172,7 @@ public final class NodeBus implements ClusterBus {
   private final class ShardNotices implements ShardService, RowStore.Listener {
     private final Shard shard;
     private final EventStreams streams;
+    private final RelaySender relay;
     private final KeyEvents events;
     private final Expiries expiries;
     private final TrackedKeys tracked;
@@ -200,7 +195,8 @@ public final class NodeBus implements ClusterBus {
               new RemotePlaces(shard),
               settings.replicaTimeoutMillis,
               budgetBytes / 2);
-      this.events = new KeyEvents(interests, streams, lines, NodeBus.this::invalidate);
+      this.relay = new RelaySender(shard, streams);
+      this.events = new KeyEvents(interests, streams, relay, lines, NodeBus.this::invalidate);
       this.expiries = new Expiries(shard, interests, events, budgetBytes / 4);
       this.tracked =
           new TrackedKeys(
@@ -243,14 +239,57 @@ public final class NodeBus implements ClusterBus {
       } else if (message instanceof EventMessages.Admit asked) {
         onAdmit(from, asked);
       } else if (message instanceof SiteMessages.Publish remote) {
-        ClusterEvent published =
-            new ClusterEvent.Published(remote.channel(), remote.payload(), remote.sharded());
-        streams.tell(shard.self(), published);
-        shard.ring().reachable().forEach(member -> streams.tell(member, published));
+        onSitePublish(
+            from, new ClusterEvent.Published(remote.channel(), remote.payload(), remote.sharded()));
       } else {
         return false;
       }
       return true;
+    }
+
+    void publish(ClusterEvent.Published published, LongConsumer done) {
+      tellSites(published);
+      if (!relay.isNeeded()) {
+        streams.tellAll(published, done);
+        return;
+      }
+      List<Long> counts = new ArrayList<>(2);
+      LongConsumer sum =
+          reached -> {
+            counts.add(reached);
+            if (counts.size() == 2) {
+              done.accept(counts.get(0) + reached);
+            }
+          };
+      streams.tellAll(published, sum);
+      relay.send(published, sum::accept);
+    }
+
+    /** A gateway has no links to other sites, and leaves this to a member. */
+    private void tellSites(ClusterEvent.Published message) {
+      Ring ring = shard.ring();
+      List<NodeName> receivers =
+          ring.isOutside() && ring.sites().isLinked()
+              ? ring.reachable().stream().limit(1).toList()
+              : ring.sites().contacts();
+      for (NodeName receiver : receivers) {
+        shard
+            .calls()
+            .tell(
+                receiver,
+                id ->
+                    new SiteMessages.Publish(
+                        id, message.channel(), message.payload(), message.sharded()));
+      }
+    }
+
+    private void onSitePublish(NodeName from, ClusterEvent.Published published) {
+      if (shard.ring().hasLease(from)) {
+        tellSites(published);
+      } else {
+        streams.tell(shard.self(), published);
+        shard.ring().servingPeers().forEach(peer -> streams.tell(peer, published));
+      }
     }
 
     private void onAdmit(NodeName from, EventMessages.Admit asked) {
@@ -265,12 +304,33 @@ public final class NodeBus implements ClusterBus {
 
     @Override
     public void onReachability(NodeName peer, boolean reachable) {
-      streams.onReachability(peer, reachable);
+      // A member that leaves goes on as a gateway, and is to miss no message.
+      streams.onReachability(peer, reachable || shard.ring().gateways().contains(peer));
       if (!reachable) {
         lines.dismiss(peer);
       }
       if (this == first) {
         inbox.onReachability(peer, reachable);
+      }
+    }
+
+    @Override
+    public void onGateway(NodeName gateway, boolean reachable) {
+      streams.onReachability(gateway, reachable);
+      if (!reachable) {
+        lines.dismiss(gateway);
+      }
+      if (this == first) {
+        inbox.onGateway(gateway, reachable);
+      }
+    }
+
+    @Override
+    public void onForgotten(NodeName gateway) {
+      tracked.onForgotten(gateway);
+      streams.forget(gateway);
+      if (this == first) {
+        inbox.forget(gateway);
       }
     }
 

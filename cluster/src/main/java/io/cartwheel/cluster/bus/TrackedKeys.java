@@ -65,8 +65,8 @@ final class TrackedKeys implements TrackingSweep.Table {
   /** The collections that have changed just now, and whether that is still to be told. */
   private final Map<EntryId, Boolean> changing = new LinkedHashMap<>();
 
-  /** All nodes that have ever asked. */
-  private final List<NodeName> askers = new ArrayList<>();
+  /** All nodes that have ever asked; null in the place of a forgotten gateway. */
+  private final List<@Nullable NodeName> askers = new ArrayList<>();
 
   private final MemoryAccount memory;
   private final long maxBytes;
@@ -107,7 +107,12 @@ final class TrackedKeys implements TrackingSweep.Table {
     changing.remove(asked.entry(), false);
     Readers readers = remember(asked.entry(), Lifetimes.nextMillis(row, asked.nowMillis()));
     if (!askers.contains(from)) {
-      askers.add(from);
+      int free = askers.indexOf(null);
+      if (free < 0) {
+        askers.add(from);
+      } else {
+        askers.set(free, from);
+      }
     }
     readers.nodes |= bitOf(askers.indexOf(from));
     sweep.onTracked(asked.entry());
@@ -277,8 +282,9 @@ final class TrackedKeys implements TrackingSweep.Table {
     Readers readers = tracked.get(id);
     List<NodeName> nodes = new ArrayList<>();
     for (int i = 0; readers != null && i < askers.size(); i++) {
-      if ((readers.nodes & bitOf(i)) != 0) {
-        nodes.add(askers.get(i));
+      NodeName asker = askers.get(i);
+      if (asker != null && (readers.nodes & bitOf(i)) != 0) {
+        nodes.add(asker);
       }
     }
     return nodes;
@@ -298,6 +304,14 @@ final class TrackedKeys implements TrackingSweep.Table {
     // A node that follows its prefix still needs the alarm.
     if (readers.nodes == 0 && (readers.alarm == null || interests.inChanges(id.key()).isEmpty())) {
       forget(id);
+    }
+  }
+
+  /** The next asker inherits the gateway's bit, and at worst hears of keys that it has not read. */
+  void onForgotten(NodeName gateway) {
+    int index = askers.indexOf(gateway);
+    if (index >= 0) {
+      askers.set(index, null);
     }
   }
 

@@ -276,8 +276,31 @@ public final class CoordinatorShard implements ShardService {
     return shard.underWay().watchAll(Operation.class, any -> true);
   }
 
-  /** The same without the recovery of linearizable locks, which lasts as long as a disk stalls. */
-  BooleanSupplier watchBoundedRequests() {
+  /** Runs a task on the shard's loop once its present requests have ended; from any thread. */
+  public void afterRequests(Runnable task) {
+    loop().execute(() -> await(watchBoundedRequests(), task));
+  }
+
+  /**
+   * The same once no request is under way at all, so also none of the steps that follow the present
+   * ones, such as the delivery of a commit record. A busy shard never gets there.
+   *
+   * @param isCancelled ends the wait early
+   */
+  public void whenIdle(BooleanSupplier isCancelled, Runnable task) {
+    loop()
+        .execute(
+            () ->
+                await(
+                    () -> isCancelled.getAsBoolean() || watchBoundedRequests().getAsBoolean(),
+                    task));
+  }
+
+  /**
+   * As {@link #watchRequests}, without the recovery of linearizable locks, which lasts as long as a
+   * disk stalls.
+   */
+  private BooleanSupplier watchBoundedRequests() {
     return shard.underWay().watchAll(Operation.class, Operation::isBounded);
   }
 

@@ -47,11 +47,6 @@ public record RemoteWrites(CoordinatorShard coordinator, WriteHold hold) {
 
   /** Runs a task on the shard's loop once its present requests are replicated; from any thread. */
   public void afterLocalRequests(Runnable task) {
-    coordinator
-        .loop()
-        .execute(
-            () ->
-                coordinator.await(
-                    coordinator.watchBoundedRequests(), () -> coordinator.whenReplicated(task)));
+    coordinator.afterRequests(() -> coordinator.whenReplicated(task));
   }
 }

@@ -15,7 +15,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class WriteHold {
   private final AtomicInteger running = new AtomicInteger();
   private final List<Runnable> held = new ArrayList<>();
-  private volatile boolean isHolding;
+
+  /** A gateway holds writes for each of the members. */
+  private volatile int holds;
 
   /** A write of one row is whole wherever it is stored, and is never held. */
   static boolean appliesTo(WriteRequest<?> request) {
@@ -30,7 +32,7 @@ public final class WriteHold {
   boolean tryBegin() {
     // Counted before the flag is read, so that a write either sees the hold or is seen by it.
     running.incrementAndGet();
-    if (isHolding) {
+    if (holds > 0) {
       running.decrementAndGet();
       return false;
     }
@@ -44,7 +46,7 @@ public final class WriteHold {
   /** Submits a write again when the hold ends. */
   void defer(Runnable resubmit) {
     synchronized (this) {
-      if (isHolding) {
+      if (holds > 0) {
         held.add(resubmit);
         return;
       }
@@ -52,8 +54,9 @@ public final class WriteHold {
     resubmit.run();
   }
 
-  public void hold() {
-    isHolding = true;
+  /** Begins a hold, which one {@link #release} must end. */
+  public synchronized void hold() {
+    holds++;
   }
 
   /** Whether every write that began before the hold has been answered. */
@@ -61,11 +64,13 @@ public final class WriteHold {
     return running.get() == 0;
   }
 
-  /** Ends the hold, if there is one, and starts the held writes in the order of their arrival. */
+  /** Ends a hold. After the last one, the held writes start in the order of their arrival. */
   public void release() {
     List<Runnable> due;
     synchronized (this) {
-      isHolding = false;
+      if (--holds > 0) {
+        return;
+      }
       due = List.copyOf(held);
       held.clear();
     }

@@ -244,6 +244,8 @@ public final class Evictor implements ShardService, CacheTraffic {
       if (from.equals(home.self()) && home.ring().table() != null) {
         // The site port has passed on the report of another site.
         reports.tellOwners(told.positions());
+      } else if (home.ring().sites().isLinked() && home.ring().hasLease(from)) {
+        reports.keepForSites(told.positions());
       }
     } else if (message instanceof Overfull told) {
       throttle.onOverfull(told);

@@ -80,12 +80,17 @@ final class ReadReports {
     }
   }
 
-  private void tellSites(List<Long> read) {
+  /** Adds reads to the next report for other sites. A gateway leaves that to the keys' owners. */
+  void keepForSites(List<Long> read) {
     read.stream().limit(MAX_POSITIONS - forSites.size()).forEach(forSites::add);
+  }
+
+  private void tellSites(List<Long> read) {
+    keepForSites(read);
     if (++ticks % TICKS_PER_SITE_REPORT == 0 && !forSites.isEmpty()) {
       KeysRead report = new KeysRead(List.copyOf(forSites));
       forSites.clear();
-      home.ring().sites().gateways().forEach(gateway -> home.send(gateway, report));
+      home.ring().sites().contacts().forEach(contact -> home.send(contact, report));
     }
   }
 

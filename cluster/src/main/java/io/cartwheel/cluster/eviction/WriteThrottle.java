@@ -96,7 +96,7 @@ final class WriteThrottle {
     release();
     for (Cache cache : caches.all()) {
       if (overrunOf(cache) > CLUSTER_OVERRUN) {
-        home.ring().reachable().forEach(peer -> home.send(peer, new Overfull(cache.path)));
+        home.ring().servingPeers().forEach(peer -> home.send(peer, new Overfull(cache.path)));
       }
     }
   }

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.membership;
 
 import io.cartwheel.cluster.format.DataFormat;
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.format.StoredVersion;
 import io.cartwheel.cluster.format.VersionRange;
 import java.util.function.Predicate;
@@ -16,4 +17,10 @@ import java.util.function.Predicate;
 public record Build(VersionRange supported, Predicate<StoredVersion> tryMark) {
   /** This build, with the cluster version only in the engine. */
   public static final Build UNMARKED = new Build(DataFormat.SUPPORTED, version -> true);
+
+  /** A gateway has no directory, and starts at the first version that knows gateways. */
+  public static final Build GATEWAY =
+      new Build(
+          new VersionRange(Feature.GATEWAYS.version(), DataFormat.SUPPORTED.newest()),
+          version -> true);
 }

@@ -199,7 +199,9 @@ final class ClusterBootstrap {
       return Told.NOTHING;
     }
     if (theirTable == null) {
-      saidNoTable.add(from);
+      if (table == null) {
+        saidNoTable.add(from);
+      }
       return Told.NOTHING;
     }
     if (theirTable.partitions() != partitions) {
@@ -208,12 +210,12 @@ final class ClusterBootstrap {
     SortedMap<NodeName, MemberState> theirs = seatsByName(told.seats());
     if (table == null || ring == null) {
       MemberState own = theirs.get(self.name());
-      if (own == null || !own.isMember()) {
+      if (!self.isGateway() && (own == null || !own.isMember())) {
         waiting =
             "not a member yet: RING JOIN " + self.name() + ", then RING COMMIT, at any member";
         return Told.WAITING;
       }
-      theirs.put(self.name(), own.meet(self));
+      theirs.computeIfPresent(self.name(), (name, state) -> state.meet(self));
       theirs.replaceAll(
           (name, state) -> connected.containsKey(name) ? state.meet(connected.get(name)) : state);
       ring = theirs;
@@ -414,7 +416,15 @@ final class ClusterBootstrap {
         : connected.keySet().stream().filter(name -> !saidNoTable.contains(name)).toList();
   }
 
+  boolean isGateway() {
+    return self.isGateway();
+  }
+
   private @Nullable String obstacle() {
+    if (self.isGateway()) {
+      return "this gateway has reached no member at its seeds "
+          + String.join(", ", seeds.configured());
+    }
     if (election != null) {
       return election.obstacle();
     }

@@ -81,6 +81,7 @@ public final class CopyDetector {
   private boolean isWriting;
   private boolean isAskDue;
   private boolean isCopy;
+  private boolean isEverConfirmed;
 
   /** Reads the disk. */
   public CopyDetector(
@@ -104,7 +105,8 @@ public final class CopyDetector {
   }
 
   private boolean isActive() {
-    return Feature.DISK_REPORTS.isActiveAt(membership.versions().own().stored().active());
+    return !membership.isGateway()
+        && Feature.DISK_REPORTS.isActiveAt(membership.versions().own().stored().active());
   }
 
   public void onConnected(NodeName peer) {
@@ -154,7 +156,8 @@ public final class CopyDetector {
   private void onSeen(NodeName peer, Control.SeenCounter seen) {
     if (history.isBehind(seen)) {
       onCopy(peer);
-    } else if (unconfirmed.remove(peer)) {
+    } else if (mayConfirm(peer) && unconfirmed.remove(peer)) {
+      isEverConfirmed = true;
       confirmed.add(peer);
       host.onConfirmed(peer);
       if (synced != null) {
@@ -163,6 +166,13 @@ public final class CopyDetector {
         write(true);
       }
     }
+  }
+
+  /** A gateway forgets the counters when it restarts, so it would confirm any old copy. */
+  private boolean mayConfirm(NodeName peer) {
+    return isEverConfirmed
+        || !membership.leases().granted().isSeatless(peer)
+        || membership.view().members().size() == 1;
   }
 
   private void onCopy(NodeName witness) {

@@ -40,7 +40,8 @@ public final class KeyspaceAgreement {
   private record Adopted(long id, long tick) {}
 
   /** What the members have told of themselves. */
-  record Peers(PeerReports reports, MemberSettings settings, VersionAgreement versions) {}
+  record Peers(
+      PeerReports reports, MemberSettings settings, VersionAgreement versions, Leases leases) {}
 
   private final NodeName self;
   private final Keyspaces configured;
@@ -134,7 +135,7 @@ public final class KeyspaceAgreement {
    * engine stores no ring either, so the node finds that out only from a peer.
    */
   void checkEngine(@Nullable KeyspaceChange told) {
-    if (told != null && isVolatile(self)) {
+    if (told != null && isVolatile(self) && !bootstrap.isGateway()) {
       KeyspaceChange next = bootstrap.table() == null ? told : latest().merge(told);
       String refusal = KeyspaceCheck.ofEngine(next.inEffect(configured), false);
       if (refusal != null) {
@@ -279,6 +280,7 @@ public final class KeyspaceAgreement {
       log.warn("the change of the keyspaces cannot go on: {}", obstacle);
     }
     if (change.isUnderWay()
+        || bootstrap.isGateway()
         || change.target(configured).equals(configured)
         || change.equals(KeyspaceChange.initial(configured))) {
       return;
@@ -302,17 +304,24 @@ public final class KeyspaceAgreement {
     }
     KeyspaceChange change = view.keyspaceChange();
     int left = change.isUnderWay() ? partitionsLeft.applyAsInt(change) : 0;
-    if (change.step() == Step.PREPARE) {
+    if (view.isOutside()) {
+      left = peers.leases.own().hasAcknowledged(change) ? 0 : 1;
+    } else if (change.step() == Step.PREPARE) {
       left = lackingOwners(view);
     } else if (change.isFounding()) {
       left = Math.max(left, lackingOwners(view));
     }
+    boolean hasFinished =
+        left == 0
+            && change.equals(stored)
+            && obstacleTo(view) == null
+            && peers.leases.granted().haveAcknowledged(change);
     return new KeyspaceReport(
         change.id(),
         change.step(),
         change.isForced(),
         left,
-        left == 0 && change.equals(stored) && obstacleTo(view) == null ? ringHash(view) : 0,
+        hasFinished ? ringHash(view) : 0,
         configured.clusterWideFingerprint());
   }
 
@@ -322,7 +331,7 @@ public final class KeyspaceAgreement {
     if (change.isFounding() && change.involvesLinearizable()) {
       return KeyspaceCheck.ofLinearizableOn(clusterOf(view.lasting()));
     }
-    return change.step() == Step.PREPARE
+    return change.step() == Step.PREPARE && !view.isOutside()
         ? KeyspaceCheck.ofEngine(change.to(), !isVolatile(self))
         : null;
   }

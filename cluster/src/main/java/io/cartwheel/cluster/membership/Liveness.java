@@ -2,10 +2,12 @@ package io.cartwheel.cluster.membership;
 
 import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.message.Control.Heartbeat;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.NodeNames;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -25,7 +27,9 @@ public final class Liveness {
       Reachability reachability,
       DeafPeers deafPeers,
       Views views,
-      KeyspaceAgreement keyspaces) {}
+      KeyspaceAgreement keyspaces,
+      Leases leases,
+      VersionAgreement versions) {}
 
   private final Members members;
   private final Heartbeats heartbeats;
@@ -33,6 +37,9 @@ public final class Liveness {
   private final DeafPeers deafPeers;
   private final Views views;
   private final KeyspaceAgreement keyspaces;
+  private final Leases leases;
+  private final VersionAgreement versions;
+  private final MinorityMembers minority = new MinorityMembers();
   private final ControlLinks links;
   private final EventLoop loop;
   private final Clock clock;
@@ -40,6 +47,9 @@ public final class Liveness {
 
   /** Peers whose {@link #onHeard} is on its way to the loop. */
   private final Set<NodeName> heardAgain = Collections.synchronizedSet(new TreeSet<>());
+
+  /** The gateways that the listener knows as reachable. */
+  private NodeNames announcedGateways = NodeNames.NONE;
 
   /** Set by {@link #start}, like the next field. */
   @SuppressWarnings("NullAway.Init")
@@ -55,6 +65,8 @@ public final class Liveness {
     this.deafPeers = parts.deafPeers;
     this.views = parts.views;
     this.keyspaces = parts.keyspaces;
+    this.leases = parts.leases;
+    this.versions = parts.versions;
     this.links = links;
     this.loop = loop;
     this.clock = clock;
@@ -64,6 +76,7 @@ public final class Liveness {
   void start(MembershipListener listener, HeldForOthers held) {
     this.listener = listener;
     this.held = held;
+    leases.own().askBy(() -> sendHeartbeats(reachability.connected()));
   }
 
   void onConnected(NodeName peer) {
@@ -83,7 +96,7 @@ public final class Liveness {
 
   void onHeartbeat(NodeName from, Heartbeat heartbeat) {
     boolean wasDrained = heartbeats.isDrained(from);
-    if (heartbeats.onHeartbeat(heartbeat)) {
+    if (heartbeats.onHeartbeat(heartbeat) && !leases.granted().isSeatless(from)) {
       listener.onHadUsDown(heartbeat.from());
     }
     if (wasDrained != heartbeat.isDrained()) {
@@ -91,8 +104,27 @@ public final class Liveness {
       sendHeartbeats(new TreeSet<>(Set.of(from)));
     }
     checkEcho(from, heartbeat.clock());
-    announce(
-        reachability.onClock(from, heartbeats.clocks().isOutOfStep(from), clock.monotonicNanos()));
+    boolean isAvoided =
+        minority.onHeartbeat(from, views.current()) || heartbeats.clocks().isOutOfStep(from);
+    announce(reachability.onClock(from, isAvoided, clock.monotonicNanos()));
+    renewLease(from, heartbeat);
+  }
+
+  void onInMinority(NodeName member) {
+    minority.onNotice(member);
+  }
+
+  private void renewLease(NodeName peer, Heartbeat heartbeat) {
+    boolean hasGranted = leases.granted().onHeartbeat(peer, clock.monotonicNanos());
+    if (leases.own().onHeartbeat(peer, heartbeat.clock()) || hasGranted) {
+      // Neither side has had heartbeats to echo, which must not pass for deafness.
+      deafPeers.onConnected(peer, clock.monotonicNanos());
+      sendHeartbeats(new TreeSet<>(Set.of(peer)));
+      SortedSet<NodeName> before = views.current().reachable().inOrder();
+      views.publish();
+      onRing(before);
+    }
+    leases.own().review();
   }
 
   private void checkEcho(NodeName peer, Control.ClockReading reading) {
@@ -107,6 +139,7 @@ public final class Liveness {
   }
 
   void onTick(long now) {
+    leases.own().review();
     deafPeers.onRound(now);
     heartbeats.clocks().onTick();
     reachability.health().onSample(clock.runnableThreadsPerCore());
@@ -129,8 +162,25 @@ public final class Liveness {
   void onRing(SortedSet<NodeName> before) {
     // Who becomes a member, or is one no more, may be connected all the time.
     SortedSet<NodeName> now = views.current().reachable().inOrder();
+    announceLostGateways();
     before.stream().filter(peer -> !now.contains(peer)).forEach(this::tellReachability);
     now.stream().filter(peer -> !before.contains(peer)).forEach(this::tellReachability);
+    announceNewGateways();
+  }
+
+  private void announceLostGateways() {
+    NodeNames now = views.current().gateways();
+    announcedGateways.inOrder().stream()
+        .filter(gateway -> !now.contains(gateway))
+        .forEach(gateway -> listener.onGateway(gateway, false));
+  }
+
+  private void announceNewGateways() {
+    NodeNames before = announcedGateways;
+    announcedGateways = views.current().gateways();
+    announcedGateways.inOrder().stream()
+        .filter(gateway -> !before.contains(gateway))
+        .forEach(gateway -> listener.onGateway(gateway, true));
   }
 
   /** As {@link io.cartwheel.cluster.shard.Ring#silentNanos}; from any thread. */
@@ -159,7 +209,10 @@ public final class Liveness {
 
   /** Something has arrived from a peer; from any thread. */
   public void onHeard(NodeName peer) {
-    if (!views.current().reachable().contains(peer) && !deafPeers.isDeaf(peer)) {
+    MembershipView view = views.current();
+    if (!view.reachable().contains(peer)
+        && !view.gateways().contains(peer)
+        && !deafPeers.isDeaf(peer)) {
       heardAgain.add(peer);
       loop.execute(
           () -> {
@@ -206,6 +259,7 @@ public final class Liveness {
     }
     return () ->
         reachability.reachable().stream()
+            .filter(leases::allowHeartbeatTo)
             .allMatch(peer -> heartbeats.reports().hasHeard(peer, nowNanos));
   }
 
@@ -237,7 +291,17 @@ public final class Liveness {
     // In this order: a node that has finished a step has made the hints that belong to it.
     Control.KeyspaceReport report = keyspaces.report();
     byte[] handingOn = held.handingOn();
+    MembershipView view = views.current();
+    boolean warnsGateways =
+        MinorityMembers.isInMinority(view)
+            && Feature.GATEWAYS.isActiveAt(versions.own().stored().active());
     for (NodeName peer : peers) {
+      if (!leases.allowHeartbeatTo(peer)) {
+        continue;
+      }
+      if (warnsGateways && leases.granted().hasLease(peer) && !view.hasMember(peer)) {
+        links.send(peer, new Control.InMinority());
+      }
       links.send(
           peer,
           heartbeats.to(
@@ -256,6 +320,7 @@ public final class Liveness {
     }
     SortedSet<NodeName> before = views.current().reachable().inOrder();
     views.publish();
+    announceLostGateways();
     for (Reachability.Change change : changes) {
       if (change.reachable()) {
         members.onBack(change.peer());
@@ -271,6 +336,7 @@ public final class Liveness {
         tellReachability(change.peer());
       }
     }
+    announceNewGateways();
   }
 
   private void tellReachability(NodeName peer) {

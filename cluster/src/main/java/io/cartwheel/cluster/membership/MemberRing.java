@@ -121,6 +121,22 @@ public final class MemberRing implements Ring {
   }
 
   @Override
+  public SortedSet<NodeName> gateways() {
+    return membership.view().gateways().inOrder();
+  }
+
+  @Override
+  public boolean hasLease(NodeName node) {
+    return membership.leases().granted().holders().stream()
+        .anyMatch(one -> one.name().equals(node));
+  }
+
+  @Override
+  public boolean isOutside() {
+    return membership.view().isOutside();
+  }
+
+  @Override
   public boolean isWhole() {
     return membership.view().isWhole();
   }
@@ -191,7 +207,8 @@ public final class MemberRing implements Ring {
         return state.status();
       }
     }
-    return null;
+    // A gateway has no seat, and takes as little part as a node that has left.
+    return node.equals(self) && membership.isGateway() ? MemberState.Status.GONE : null;
   }
 
   @Override

@@ -43,6 +43,9 @@ final class Members {
       return "node name '" + peer.name() + "' is taken: " + places(self, peer);
     }
     Member before = known.get(peer.name());
+    if (before != null && before.isGateway() != peer.isGateway()) {
+      return "a gateway and a node share the name '" + peer.name() + "': " + places(before, peer);
+    }
     if (before != null
         && alive.contains(peer.name())
         && !before.peerAddress().equals(peer.peerAddress())) {
@@ -77,6 +80,10 @@ final class Members {
   /** The name is free for another address from now on. */
   synchronized void onGone(NodeName name) {
     alive.remove(name);
+  }
+
+  synchronized void forget(NodeName gateway) {
+    known.remove(gateway);
   }
 
   /** The peer is heard from again on a connection that was never lost. */

@@ -87,6 +87,8 @@ public final class Membership {
   private final DialledAddresses addresses;
   private final Views views;
   private final Liveness liveness;
+  private final Leases leases;
+  private final ConfiguredKeyspaces configured;
   private final ControlLinks links = new ControlLinks();
   private final MembershipLog log = new MembershipLog(LoggerFactory.getLogger(Membership.class));
 
@@ -172,6 +174,18 @@ public final class Membership {
             self.name(), machine.versions, bootstrap, new GossipHost(), loop, machine.io);
     this.memberSettings =
         new MemberSettings(self.name(), settings.shared(), new GossipHost(), versions);
+    this.configured =
+        new ConfiguredKeyspaces(settings.keyspaces(), self.isGateway(), new GossipHost());
+    this.leases =
+        new Leases(
+            new GrantedLeases(
+                new GossipHost(), heartbeats.reports(), reachability.health(), timeoutNanos),
+            new OwnLease(
+                self.name(),
+                new GossipHost(),
+                versions,
+                configured,
+                new OwnLease.Timing(clock, expiry, reachability.health(), timeoutNanos)));
     this.keyspaces =
         new KeyspaceAgreement(
             self.name(),
@@ -179,13 +193,14 @@ public final class Membership {
             bootstrap,
             gossip,
             new GossipHost(),
-            new KeyspaceAgreement.Peers(heartbeats.reports(), memberSettings, versions));
+            new KeyspaceAgreement.Peers(heartbeats.reports(), memberSettings, versions, leases));
     this.proposals = new KeyspaceProposals(self.name(), keyspaces, gossip, new GossipHost());
     this.gate = new PeerGate(members, bootstrap, restore, versions);
-    this.views = new Views(self.name(), bootstrap, reachability, clock, settings.keyspaces());
+    this.views = new Views(self.name(), bootstrap, reachability, clock, configured::get, leases);
     this.liveness =
         new Liveness(
-            new Liveness.Parts(members, heartbeats, reachability, deafPeers, views, keyspaces),
+            new Liveness.Parts(
+                members, heartbeats, reachability, deafPeers, views, keyspaces, leases, versions),
             links,
             loop,
             clock,
@@ -209,6 +224,7 @@ public final class Membership {
       if (lacksKeyspaces) {
         gossip.store(() -> {});
       }
+      leases.onRing();
       keyspaces.onPublished();
       listener.onRing();
     }
@@ -256,9 +272,13 @@ public final class Membership {
       heartbeats.reports().forget(peer.name());
     }
     heartbeats.reports().onConnected(peer.name());
-    gossip.change(() -> bootstrap.onConnected(peer));
+    leases.onConnected(peer);
+    if (!peer.isGateway()) {
+      gossip.change(() -> bootstrap.onConnected(peer));
+    }
     links.send(peer.name(), gossip.greeting());
     memberSettings.onConnected(peer.name());
+    configured.onConnected(peer.name());
     keyspaces.onConnected(peer.name());
     liveness.onConnected(peer.name());
     formIfPossible();
@@ -267,6 +287,7 @@ public final class Membership {
   /** As {@link io.cartwheel.cluster.transport.Transport.Listener#onDisconnected}. */
   public void onDisconnected(NodeName peer) {
     bootstrap.onDisconnected(peer);
+    leases.onDisconnected(peer, clock.monotonicNanos());
     liveness.onDisconnected(peer);
     formIfPossible();
   }
@@ -283,7 +304,10 @@ public final class Membership {
   public void onMessage(NodeName from, Control message) {
     if (message instanceof Heartbeat heartbeat) {
       liveness.onHeartbeat(from, heartbeat);
-      gossip.onDigest(from, heartbeat.ring());
+      // A gateway has no news of the ring, and asks for what it lacks.
+      if (!leases.granted().isSeatless(from)) {
+        gossip.onDigest(from, heartbeat.ring());
+      }
       keyspaces.onReport(from, heartbeat.keyspaces());
       proposals.resume();
     } else if (message instanceof Control.TellTable told) {
@@ -291,6 +315,12 @@ public final class Membership {
       gossip.onMessage(from, told);
       formIfPossible();
       proposals.onTable(from, told);
+    } else if (message instanceof Control.AskConfigured) {
+      links.send(from, new Control.TellConfigured(configured.get()));
+    } else if (message instanceof Control.TellConfigured told) {
+      configured.onTold(from, told);
+    } else if (message instanceof Control.InMinority) {
+      liveness.onInMinority(from);
     } else if (message instanceof Control.TellKeyspaces told) {
       keyspaces.onTold(told);
     } else if (message instanceof Control.TellVersion told) {
@@ -310,6 +340,15 @@ public final class Membership {
   /** Who is alive. */
   public Liveness liveness() {
     return liveness;
+  }
+
+  /** As {@link ConfiguredKeyspaces}; from any thread. */
+  public Keyspaces configuredKeyspaces() {
+    return configured.get();
+  }
+
+  public Leases leases() {
+    return leases;
   }
 
   /** How the members change their keyspaces together. */
@@ -398,6 +437,7 @@ public final class Membership {
       progress = progress.with(table, clock.monotonicNanos());
     }
     addresses.onRing(bootstrap.seats(), links.opened());
+    leases.onRing();
     keyspaces.onPublished();
     listener.onRing();
     liveness.onRing(before);
@@ -440,6 +480,7 @@ public final class Membership {
     long now = clock.monotonicNanos();
     SortedSet<NodeName> connected = reachability.connected();
     liveness.onTick(now);
+    leases.granted().onTick(now).forEach(this::forget);
     for (NodeName peer : bootstrap.silentPeers()) {
       links.send(peer, bootstrap.identity().isCopy() ? bootstrap.statement() : new AskTable());
     }
@@ -451,12 +492,28 @@ public final class Membership {
     proposals.onTick();
     versions.onTick();
     memberSettings.onTick(connected);
+    configured.onTick(connected);
     addresses.onTick(views.current().seats(), connected, links.opened());
     if (views.current().isFirst(members.self().name())) {
       gossip.mendPlan();
     }
     log.onTick(views.current().notReadyReason());
     loop.schedule(settings.heartbeatIntervalMillis(), this::tick);
+  }
+
+  /** Gateways come and go under new names, so nothing may be kept of those that are gone. */
+  private void forget(NodeName gateway) {
+    members.forget(gateway);
+    reachability.forget(gateway);
+    heartbeats.reports().onConnected(gateway);
+    heartbeats.reports().forget(gateway);
+    versions.forget(gateway);
+    listener.onForgotten(gateway);
+  }
+
+  /** Whether this node was started as a gateway; from any thread. */
+  public boolean isGateway() {
+    return members.self().isGateway();
   }
 
   /** As {@link Members#directoryOf}; from any thread. */

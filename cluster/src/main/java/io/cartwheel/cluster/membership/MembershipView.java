@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * What a node knows of its cluster at one moment. Immutable.
  *
  * @param seats of all nodes that are known, in order of their names
- * @param members in order of their names, this node among them
+ * @param members in order of their names
  * @param lasting those of them that are not leaving
  * @param table null while there is none
  * @param digest of seats and table
@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  * @param metNanos as {@link io.cartwheel.cluster.shard.Ring#metNanos}
  * @param isWhole whether every member can be reached
  * @param keyspaces in effect at this node, by that change
+ * @param gateways those that hold a lease from this member, and can be reached
+ * @param isOutside whether this node has the table, but is no member: it is a gateway, or has left
  */
 public record MembershipView(
     List<MemberState> seats,
@@ -37,7 +39,15 @@ public record MembershipView(
     long metNanos,
     boolean isWhole,
     KeyspaceChange keyspaceChange,
-    Keyspaces keyspaces) {
+    Keyspaces keyspaces,
+    NodeNames gateways,
+    boolean isOutside) {
+
+  /** Whether there is a ring, and the node is a member of it. */
+  boolean hasMember(NodeName node) {
+    return table != null
+        && (reachable.contains(node) || members.stream().anyMatch(one -> one.name().equals(node)));
+  }
 
   /** Whether no other node that is to stay and can be reached comes before this one. */
   boolean isFirst(NodeName self) {

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.membership;
 
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.format.NodeVersions;
 import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.Member;
@@ -68,6 +69,15 @@ final class PeerGate implements Network.Gate {
 
   @Override
   public @Nullable String admit(NodeName peer, ClusterIdentity identity, NodeVersions theirs) {
+    if (members.self().isGateway() && identity.id() == 0) {
+      return peer + " is not in a ring yet";
+    }
+    int active = theirs.stored().active();
+    // An earlier release would take a gateway for a node that waits to join.
+    if (members.self().isGateway() && !Feature.GATEWAYS.isActiveAt(active)) {
+      return "gateways need cluster version %d, but %s is at %d; upgrade all nodes, and send RING UPGRADE FINALIZE"
+          .formatted(Feature.GATEWAYS.version(), peer, active);
+    }
     return versions.admit(peer, identity, theirs);
   }
 

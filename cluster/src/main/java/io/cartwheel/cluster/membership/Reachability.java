@@ -104,7 +104,10 @@ final class Reachability {
     return List.of(new Change(name, true, byConnection));
   }
 
-  /** A peer is unreachable while the two hybrid clocks are too far apart to exchange rows. */
+  /**
+   * A peer is unreachable while the two hybrid clocks are too far apart to exchange rows, and while
+   * a gateway avoids it ({@link MinorityMembers}).
+   */
   List<Change> onClock(NodeName name, boolean isOutOfStep, long nowNanos) {
     Peer peer = peers.get(name);
     if (peer == null || !peer.connected || peer.isOutOfStep == isOutOfStep) {
@@ -159,6 +162,10 @@ final class Reachability {
           }
         });
     return changes;
+  }
+
+  void forget(NodeName gateway) {
+    peers.remove(gateway);
   }
 
   /** How often the peer has become unreachable. */

@@ -13,6 +13,7 @@ import io.cartwheel.cluster.message.Control.TellTable;
 import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.NodeNames;
 import io.cartwheel.cluster.ring.PartitionTable;
 import java.util.ArrayList;
 import java.util.List;
@@ -177,7 +178,10 @@ final class RingGossip {
 
   /** In a large ring others hear of it a moment later, when they compare what they know. */
   private void tell(Control news) {
-    List<NodeName> peers = List.copyOf(host.connected());
+    NodeNames gateways = host.view().gateways();
+    gateways.inOrder().forEach(gateway -> host.send(gateway, news));
+    List<NodeName> peers =
+        host.connected().stream().filter(peer -> !gateways.contains(peer)).toList();
     for (int i = 0; i < Math.min(peers.size(), MAX_TOLD); i++) {
       host.send(peers.get(told++ % peers.size()), news);
     }

@@ -178,6 +178,10 @@ public final class VersionAgreement {
     }
   }
 
+  void forget(NodeName gateway) {
+    peers.remove(gateway);
+  }
+
   void onTick() {
     activateIfAgreed();
     for (NodeName peer : host.connected()) {

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +26,9 @@ final class Views {
   private final ClusterBootstrap bootstrap;
   private final Reachability reachability;
   private final Clock clock;
-  private final Keyspaces configured;
+  private final Supplier<Keyspaces> configured;
+  private final Leases leases;
+  private Keyspaces lastConfigured;
   private volatile MembershipView current;
 
   Views(
@@ -33,12 +36,15 @@ final class Views {
       ClusterBootstrap bootstrap,
       Reachability reachability,
       Clock clock,
-      Keyspaces configured) {
+      Supplier<Keyspaces> configured,
+      Leases leases) {
+    this.leases = leases;
     this.self = self;
     this.bootstrap = bootstrap;
     this.reachability = reachability;
     this.clock = clock;
     this.configured = configured;
+    this.lastConfigured = configured.get();
     this.current = after(null);
   }
 
@@ -59,10 +65,14 @@ final class Views {
   private MembershipView after(@Nullable MembershipView last) {
     List<Member> all = List.copyOf(bootstrap.members());
     List<Member> lasting = List.copyOf(bootstrap.lasting());
-    NodeNames reachable = new NodeNames(reachableOf(all));
+    Set<NodeName> names = namesOf(all);
+    boolean isOutside = bootstrap.table() != null && !names.contains(self);
+    NodeNames reachable = new NodeNames(reachableOf(names, isOutside));
     List<MemberState> seats = bootstrap.seats();
     PartitionTable table = bootstrap.table();
     KeyspaceChange change = bootstrap.keyspaces();
+    boolean isReconfigured = !configured.get().equals(lastConfigured);
+    lastConfigured = configured.get();
     return new MembershipView(
         seats,
         // The same object while no member has changed, so that whoever computed something from it
@@ -78,9 +88,11 @@ final class Views {
         reachable.inOrder().isEmpty() ? Long.MIN_VALUE : metNanos(last),
         all.stream().map(Member::name).allMatch(n -> n.equals(self) || reachable.contains(n)),
         change,
-        last != null && last.keyspaceChange().equals(change)
+        last != null && last.keyspaceChange().equals(change) && !isReconfigured
             ? last.keyspaces()
-            : change.inEffect(configured));
+            : change.inEffect(lastConfigured),
+        isOutside ? NodeNames.NONE : gatewaysBeside(names),
+        isOutside);
   }
 
   private long metNanos(@Nullable MembershipView last) {
@@ -93,12 +105,20 @@ final class Views {
    * Who is no member may bear the name of one that was: the owner of a partition, which is not
    * there any more.
    */
-  private SortedSet<NodeName> reachableOf(List<Member> all) {
+  private SortedSet<NodeName> reachableOf(Set<NodeName> members, boolean isOutside) {
     SortedSet<NodeName> reachable = new TreeSet<>(reachability.reachable());
     if (bootstrap.table() != null) {
-      reachable.retainAll(namesOf(all));
+      reachable.retainAll(members);
     }
+    reachable.removeIf(member -> isOutside && !leases.own().isGrantedBy(member));
     return reachable;
+  }
+
+  private NodeNames gatewaysBeside(Set<NodeName> members) {
+    return new NodeNames(
+        reachability.reachable().stream()
+            .filter(peer -> !members.contains(peer) && leases.granted().hasLease(peer))
+            .toList());
   }
 
   static Set<NodeName> namesOf(List<Member> members) {

@@ -15,8 +15,11 @@ public sealed interface ClusterEvent {
     return OVERHEAD_BYTES;
   }
 
+  /** A notice that subscribers receive as a message. */
+  sealed interface ForSubscribers extends ClusterEvent {}
+
   /** A client has published something; sharded channels have names of their own. */
-  record Published(byte[] channel, byte[] payload, boolean sharded) implements ClusterEvent {
+  record Published(byte[] channel, byte[] payload, boolean sharded) implements ForSubscribers {
     @Override
     public long sizeBytes() {
       return (long) OVERHEAD_BYTES + channel.length + payload.length;
@@ -28,7 +31,7 @@ public sealed interface ClusterEvent {
    *
    * @param event its number, which the front end understands
    */
-  record Happened(EntryId entry, int event) implements ClusterEvent {
+  record Happened(EntryId entry, int event) implements ForSubscribers {
     @Override
     public long sizeBytes() {
       return (long) OVERHEAD_BYTES + entry.key().length;
@@ -66,6 +69,20 @@ public sealed interface ClusterEvent {
     @Override
     public long sizeBytes() {
       return OVERHEAD_BYTES + (long) Long.BYTES * tickets.size();
+    }
+  }
+
+  /**
+   * A gateway's notice on its way through a member to the other gateways; from cluster version 5
+   * on.
+   *
+   * @param origin the incarnation of the gateway's shard
+   * @param number rises with each notice of that shard
+   */
+  record Relayed(long origin, long number, ForSubscribers notice) implements ClusterEvent {
+    @Override
+    public long sizeBytes() {
+      return notice.sizeBytes();
     }
   }
 

@@ -23,6 +23,7 @@ final class ClusterEventFormats {
   private static final int INTEREST = 3;
   private static final int GAP = 4;
   private static final int CALLED = 5;
+  private static final int RELAYED = 6;
 
   /** Tags never change; those of removed types are not used again. */
   static final List<Format<?>> ALL =
@@ -125,6 +126,10 @@ final class ClusterEventFormats {
       out.writeList(interest.prefixes(), ByteWriter::writeBytes);
     } else if (clusterEvent instanceof ClusterEvent.Called called) {
       out.writeByte(CALLED).writeList(called.tickets(), ByteWriter::writeLong);
+    } else if (clusterEvent instanceof ClusterEvent.Relayed relayed) {
+      write(
+          out.writeByte(RELAYED).writeLong(relayed.origin()).writeLong(relayed.number()),
+          relayed.notice());
     } else {
       out.writeByte(GAP);
     }
@@ -133,10 +138,6 @@ final class ClusterEventFormats {
   private static ClusterEvent read(ByteReader in) {
     int kind = in.readByte();
     return switch (kind) {
-      case PUBLISHED ->
-          new ClusterEvent.Published(in.readBytes(), in.readBytes(), in.readBoolean());
-      case HAPPENED ->
-          new ClusterEvent.Happened(Fields.entry(in), in.readVarint(Integer.MAX_VALUE));
       case CHANGED ->
           new ClusterEvent.Changed(
               Fields.entry(in),
@@ -145,6 +146,19 @@ final class ClusterEventFormats {
       case INTEREST -> new ClusterEvent.Interest(in.readLong(), in.readList(ByteReader::readBytes));
       case CALLED -> new ClusterEvent.Called(in.readList(ByteReader::readLong));
       case GAP -> new ClusterEvent.Gap();
+      case RELAYED ->
+          new ClusterEvent.Relayed(
+              in.readLong(), in.readLong(), readForSubscribers(in.readByte(), in));
+      default -> readForSubscribers(kind, in);
+    };
+  }
+
+  private static ClusterEvent.ForSubscribers readForSubscribers(int kind, ByteReader in) {
+    return switch (kind) {
+      case PUBLISHED ->
+          new ClusterEvent.Published(in.readBytes(), in.readBytes(), in.readBoolean());
+      case HAPPENED ->
+          new ClusterEvent.Happened(Fields.entry(in), in.readVarint(Integer.MAX_VALUE));
       default -> throw new MalformedException("a notice of kind " + kind);
     };
   }

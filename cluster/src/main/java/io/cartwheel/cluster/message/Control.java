@@ -4,6 +4,7 @@ import io.cartwheel.cluster.format.StoredVersion;
 import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.Intake;
 import io.cartwheel.cluster.ring.KeyspaceChange;
+import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.Load;
 import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
@@ -90,6 +91,29 @@ public sealed interface Control extends Message {
    * @param wantsAnswer whether the receiver is to tell its own
    */
   record TellSettings(SharedSettings settings, boolean wantsAnswer) implements Control {}
+
+  /** Precedes each heartbeat to a gateway from a member that reaches no majority of the members. */
+  record InMinority() implements Control {}
+
+  /** A gateway asks for the keyspaces in a member's configuration file. */
+  record AskConfigured() implements Control {}
+
+  /** The answer. */
+  record TellConfigured(Keyspaces keyspaces) implements Control {}
+
+  /** How members extend a backup's pause of writes to their gateways. */
+  sealed interface OfBackup extends Control {}
+
+  /**
+   * Asks a gateway to begin no write of several rows.
+   *
+   * @param hold the same in all messages about one pause
+   * @param millis for how long at most; 0 ends the pause
+   */
+  record HoldWrites(long hold, int millis) implements OfBackup {}
+
+  /** The gateway holds such writes, and those that were under way have ended. */
+  record WritesHeld(long hold) implements OfBackup {}
 
   /** What nodes say about their data directories. */
   sealed interface OfDisk extends Control {}

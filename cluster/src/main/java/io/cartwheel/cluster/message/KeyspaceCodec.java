@@ -45,6 +45,18 @@ public final class KeyspaceCodec {
     }
   }
 
+  static void writeKeyspaces(ByteWriter out, Keyspaces keyspaces) {
+    out.writeList(keyspaces.all(), KeyspaceCodec::writeKeyspace);
+  }
+
+  static Keyspaces readKeyspaces(ByteReader in) {
+    try {
+      return new Keyspaces(in.readList(KeyspaceCodec::readKeyspace));
+    } catch (IllegalArgumentException invalid) {
+      throw new MalformedException("keyspaces: " + invalid.getMessage());
+    }
+  }
+
   public static void writeOptional(ByteWriter out, @Nullable KeyspaceChange change) {
     out.writeBoolean(change != null);
     if (change != null) {

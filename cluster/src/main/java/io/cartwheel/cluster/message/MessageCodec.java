@@ -46,6 +46,7 @@ public final class MessageCodec {
               SiteFormats.OF_FAULTS,
               VoteFormats.ALL,
               DiskFormats.ALL,
+              GatewayFormats.ALL,
               ElementFormats.ALL,
               BulkFormats.ALL,
               TransactionFormats.ALL)

@@ -117,6 +117,18 @@ final class ControlPlane {
             || membership.liveness().isAnyPeerHandingOn(partition);
   }
 
+  /** Whether a purge in a partition must wait, because some node may still bring old rows. */
+  IntPredicate mayBringOldRows(HeldForOthers own) {
+    return isAnyHandingOn(own)
+        .or(partition -> membership.leases().granted().silentHolder().isPresent());
+  }
+
+  /** Why this node serves no request, in one line, or null. */
+  @Nullable String refusal() {
+    String reason = membership.view().notReadyReason();
+    return reason != null ? reason : membership.leases().own().refusal();
+  }
+
   List<NodeName> memberNames() {
     MembershipView view = membership.view();
     return view.table() == null ? List.of() : view.members().stream().map(Member::name).toList();

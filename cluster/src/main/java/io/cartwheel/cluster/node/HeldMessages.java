@@ -41,4 +41,8 @@ final class HeldMessages {
   void onDisconnected(NodeName peer) {
     held.remove(peer);
   }
+
+  void forget(NodeName gateway) {
+    confirmed.remove(gateway);
+  }
 }

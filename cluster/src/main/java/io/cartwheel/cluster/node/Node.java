@@ -88,7 +88,7 @@ public final class Node {
           }
         };
     this.control = new ControlPlane(settings, ports, this::system, metrics, unlessClosed);
-    this.outbox = new Outbox(control.ring, ports.loops());
+    this.outbox = new Outbox(control.ring, control.membership.leases().own(), ports.loops());
     this.data = new LocalData(control, outbox, metrics, unlessClosed::accept);
     this.services = new NodeServices(control, data, decoder, metrics);
     this.disk = new DiskServices(control, data, outbox, services.system, unlessClosed);
@@ -111,7 +111,7 @@ public final class Node {
     boolean needsWarmUp = admin.warmUp.isNeeded();
     control.space.start();
     admin.load.start();
-    PeerEvents events = new PeerEvents(control.membership, shards, disk);
+    PeerEvents events = new PeerEvents(control.membership, shards, disk, services.gatewayHolds);
     Network.Links opened =
         ports.network().open(control.self, control.clock, events, control.membership.gate());
     outbox.open(opened);
@@ -309,6 +309,17 @@ public final class Node {
     @Override
     public void onTick() {
       admin.waiting.onTick();
+    }
+
+    @Override
+    public void onGateway(NodeName gateway, boolean reachable) {
+      shards.onGateway(gateway, reachable);
+    }
+
+    @Override
+    public void onForgotten(NodeName gateway) {
+      shards.onForgotten(gateway);
+      outbox.forget(gateway);
     }
 
     @Override

@@ -43,7 +43,7 @@ record NodeKeyspaces(
               : new MemberProgress(
                   member.name(), report.step(), report.partitionsLeft(), isAwaited));
     }
-    Keyspaces target = change.target(configured);
+    Keyspaces target = change.target(membership.configuredKeyspaces());
     return new Status(change, target, target.equals(configured), members);
   }
 

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.node;
 
 import io.cartwheel.cluster.antientropy.RepairView;
+import io.cartwheel.cluster.format.NodeVersions;
 import io.cartwheel.cluster.handoff.HintsView;
 import io.cartwheel.cluster.inspect.ConflictsView;
 import io.cartwheel.cluster.inspect.FlushesView;
@@ -8,6 +9,7 @@ import io.cartwheel.cluster.inspect.HotKeysView;
 import io.cartwheel.cluster.inspect.Inspector;
 import io.cartwheel.cluster.membership.Membership;
 import io.cartwheel.cluster.membership.MembershipView;
+import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.shard.Ring;
@@ -135,7 +137,8 @@ final class NodeRing implements RingView {
   @Override
   public boolean isInMinority() {
     MembershipView view = membership.view();
-    return 2 * (view.reachable().inOrder().size() + 1) < view.members().size();
+    int reached = view.reachable().inOrder().size() + (view.isOutside() ? 0 : 1);
+    return 2 * reached < view.members().size() || lacksLease();
   }
 
   @Override
@@ -150,5 +153,29 @@ final class NodeRing implements RingView {
                     membership.heartbeats().clocks().aheadMillis(member.name()),
                     membership.heartbeats().loadOf(member.name())))
         .toList();
+  }
+
+  @Override
+  public boolean isGateway() {
+    return membership.isGateway();
+  }
+
+  @Override
+  public boolean lacksLease() {
+    return membership.leases().own().refusal() != null;
+  }
+
+  @Override
+  public List<Gateway> gateways() {
+    return membership.leases().granted().holders().stream().map(this::describe).toList();
+  }
+
+  private Gateway describe(Member holder) {
+    NodeVersions versions = membership.versions().of(holder.name());
+    return new Gateway(
+        holder,
+        ring.mayBeServing(holder.name()),
+        versions == null ? 0 : versions.supported().newest(),
+        membership.heartbeats().loadOf(holder.name()));
   }
 }

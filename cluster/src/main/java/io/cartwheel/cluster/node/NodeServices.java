@@ -9,6 +9,7 @@ import io.cartwheel.cluster.replica.rows.disk.SystemTable;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.shard.ShardService;
 import io.cartwheel.cluster.shard.Shards;
+import io.cartwheel.cluster.site.GatewaySite;
 import io.cartwheel.cluster.site.SiteMetrics;
 import io.cartwheel.cluster.site.Sites;
 import io.cartwheel.cluster.system.SystemReplica;
@@ -25,9 +26,12 @@ final class NodeServices {
   final SystemReplica system;
   final @Nullable Sites sites;
   final SnapshotAdmin snapshots;
+  final GatewayHolds gatewayHolds;
   final TimeHold timeHold;
   final ServingCoordinator coordinator;
 
+  private final ControlPlane control;
+  private final GatewayDuties duties;
   private final LocalData data;
   private final Evictor evictor;
 
@@ -36,13 +40,18 @@ final class NodeServices {
     NodePorts ports = control.ports;
     ShardAssembly assembly =
         new ShardAssembly(control.settings, data.shards, data.replica, data.freshness, metrics);
+    this.control = control;
     this.data = data;
     this.requests = new RequestServices(ports, data, assembly, decoder);
     this.maintenance = new MaintenanceServices(control, data, assembly, requests);
     this.system = assembly.system(new SystemTable(ports.engine(), data.disk), control::memberNames);
     this.sites = sites(control, assembly, metrics);
+    this.duties = new GatewayDuties(ports.control(), requests, system);
+    control.membership.leases().own().attach(duties);
+    this.gatewayHolds = new GatewayHolds(control, requests.hold, data.common.sender());
     this.snapshots =
-        assembly.snapshots(ports.io(), requests.hold, requests.transactions, data.disk);
+        assembly.snapshots(
+            ports.io(), requests.hold, gatewayHolds, requests.transactions, data.disk);
     this.evictor =
         assembly.evictor(
             requests.coordinators, maintenance.reapers, maintenance.expiries, data.disk);
@@ -61,7 +70,7 @@ final class NodeServices {
             requests.hold,
             timeHold,
             evictor,
-            () -> control.membership.view().notReadyReason());
+            control::refusal);
   }
 
   private @Nullable Sites sites(
@@ -104,6 +113,10 @@ final class NodeServices {
       }
       if (sites != null) {
         services.addAll(sites.services(i));
+      } else if (control.self.isGateway()) {
+        services.addAll(
+            new GatewaySite(data.shards.get(i), duties::afterRequests)
+                .services(control.siteView, system));
       }
       all.add(List.copyOf(services));
     }

@@ -19,6 +19,7 @@ import io.cartwheel.storage.UnavailableException;
 import java.util.Collection;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -44,6 +45,7 @@ final class NodeSnapshots implements SnapshotAdmin {
 
   record Parts(
       WriteHold writes,
+      GatewayHolds gateways,
       Transactions transactions,
       HandedOffRows handedOff,
       Disk disk,
@@ -117,13 +119,19 @@ final class NodeSnapshots implements SnapshotAdmin {
       }
       end(current);
     }
+    Optional<String> obstacle = parts.gateways.obstacle();
+    if (obstacle.isPresent()) {
+      done.onFailed(obstacle.get());
+      return;
+    }
     current = session;
     session.heardNanos = shard.clock().monotonicNanos();
     session.lease = shard.loop().schedule(millis, () -> onLeaseEnded(session, millis));
     parts.writes.hold();
+    BooleanSupplier areGatewaysHeld = parts.gateways.hold(millis);
     parts.handedOff.start();
     endWhenAbandoned(session);
-    await(session, parts.writes::isDrained, done);
+    await(session, () -> parts.writes.isDrained() && areGatewaysHeld.getAsBoolean(), done);
   }
 
   private void onLeaseEnded(Session session, int millis) {
@@ -269,6 +277,7 @@ final class NodeSnapshots implements SnapshotAdmin {
       session.lease = null;
       parts.handedOff.stop();
       parts.writes.release();
+      parts.gateways.release();
     }
   }
 

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.node;
 
 import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.membership.OwnLease;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Share;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Outbox {
   private final NodeName self;
+  private final OwnLease lease;
   private final List<EventLoop> loops;
   private final List<Batcher> batchers = new ArrayList<>();
 
@@ -36,11 +38,12 @@ final class Outbox {
   /** Null before the start. */
   private volatile Network.@Nullable Links links;
 
-  Outbox(Ring ring, List<EventLoop> loops) {
+  Outbox(Ring ring, OwnLease lease, List<EventLoop> loops) {
+    this.lease = lease;
     this.self = ring.self();
     this.loops = loops;
     for (EventLoop loop : loops) {
-      batchers.add(new Batcher(batchers.size(), loop, this::transmit, ring::isReachable));
+      batchers.add(new Batcher(batchers.size(), loop, this::transmit, ring::mayBeServing));
     }
   }
 
@@ -62,6 +65,22 @@ final class Outbox {
 
   void onDisconnected(NodeName peer) {
     onEachShard(shard -> held.get(shard).onDisconnected(peer));
+    if (lease.forbidsRequestsTo(peer)) {
+      // A refused batch must not be retried under the next lease.
+      dropBatches(peer);
+    }
+  }
+
+  void forget(NodeName gateway) {
+    onEachShard(shard -> held.get(shard).forget(gateway));
+    dropBatches(gateway);
+  }
+
+  private void dropBatches(NodeName peer) {
+    for (int shard = 0; shard < loops.size(); shard++) {
+      Batcher batcher = batchers.get(shard);
+      loops.get(shard).execute(() -> batcher.forget(peer));
+    }
   }
 
   private void onEachShard(IntConsumer task) {
@@ -97,6 +116,10 @@ final class Outbox {
   private boolean transmit(int shard, NodeName to, Message message) {
     Network.Links opened = links;
     if (opened == null) {
+      return false;
+    } else if (shard != Share.CONTROL
+        && lease.forbidsRequestsTo(to)
+        && !(message instanceof Message.Reply)) {
       return false;
     } else if (shard != Share.CONTROL && !held.isEmpty() && held.get(shard).mustHold(to)) {
       boolean isLinked = opened.silentNanos(to) != Long.MAX_VALUE;

@@ -19,9 +19,11 @@ final class PeerEvents implements Transport.Listener {
   private final Membership membership;
   private final Shards shards;
   private final DiskServices disk;
+  private final GatewayHolds holds;
   private boolean started;
 
-  PeerEvents(Membership membership, Shards shards, DiskServices disk) {
+  PeerEvents(Membership membership, Shards shards, DiskServices disk, GatewayHolds holds) {
+    this.holds = holds;
     this.disk = disk;
     this.membership = membership;
     this.shards = shards;
@@ -51,13 +53,26 @@ final class PeerEvents implements Transport.Listener {
     // The shard tells more quickly than the message, which would be asked for all that it is.
     if (shard == Share.CONTROL && message instanceof Control.OfDisk ofDisk) {
       onControl(() -> disk.onMessage(from, ofDisk));
+    } else if (shard == Share.CONTROL && message instanceof Control.OfBackup ofBackup) {
+      onControl(() -> holds.onMessage(from, ofBackup));
     } else if (shard == Share.CONTROL && message instanceof Control control) {
       onControl(() -> membership.onMessage(from, control));
       if (control instanceof Control.Heartbeat beat && beat.counter() != null) {
         Control.TellCounter told = new Control.TellCounter(beat.counter());
         onControl(() -> disk.onMessage(from, told));
       }
+    } else if (membership.leases().granted().isFenced(from)) {
+      takeOnlyReplies(shard, from, message);
     } else {
+      shards.onMessage(shard, from, message);
+    }
+  }
+
+  /** A gateway without a lease can still tell what has become of its transactions. */
+  private void takeOnlyReplies(int shard, NodeName from, Message message) {
+    if (message instanceof Message.Batch batch) {
+      batch.messages().forEach(one -> takeOnlyReplies(shard, from, one));
+    } else if (message instanceof Message.Reply) {
       shards.onMessage(shard, from, message);
     }
   }

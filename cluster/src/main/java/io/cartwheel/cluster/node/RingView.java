@@ -53,18 +53,36 @@ public interface RingView {
     return members().stream().anyMatch(peer -> peer.member().name().equals(self()));
   }
 
-  /** Whether a member reaches fewer than half of the members, itself included. */
+  /** Whether this node can use fewer than half of the members, itself included if it is one. */
   default boolean isInMinority() {
     List<Peer> all = members();
     return 2 * all.stream().filter(Peer::reachable).count() < all.size();
   }
 
   /**
-   * Whether this member lacks a quorum that the unreachable ones may have, so that clients are
-   * better off there.
+   * Whether this member, or former member, lacks a quorum that the unreachable ones may have, so
+   * that clients are better off there.
    */
   default boolean isCutOff() {
-    return isInMinority() && isMember() && state().has(Condition.NO_QUORUM);
+    return isInMinority() && !isGateway() && (lacksLease() || state().has(Condition.NO_QUORUM));
+  }
+
+  /** Whether this node was started as a gateway; false for one that has left the ring. */
+  default boolean isGateway() {
+    return false;
+  }
+
+  /** The gateways and former members that hold a lease from this node, in order of their names. */
+  default List<Gateway> gateways() {
+    return List.of();
+  }
+
+  /**
+   * Whether {@link io.cartwheel.cluster.state.Condition#NO_LEASE} holds; cheap enough for every
+   * command.
+   */
+  default boolean lacksLease() {
+    return false;
   }
 
   /**
@@ -132,4 +150,10 @@ public interface RingView {
       boolean diskLow,
       @Nullable Long clockAheadMillis,
       Load load) {}
+
+  /**
+   * @param reachable false while it is silent, until its lease ends
+   * @param newestVersion the newest cluster version that its release supports
+   */
+  record Gateway(Member member, boolean reachable, int newestVersion, Load load) {}
 }

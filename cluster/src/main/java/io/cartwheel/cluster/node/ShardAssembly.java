@@ -114,12 +114,15 @@ record ShardAssembly(
     return transactions;
   }
 
-  SnapshotAdmin snapshots(Executor io, WriteHold hold, Transactions transactions, Disk disk) {
+  SnapshotAdmin snapshots(
+      Executor io, WriteHold hold, GatewayHolds gateways, Transactions transactions, Disk disk) {
     Shard first = shards.get(0);
     HandedOffRows handedOff = new HandedOffRows(first.ring()::isForeign);
     shards.forEach(shard -> replica.rows(shard.index()).listen(handedOff));
     return new NodeSnapshots(
-        first, io, new NodeSnapshots.Parts(hold, transactions, handedOff, disk, freshness));
+        first,
+        io,
+        new NodeSnapshots.Parts(hold, gateways, transactions, handedOff, disk, freshness));
   }
 
   private CoordinatorSettings coordination(NodeBudgets budgets) {

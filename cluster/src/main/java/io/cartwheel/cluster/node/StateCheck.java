@@ -78,6 +78,7 @@ final class StateCheck implements NodeState {
       case WARMING_UP -> drainedAs(DrainAdmin.WARMING_UP);
       case DRAINED -> drainedAs(DrainAdmin.DRAINED);
       case NO_RING -> withRefusals(missingRing());
+      case NO_LEASE -> withRefusals(membership.leases().own().refusal());
       case FOUNDING -> founding();
       case NO_QUORUM -> withRefusals(missingQuorum(QuorumCheck::ofNode));
       case SITE_FILLING ->
@@ -205,7 +206,10 @@ final class StateCheck implements NodeState {
 
   /** The nodes of a new cluster start empty too, but have nothing to fetch. */
   private boolean isRefilling() {
-    return !data.freshness.isFilled() && refill.outstanding() == null && hasKeys();
+    return !ring.isOutside()
+        && !data.freshness.isFilled()
+        && refill.outstanding() == null
+        && hasKeys();
   }
 
   private @Nullable String salvaged() {

@@ -39,6 +39,9 @@ public sealed interface Failure {
 
   /** This node is not serving yet; nothing was executed. */
   record NotReady(String reason) implements Failure {
+    /** How the reason begins at a gateway, or at a node that has left the ring. */
+    public static final String NO_LEASE = "this node has no lease from the members: ";
+
     /** A count has waited one request timeout for owners that scan their rows after a start. */
     public static final NotReady COUNTING = new NotReady("the keys are still being counted");
   }

@@ -6,7 +6,7 @@ package io.cartwheel.cluster.ring;
  * @param name unique in the cluster
  * @param dataId random id of its data directory; a node that comes back with another id has lost
  *     its disk
- * @param peerAddress {@code host:port} at which peers reach it
+ * @param peerAddress {@code host:port} at which peers reach it; see {@link #isGateway}
  * @param respAddress {@code host:port} at which clients reach it
  * @param clusterAddress {@code host:port} at which clients of Redis Cluster reach it; {@code
  *     respAddress} if it has no other for them
@@ -69,6 +69,11 @@ public record Member(
   /** False for what {@link #withoutAddresses} returns. */
   public boolean hasAddresses() {
     return !peerAddress.equals(NO_ADDRESS);
+  }
+
+  /** A gateway listens for no peer, and says so by announcing port 0. */
+  public boolean isGateway() {
+    return peerAddress.endsWith(":0") && hasAddresses();
   }
 
   Member withWeight(int other) {

@@ -90,6 +90,14 @@ public final class Batcher {
     return true;
   }
 
+  /** Drops all that is kept for a peer. */
+  public void forget(NodeName peer) {
+    Outgoing batch = byPeer.remove(peer);
+    if (batch != null) {
+      batch.messages.clear();
+    }
+  }
+
   private void flush() {
     isFlushDue = false;
     int kept = 0;

@@ -77,7 +77,7 @@ public interface LinkedSites {
   }
 
   /** One node of each other site that is connected. */
-  default List<NodeName> gateways() {
+  default List<NodeName> contacts() {
     return List.of();
   }
 

@@ -10,7 +10,9 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.ring.PartitionTable;
+import java.util.Collections;
 import java.util.SortedSet;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,11 +84,37 @@ public interface Ring {
   boolean isReachable(NodeName node);
 
   /**
-   * Whether it is worth asking a node about its clients' requests. One that has left the ring never
-   * counts as reachable, but serves its clients until it is stopped.
+   * Whether a node that may have clients can be reached: a member, or one of the {@link #gateways}.
    */
   default boolean mayBeServing(NodeName node) {
-    return isReachable(node) || isGone(node);
+    return isReachable(node) || gateways().contains(node);
+  }
+
+  /**
+   * The reachable nodes outside the ring that serve clients under a lease from this member:
+   * gateways, and nodes that have left. They never count as {@linkplain #isReachable reachable}.
+   */
+  default SortedSet<NodeName> gateways() {
+    return Collections.emptySortedSet();
+  }
+
+  /**
+   * Whether the node is one of the {@link #gateways}, or a silent one whose lease has yet to end.
+   */
+  default boolean hasLease(NodeName node) {
+    return false;
+  }
+
+  /** The reachable peers and gateways; the set is the caller's. */
+  default SortedSet<NodeName> servingPeers() {
+    SortedSet<NodeName> nodes = new TreeSet<>(reachable());
+    nodes.addAll(gateways());
+    return nodes;
+  }
+
+  /** Whether this node has the table, but is no member: it is a gateway, or has left. */
+  default boolean isOutside() {
+    return false;
   }
 
   /**

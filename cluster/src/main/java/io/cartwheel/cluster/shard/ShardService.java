@@ -25,6 +25,12 @@ public interface ShardService {
   /** A peer can be reached now, or cannot any more. */
   default void onReachability(NodeName peer, boolean reachable) {}
 
+  /** The same for one of {@link Ring#gateways}. */
+  default void onGateway(NodeName gateway, boolean reachable) {}
+
+  /** A gateway has been gone for long, and nothing is to be kept about it. */
+  default void onForgotten(NodeName gateway) {}
+
   /** The peer believed this node to be down for a while, and sees it again. */
   default void onHadUsDown(NodeName peer) {}
 

@@ -41,8 +41,25 @@ public record Shards(List<Shard> shards, List<List<ShardService>> parts) {
   public void onReachability(NodeName peer, boolean reachable) {
     onEach(part -> part.onReachability(peer, reachable));
     if (!reachable) {
-      shards.forEach(shard -> shard.loop().execute(() -> shard.calls().onDisconnected(peer)));
+      failCalls(peer);
     }
+  }
+
+  /** As {@link ShardService#onGateway}; from any thread. */
+  public void onGateway(NodeName gateway, boolean reachable) {
+    onEach(part -> part.onGateway(gateway, reachable));
+    if (!reachable) {
+      failCalls(gateway);
+    }
+  }
+
+  private void failCalls(NodeName peer) {
+    shards.forEach(shard -> shard.loop().execute(() -> shard.calls().onDisconnected(peer)));
+  }
+
+  /** As {@link ShardService#onForgotten}; from any thread. */
+  public void onForgotten(NodeName gateway) {
+    onEach(part -> part.onForgotten(gateway));
   }
 
   /** As {@link ShardService#onHadUsDown}; from any thread. */

@@ -9,16 +9,15 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
  * Waits until other sites have the writes of this one, and its {@link ThirdSiteRows}. First every
- * reachable member finishes its requests, so that their rows are at the partitions' leaders. The
- * replies also carry the members' clocks, so no earlier watermark can reach the time that is taken
- * then. On the first shard's loop.
+ * reachable gateway and member finishes its requests, so that their rows are at the partitions'
+ * leaders. The replies also carry the members' clocks, so no earlier watermark can reach the time
+ * that is taken then. On the first shard's loop.
  */
 final class SiteBarriers {
   private final Shard shard;
@@ -76,7 +75,7 @@ final class SiteBarriers {
     private void flush() {
       needsFlush = false;
       SiteCalls calls = new SiteCalls(shard, () -> needsFlush = true);
-      SortedSet<NodeName> members = new TreeSet<>(shard.ring().reachable());
+      SortedSet<NodeName> members = shard.ring().servingPeers();
       members.add(shard.self());
       for (NodeName member : members) {
         calls.ask(

@@ -310,7 +310,7 @@ public final class SiteView implements LinkedSites {
   }
 
   @Override
-  public List<NodeName> gateways() {
+  public List<NodeName> contacts() {
     return isLinked()
         ? directory().others().stream()
             .map(site -> reports.leader(site.id(), 0))

@@ -30,6 +30,11 @@ public enum Condition {
       "No ring",
       "outside a ring",
       "Start all its seeds, or join it to the ring; its log has the details."),
+  NO_LEASE(
+      Severity.UNAVAILABLE,
+      "No lease",
+      "outside the ring, and without a lease from its members",
+      "Start or reconnect a member; its log has the details."),
   FOUNDING(
       Severity.UNAVAILABLE,
       "Founding",

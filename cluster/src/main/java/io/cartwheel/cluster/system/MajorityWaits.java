@@ -106,7 +106,10 @@ final class MajorityWaits {
             : shard.ring().isHealthy() && pending > 0
                 ? (long) TIMEOUTS_WHILE_HEALTHY * timeoutMillis
                 : timeoutMillis;
-    boolean mayImprove = pending > 0 || (done < needed && wait.awaitsLinks);
+    // A deleted user must not log in at a gateway after the command has been answered.
+    boolean awaitsGateway =
+        areWrites && done >= needed && !shard.ring().gateways().stream().allMatch(wait.isDone);
+    boolean mayImprove = pending > 0 || awaitsGateway || (done < needed && wait.awaitsLinks);
     if (mayImprove && waitedMillis < limitMillis) {
       return false;
     }

@@ -38,6 +38,9 @@ final class PeerExchange {
 
     void merge(List<NamedValue> values, SystemPage last);
 
+    /** Passes a gateway's write on to the other gateways; returns whether they have stored it. */
+    boolean relayToGateways(VersionVector version);
+
     /** Something has been answered, or has timed out. */
     void onProgress();
   }
@@ -83,12 +86,17 @@ final class PeerExchange {
 
   /** Sends whatever is due. */
   void advance() {
-    if (pushed != null && covers(local.storedVersion(), pushed.version())) {
+    boolean isGateway = shard.ring().gateways().contains(peer);
+    if (pushed != null
+        && covers(local.storedVersion(), pushed.version())
+        && (!isGateway || local.relayToGateways(pushed.version()))) {
       shard.send(peer, new SystemStored(pushed.id()));
       pushed = null;
     }
     boolean isBehind = pushed != null && !covers(local.version(), pushed.version());
-    if (!pull.isOpen() && (isBehind || !hasAnswered(local.latestRead())) && !local.isCollecting()) {
+    // A gateway's copy counts towards no majority.
+    boolean owesRead = !hasAnswered(local.latestRead()) && !isGateway;
+    if (!pull.isOpen() && (isBehind || owesRead) && !local.isCollecting()) {
       beginPull();
     }
     VersionVector offered = local.offeredVersion();

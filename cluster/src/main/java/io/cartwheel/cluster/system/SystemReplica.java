@@ -286,6 +286,11 @@ public final class SystemReplica implements SystemDatabase, ShardService {
   }
 
   @Override
+  public void onGateway(NodeName gateway, boolean reachable) {
+    onReachability(gateway, reachable);
+  }
+
+  @Override
   public void onRing() {
     advance();
   }
@@ -334,6 +339,15 @@ public final class SystemReplica implements SystemDatabase, ShardService {
                   advance();
                 });
       }
+    }
+
+    @Override
+    public boolean relayToGateways(VersionVector version) {
+      if (!covers(offered, version)) {
+        offered = state.version();
+        shard.loop().execute(SystemReplica.this::advance);
+      }
+      return shard.ring().gateways().stream().allMatch(gateway -> hasStored(gateway, version));
     }
 
     @Override

@@ -37,7 +37,7 @@ record ClockVotes(long ownMillis, Collection<PeerClock> peers, int members, long
     if (count() < LEAST_CLOCKS && 2 * count() <= members) {
       return null;
     }
-    long guess = Math.abs(ownMillis - currentMillis) <= PRECISE_MILLIS ? ownMillis : currentMillis;
+    long guess = guessNear(currentMillis);
     long[] walls = walls(wall -> wall.estimateNear(guess));
     long earlier = walls[(walls.length - 1) / 2];
     long later = walls[walls.length / 2];
@@ -49,6 +49,11 @@ record ClockVotes(long ownMillis, Collection<PeerClock> peers, int members, long
     long nearer = Math.abs(later - guess) < Math.abs(earlier - guess) ? later : earlier;
     boolean isOutvoted = count() >= LEAST_CLOCKS && (guess < earlier || guess > later);
     return isOutvoted || agree(earlier, later) || agree(nearer, guess) ? nearer : null;
+  }
+
+  /** The own wall clock if it is close to the running time, and else that time. */
+  long guessNear(long currentMillis) {
+    return Math.abs(ownMillis - currentMillis) <= PRECISE_MILLIS ? ownMillis : currentMillis;
   }
 
   /** The wall clocks in ascending order, for a node that has no time to compare them with. */

@@ -43,7 +43,7 @@ public final class MemberClocks {
   private final SortedMap<NodeName, Stamp> stamps = new TreeMap<>();
   private final SortedMap<NodeName, PeerClock> peers = new TreeMap<>();
 
-  /** The members and this node; null until they are known. */
+  /** The members; null until they are known. */
   private @Nullable Set<NodeName> voters;
 
   private TimeSource source = TimeSource.NONE;
@@ -99,7 +99,9 @@ public final class MemberClocks {
     ClockBounds bounds =
         before != null && isFresh(before, steadyNanos) ? before.wall().and(told) : told;
     peers.put(peer, new PeerClock(bounds, reading));
-    judge();
+    if (voters == null || voters.contains(peer)) {
+      judge();
+    }
   }
 
   private long roundTripNanos(NodeName peer, ClockReading reading, long now) {
@@ -123,11 +125,11 @@ public final class MemberClocks {
     peers.remove(peer);
   }
 
-  /** Only the clocks of these nodes count from now on, and this node's own. */
+  /**
+   * Only the clocks of these nodes count from now on. A node that is not among them follows them.
+   */
   public void onRing(Set<NodeName> members) {
-    Set<NodeName> all = new TreeSet<>(members);
-    all.add(self);
-    voters = all;
+    voters = new TreeSet<>(members);
     judge();
   }
 
@@ -187,7 +189,11 @@ public final class MemberClocks {
     TimeSource before = source;
     long beforeMillis = keeper.offsetMillis();
     boolean wasDelaying = keeper.isDelayingStep();
-    keeper.onVotes(votes, hybrid.nowMillis() - nowMillis, nowMillis);
+    if (voters == null || voters.contains(self)) {
+      keeper.onVotes(votes, hybrid.nowMillis() - nowMillis, nowMillis);
+    } else {
+      keeper.followMembers(votes);
+    }
     source = keeper.source();
     if (source == TimeSource.NONE) {
       return;

@@ -65,6 +65,19 @@ final class TimeKeeper {
     }
   }
 
+  /** A node without a vote takes the median of the members' cluster times, of the best source. */
+  void followMembers(ClockVotes votes) {
+    long likelyMillis =
+        source == TimeSource.NONE ? votes.ownMillis() : votes.guessNear(offsetMillis);
+    for (TimeSource from : List.of(TimeSource.AGREED, TimeSource.DISPUTED, TimeSource.OWN_CLOCK)) {
+      List<Long> times = votes.peerTimes(from, likelyMillis);
+      if (!times.isEmpty() && from.compareTo(source) >= 0) {
+        take(times.get((times.size() - 1) / 2), from);
+        return;
+      }
+    }
+  }
+
   private void seekAgreement(ClockVotes votes, long nowMillis) {
     List<Long> agreed = votes.peerTimes(TimeSource.AGREED);
     long[] walls = votes.walls();

@@ -24,11 +24,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps links to whoever answers at the known addresses. Of two nodes, the one with the smaller
- * name dials the lanes. The other one dials too while there is no link, but only to introduce
- * itself: it does not know whom it will meet, and the peer may not know its address. A host name is
- * looked up anew for each attempt, and all its IP addresses are dialled. All on the control loop,
- * unless a method says otherwise.
+ * Keeps links to whoever answers at the known addresses. Of two nodes, a gateway or else the one
+ * with the smaller name dials the lanes. The other one dials too while there is no link, but only
+ * to introduce itself: it does not know whom it will meet, and the peer may not know its address. A
+ * host name is looked up anew for each attempt, and all its IP addresses are dialled. All on the
+ * control loop, unless a method says otherwise.
  */
 final class Dialer implements LinkTable.Watcher {
   private static final Logger LOG = LoggerFactory.getLogger(Dialer.class);
@@ -135,6 +135,9 @@ final class Dialer implements LinkTable.Watcher {
 
   @Override
   public void onUp(Member peer) {
+    if (peer.isGateway()) {
+      return;
+    }
     if (!targets.containsKey(peer.peerAddress()) && targets.size() < MAX_TARGETS) {
       target(peer.peerAddress(), true).node = peer.name();
     }
@@ -279,7 +282,7 @@ final class Dialer implements LinkTable.Watcher {
         dialled.hangUp();
         return false;
       }
-      if (handshake.own().member().name().compareTo(peer.name()) < 0) {
+      if (handshake.dialsLanesTo(peer)) {
         link = table.form(card, call.link(), call.lanes());
       }
       return true;

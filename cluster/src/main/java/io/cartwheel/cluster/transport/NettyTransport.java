@@ -370,7 +370,7 @@ final class NettyTransport implements Network.Links {
         channel.close();
       } else if (reason != null) {
         channel.loop().execute(() -> shake.refuse(reason));
-      } else if (handshake.own().member().name().compareTo(peer.name()) < 0) {
+      } else if (handshake.dialsLanesTo(peer)) {
         introduce(hello, link, channel.channel().remoteAddress());
         channel.loop().execute(() -> channel.introduced(clock.now()));
       } else if (joined != null) {

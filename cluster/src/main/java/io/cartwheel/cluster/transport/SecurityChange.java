@@ -25,6 +25,10 @@ record SecurityChange(LinkTable table, Addresses addresses, Connector connector)
   /** Why a connected peer could not connect again after the change; null if all could. */
   @Nullable String refusal(Handshake current, Handshake next) {
     for (Link link : table.up()) {
+      if (link.member().isGateway()) {
+        // It cannot be dialled.
+        continue;
+      }
       Optional<String> problem = tryHandshake(link, next);
       // A peer that fails already, as with an expired certificate, must not block the repair.
       if (problem.isPresent() && tryHandshake(link, current).isEmpty()) {

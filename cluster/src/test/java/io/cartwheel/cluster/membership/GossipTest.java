@@ -162,7 +162,9 @@ class GossipTest {
           Long.MIN_VALUE,
           true,
           formation.keyspaces(),
-          SimulatedMember.KEYSPACES);
+          SimulatedMember.KEYSPACES,
+          NodeNames.NONE,
+          false);
     }
 
     @Override

@@ -239,6 +239,8 @@ final class RandomMessages {
       return name.equals("hintFor") && random.nextBoolean() ? null : name();
     } else if (type == RequestId.class) {
       return new RequestId(random.nextLong(), random.nextLong() >>> 1);
+    } else if (type == Keyspaces.class) {
+      return keyspaces();
     } else if (type == KeyspaceChange.class) {
       return new KeyspaceChange(
           random.nextInt(1000),
@@ -270,7 +272,7 @@ final class RandomMessages {
       return constants[random.nextInt(constants.length)];
     } else if (type instanceof Class<?> known && known.isSealed()) {
       Class<?>[] kinds = known.getPermittedSubclasses();
-      return record(kinds[random.nextInt(kinds.length)]);
+      return value(kinds[random.nextInt(kinds.length)], name);
     } else if (type instanceof Class<?> known && known.isRecord()) {
       return record(known);
     }

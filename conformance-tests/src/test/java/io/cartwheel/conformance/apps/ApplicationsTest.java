@@ -58,11 +58,21 @@ class ApplicationsTest {
     return scenarios(TestCluster.start(3).atLevel("transactional"));
   }
 
+  @TestFactory
+  Stream<DynamicTest> throughAGateway_runUnchanged() {
+    TestCluster cluster = TestCluster.start(3);
+    return scenarios(cluster, cluster.add().startAsGateway());
+  }
+
   private Stream<DynamicTest> scenarios(TestCluster cluster) {
+    return scenarios(cluster, cluster.node(0));
+  }
+
+  private Stream<DynamicTest> scenarios(TestCluster cluster, TestNode node) {
     String selected = ".*(" + System.getProperty("cartwheel.apps", "") + ").*";
     return SCRIPTS.stream()
         .filter(script -> script.matches(selected))
-        .map(script -> dynamicTest(script, () -> run(script, cluster.node(0))))
+        .map(script -> dynamicTest(script, () -> run(script, node)))
         .onClose(cluster::close);
   }
 

@@ -214,6 +214,17 @@ public final class TestNode {
     return this;
   }
 
+  /** Starts the process as a gateway, and returns once it has a lease from every member. */
+  public TestNode startAsGateway() {
+    with("node.role=gateway").start().awaitServing();
+    Await.until(
+        "gateway " + port + " has its leases",
+        60_000,
+        () ->
+            !ask("RING", "NODES").contains("reachable=no") && ask("EXISTS", "any").startsWith(":"));
+    return this;
+  }
+
   /** Returns once {@code RING OKTOSTOP} says that the cluster can do without this node. */
   public void awaitSafeToStop() {
     Await.quietly(

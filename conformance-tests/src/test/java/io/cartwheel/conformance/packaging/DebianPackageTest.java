@@ -101,6 +101,7 @@ class DebianPackageTest {
             "--man=no",
             "--recursive-errors=no",
             "cartwheel.service",
+            "cartwheel-gateway.service",
             "cartwheel-backup.service",
             "cartwheel-backup.timer"));
     // Exposure from 0 to 100; a unit without any hardening has 96.

@@ -97,6 +97,14 @@ final class LocalCommand implements Callable<Integer> {
               + " Their nodes also use their port + 11000, and show the newest of concurrent values. Default: 1.")
   private int sites = 1;
 
+  @Option(
+      names = "--gateway",
+      paramLabel = "PORT",
+      converter = WholeNumber.Port.class,
+      description =
+          "Also run a gateway at this port, whose clients outlast the failure of any node.")
+  private int gatewayPort;
+
   private final Class<?> main;
 
   /** Changed under this object's monitor, and not once it is stopping. */
@@ -157,7 +165,7 @@ final class LocalCommand implements Callable<Integer> {
     for (int i : offsets().toArray()) {
       LocalNode node =
           new LocalNode(
-              i + 1,
+              "node " + (i + 1),
               first.at(first.host(), port + i),
               directory.resolve("node-" + (i + 1)),
               overrides(i));
@@ -170,6 +178,9 @@ final class LocalCommand implements Callable<Integer> {
     }
     if (sites > 1) {
       new LocalSites(first, sites, nodes).link();
+    }
+    if (gatewayPort != 0 && !tryStartGateway(first)) {
+      return 0;
     }
     report(console);
     CountDownLatch left = new CountDownLatch(started.size());
@@ -192,6 +203,21 @@ final class LocalCommand implements Callable<Integer> {
     return 0;
   }
 
+  private boolean tryStartGateway(ServerUrl first) {
+    List<String> options =
+        new ArrayList<>(
+            List.of("-Dcartwheel.node.role=gateway", "-Dcartwheel.resp.port=" + gatewayPort));
+    options.addAll(tlsOverrides(gatewayPort));
+    LocalNode gateway =
+        new LocalNode(
+            "gateway", first.at(first.host(), gatewayPort), directory.resolve("gateway"), options);
+    if (!tryStart(gateway, seeds(0))) {
+      return false;
+    }
+    gateway.awaitServing(Consistency.EVENTUAL);
+    return true;
+  }
+
   /** How far each node's port is from the first. */
   private IntStream offsets() {
     return IntStream.range(0, sites * LocalSites.STRIDE).filter(i -> i % LocalSites.STRIDE < nodes);
@@ -206,6 +232,10 @@ final class LocalCommand implements Callable<Integer> {
   }
 
   private void prepare() {
+    if (gatewayPort != 0 && !isFree(gatewayPort)) {
+      throw new UserError(
+          UserError.OTHER, "port " + gatewayPort + " is in use; give --gateway another");
+    }
     for (int i : offsets().toArray()) {
       if (sites > 1) {
         requireFree(port + i + LocalSites.PORT_OFFSET);
@@ -256,7 +286,10 @@ final class LocalCommand implements Callable<Integer> {
     }
   }
 
-  private static void requireFree(int port) {
+  private void requireFree(int port) {
+    if (port == gatewayPort) {
+      throw UserError.usage("option --gateway is '" + port + "', a port that a node uses");
+    }
     if (!isFree(port)) {
       throw new UserError(
           UserError.OTHER,
@@ -279,11 +312,17 @@ final class LocalCommand implements Callable<Integer> {
     if (sentinel) {
       overrides.add("-Dcartwheel.sentinel.port=" + (port + node + SENTINEL_PORT_OFFSET));
     }
+    overrides.addAll(tlsOverrides(port + node));
+    return overrides;
+  }
+
+  private List<String> tlsOverrides(int tlsPort) {
+    List<String> overrides = new ArrayList<>();
     if (usesTls) {
       LocalAuthority files = certificates();
       Stream.of(
               "resp.port=0",
-              "tls-port=" + (port + node),
+              "tls-port=" + tlsPort,
               "tls-cluster=yes",
               "sentinel.tls=yes",
               "http.tls=yes",
@@ -326,8 +365,7 @@ final class LocalCommand implements Callable<Integer> {
   private void report(String console) {
     for (LocalNode node : started) {
       System.out.println();
-      System.out.println(
-          "node " + node.number() + ": port " + node.port() + ", pid " + node.process().pid());
+      System.out.println(node.title() + ": port " + node.port() + ", pid " + node.process().pid());
       System.out.println("  log    " + node.log());
       System.out.println("  again  " + node.commandLine());
     }
@@ -342,6 +380,9 @@ final class LocalCommand implements Callable<Integer> {
             + cli
             + " --cluster info 127.0.0.1:"
             + (port + CLUSTER_PORT_OFFSET));
+    if (gatewayPort != 0) {
+      System.out.println("through the gateway:  " + cli + " -p " + gatewayPort);
+    }
     if (sentinel) {
       System.out.println(
           "through Sentinel:     "
@@ -371,8 +412,7 @@ final class LocalCommand implements Callable<Integer> {
   private void sayDied(LocalNode node, Process process) {
     if (!stopping) {
       System.out.println(
-          "node "
-              + node.number()
+          node.title()
               + " (port "
               + node.port()
               + ", pid "

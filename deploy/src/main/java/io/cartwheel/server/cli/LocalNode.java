@@ -29,7 +29,7 @@ final class LocalNode {
   /** Several nodes share this machine. */
   private static final String HEAP = "-Xmx512m";
 
-  private final int number;
+  private final String title;
   private final int port;
   private final Path directory;
   private final List<String> overrides;
@@ -40,19 +40,20 @@ final class LocalNode {
   private Process process;
 
   /**
+   * @param title how messages call it, as "node 1"
    * @param url at which it will serve
    * @param overrides options of {@code cartwheel server} that override the settings file
    */
-  LocalNode(int number, ServerUrl url, Path directory, List<String> overrides) {
-    this.number = number;
+  LocalNode(String title, ServerUrl url, Path directory, List<String> overrides) {
+    this.title = title;
     this.url = url;
     this.port = url.port();
     this.directory = directory;
     this.overrides = overrides;
   }
 
-  int number() {
-    return number;
+  String title() {
+    return title;
   }
 
   int port() {
@@ -114,7 +115,7 @@ final class LocalNode {
               .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()))
               .start();
     } catch (IOException e) {
-      throw new UserError(UserError.OTHER, "node " + number + " cannot be started: " + e);
+      throw new UserError(UserError.OTHER, title + " cannot be started: " + e);
     }
   }
 
@@ -125,13 +126,12 @@ final class LocalNode {
     long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(START_MILLIS);
     while (!isServing(level)) {
       if (!process.isAlive()) {
-        throw new UserError(
-            UserError.OTHER, "node " + number + " ended at its start: " + lastLogLine());
+        throw new UserError(UserError.OTHER, title + " ended at its start: " + lastLogLine());
       }
       if (System.nanoTime() > deadline) {
         throw new UserError(
             UserError.OTHER,
-            "node " + number + " does not serve after " + START_MILLIS / 1000 + " s; see " + log());
+            title + " does not serve after " + START_MILLIS / 1000 + " s; see " + log());
       }
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
     }
@@ -145,7 +145,7 @@ final class LocalNode {
         new ProcessBuilder("/bin/sh", "-c", "kill -CONT " + process.pid()).start().onExit().join();
       }
     } catch (IOException e) {
-      System.out.println("cannot send SIGCONT to node " + number + ": " + e.getMessage());
+      System.out.println("cannot send SIGCONT to " + title + ": " + e.getMessage());
     }
   }
 
@@ -154,7 +154,7 @@ final class LocalNode {
     try {
       if (!process.waitFor(SLOW_STOP_MILLIS, TimeUnit.MILLISECONDS)) {
         System.out.println(
-            "node " + number + " is still stopping; kill -9 " + process.pid() + " ends it at once");
+            title + " is still stopping; kill -9 " + process.pid() + " ends it at once");
         process.waitFor();
       }
     } catch (InterruptedException e) {

@@ -46,12 +46,31 @@ final class ClusterStatus {
       @Nullable Long keys,
       ClusterHealth health,
       List<ClusterNode> nodes,
+      List<Gateway> gateways,
       @Nullable SiteStatus site,
       List<HintBacklog> hints,
       RingAdmin.Progress moves,
       @Nullable KeyspaceProgress keyspaces,
       List<CacheStatus> caches,
       List<TrafficHistory.Sample> samples) {}
+
+  /**
+   * A gateway that holds a lease from this node.
+   *
+   * @param status null unless it has answered
+   */
+  record Gateway(
+      String name, boolean reachable, long requestsPerSecond, Reports.@Nullable NodeStatus status) {
+    static Gateway of(RingView.Gateway known, Map<String, StatusReport> all) {
+      String name = known.member().name().value();
+      StatusReport report = all.get(name);
+      return new Gateway(
+          name,
+          known.reachable(),
+          known.load().requestsPerSecond(),
+          report == null ? null : report.status());
+    }
+  }
 
   /**
    * The hints that all nodes hold for one.
@@ -100,6 +119,7 @@ final class ClusterStatus {
         ClusterHealth.of(nodes, ring.state().snapshot())
             .with(sites == null ? List.of() : sites.status().links()),
         nodes,
+        ring.gateways().stream().map(gateway -> Gateway.of(gateway, all)).toList(),
         sites == null ? null : SiteStatus.of(sites.status()),
         List.copyOf(backlogs.values()),
         ring.admin().progress(),

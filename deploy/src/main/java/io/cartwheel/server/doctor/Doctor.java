@@ -31,6 +31,9 @@ public final class Doctor {
     if (survey.nodes().stream().anyMatch(node -> node.info().number("site_lag") > 0)) {
       checks.put("sites", List.of());
     }
+    if (!survey.gatewayNames().isEmpty()) {
+      checks.put("gateways", GatewayCheck.examine(survey));
+    }
     StateFindings.addTo(checks, survey);
     return checks;
   }

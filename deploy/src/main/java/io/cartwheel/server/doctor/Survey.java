@@ -15,6 +15,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * The state of a cluster, as its nodes report it.
@@ -66,6 +67,10 @@ public record Survey(List<Fields> ring, List<NodeReport> nodes, Map<String, Stri
     } finally {
       pool.shutdownNow();
     }
+    // A gateway has no disk or hints to examine. Alone, it can still say why it reaches nobody.
+    if (nodes.size() > 1) {
+      nodes.removeIf(NodeReport::isGateway);
+    }
     nodes.sort(Comparator.comparing(NodeReport::name));
     return new Survey(ring, nodes, silent);
   }
@@ -89,9 +94,13 @@ public record Survey(List<Fields> ring, List<NodeReport> nodes, Map<String, Stri
 
   /** One line that says what was examined. */
   public String summary() {
-    return "cluster %s: %d of %d nodes answered"
+    int gateways = gatewayNames().size();
+    return "cluster %s: %d of %d nodes answered%s"
         .formatted(
-            nodes.get(0).info().text("cluster_name"), nodes.size(), nodes.size() + silent.size());
+            nodes.get(0).info().text("cluster_name"),
+            nodes.size(),
+            nodes.size() + silent.size(),
+            gateways == 0 ? "" : "; gateways: " + gateways);
   }
 
   /** One line on the node whose scrub ended longest ago; empty if none has a scrub. */
@@ -111,6 +120,15 @@ public record Survey(List<Fields> ring, List<NodeReport> nodes, Map<String, Stri
   /** The lines of the ring without the nodes that wait to join. */
   List<Fields> members() {
     return ring.stream().filter(line -> !line.text("status").equals("waiting")).toList();
+  }
+
+  /** What each member says of each of its gateways. */
+  Stream<Fields> gatewayLines() {
+    return nodes.stream().flatMap(node -> node.gateways().stream());
+  }
+
+  List<String> gatewayNames() {
+    return gatewayLines().map(line -> line.text("name")).distinct().sorted().toList();
   }
 
   /** The largest N of any keyspace. */

@@ -32,6 +32,15 @@ public final class SettingTable {
       withTls(
           text(
               "node.name", "", "the node's name, fixed at the first start; resp.announce if empty"),
+          new Setting(
+              "node.role",
+              CHOICE,
+              "member",
+              0,
+              0,
+              List.of("member", "gateway"),
+              false,
+              "a gateway serves clients, but stores no data and joins no ring"),
           text(
               "node.rack",
               "",

@@ -36,8 +36,8 @@ public final class Settings {
    * @throws UserError naming the first setting that is unknown or wrong, its value, and what is
    *     allowed
    */
-  public Settings(Map<String, String> texts) {
-    this.texts = new TreeMap<>(texts);
+  public Settings(Map<String, String> given) {
+    this.texts = GatewaySettings.adapt(given);
     for (Setting setting : SettingTable.ALL) {
       values.put(setting.name(), setting.parse(setting.defaultText()));
     }
@@ -156,7 +156,15 @@ public final class Settings {
     return port == 0 ? other : other.substring(0, other.lastIndexOf(':') + 1) + port;
   }
 
+  public boolean isGateway() {
+    return text(GatewaySettings.ROLE).equals(GatewaySettings.GATEWAY);
+  }
+
+  /** 0 at a gateway, which listens for no peer. */
   public int peerPort() {
+    if (isGateway()) {
+      return 0;
+    }
     int port = number("peer.port");
     return port != 0 ? port : mainPort() + 10_000;
   }
@@ -171,7 +179,8 @@ public final class Settings {
   }
 
   public String peerAnnounce() {
-    return announce("peer", peerPort());
+    String address = announce("peer", peerPort());
+    return isGateway() ? address.substring(0, address.lastIndexOf(':') + 1) + 0 : address;
   }
 
   /** The port for clients of Redis Cluster; 0 if they have none of their own. */
@@ -207,6 +216,11 @@ public final class Settings {
                 tlsClusterPort())
             .contains(port);
     return port > 65535 || isOwn ? 0 : port;
+  }
+
+  /** The settings for one start, at which a gateway gets a new name. */
+  public Settings forStart() {
+    return isGateway() ? with("node.name", GatewaySettings.uniqueName(text("node.name"))) : this;
   }
 
   public String nodeName() {
@@ -263,7 +277,8 @@ public final class Settings {
             respAnnounce(),
             clusterAnnounce(),
             tlsAnnounce()),
-        new NodeSettings.Peering(hosts("peer"), peerPort(), seeds, security),
+        new NodeSettings.Peering(
+            isGateway() ? List.of() : hosts("peer"), peerPort(), seeds, security),
         new NodeSettings.Timeouts(
             number("request-timeout"),
             number("replica-timeout"),
@@ -295,6 +310,9 @@ public final class Settings {
   public SharedSettings shared(boolean isDurable) {
     TreeMap<String, String> clusterWide = new TreeMap<>(shown());
     clusterWide.keySet().retainAll(SettingTable.clusterWideNames());
+    if (isGateway()) {
+      clusterWide.remove("site.name");
+    }
     return new SharedSettings(text("storage.engine"), isDurable, clusterWide);
   }
 
@@ -384,7 +402,11 @@ public final class Settings {
           hasPlainPort() ? "resp.port" : "tls-port",
           "up to 55535, or set cartwheel.peer.port, which is resp.port + 10000 otherwise");
     }
-    if (peerPort() == number("resp.port")) {
+    if (isGateway() && list("cluster.seeds").isEmpty()) {
+      throw UserError.usage(
+          "a gateway needs the peer address of a member; give --seeds HOST:PORT,... or set cartwheel.cluster.seeds");
+    }
+    if (hasPlainPort() && peerPort() == number("resp.port")) {
       throw wrong("peer.port", "another port than resp.port");
     }
     if (clusterPort() > 65535) {
@@ -392,7 +414,7 @@ public final class Settings {
           "resp.port",
           "up to 64535, or set cartwheel.resp.cluster-port, which is resp.port + 1000 otherwise");
     }
-    if (hasPlainPort() && (clusterPort() == mainPort() || clusterPort() == peerPort())) {
+    if (clusterPort() != 0 && (clusterPort() == mainPort() || clusterPort() == peerPort())) {
       throw wrong(
           "resp.cluster-port",
           "another port than resp.port and peer.port; it is resp.port + 1000 where empty");
@@ -410,7 +432,7 @@ public final class Settings {
     }
     for (String side : List.of("resp", "peer")) {
       String announce = text(side + ".announce");
-      if (announce.isEmpty() && announced(side).isWildcard()) {
+      if (announce.isEmpty() && announced(side).isWildcard() && !isGateway()) {
         throw UserError.usage(
             "setting cartwheel."
                 + side

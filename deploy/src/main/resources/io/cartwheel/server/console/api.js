@@ -57,6 +57,7 @@
  * @property {number | null} keys
  * @property {Health} health
  * @property {ClusterNode[]} nodes
+ * @property {Pick<ClusterNode, "name" | "reachable" | "requestsPerSecond" | "status">[]} gateways
  * @property {Site | null} site
  * @property {HintBacklog[]} hints
  * @property {{moved: number, left: number, millis: number, waitingFor: string[]}} moves

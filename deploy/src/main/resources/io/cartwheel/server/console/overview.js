@@ -16,6 +16,7 @@ export function overviewPage() {
   const health = h("div", { id: "health", role: "status" });
   const figures = h("div", { class: "figures" });
   const nodes = h("div");
+  const gateways = h("div", { id: "gateways" });
   const site = h("div", { id: "site" });
   const caches = h("div", { id: "caches" });
   const charts = [
@@ -43,6 +44,7 @@ export function overviewPage() {
       health,
       figures,
       h("div", { class: "two-columns" }, ...charts.map(({ element }) => element), nodes),
+      gateways,
       site,
       caches,
     ),
@@ -50,6 +52,8 @@ export function overviewPage() {
       patch(health, healthBanner(cluster.health));
       patch(figures, mainFigures(cluster));
       patch(nodes, nodesCard(members(cluster)));
+      gateways.hidden = cluster.gateways.length === 0;
+      patch(gateways, gateways.hidden ? [] : gatewaysCard(cluster));
       site.hidden = cluster.site === null;
       patch(site, cluster.site ? siteCard(cluster.site) : []);
       caches.hidden = cluster.caches.length === 0;
@@ -92,7 +96,7 @@ function mainFigures(cluster) {
       "Nodes up",
       `${up} / ${all.length}`,
       plural(
-        total((n) => n.status?.clients ?? 0),
+        sum([...all, ...cluster.gateways], (n) => n.status?.clients ?? 0),
         "client",
       ),
       "ring",
@@ -113,6 +117,18 @@ function cachesCard({ caches }) {
     return h("tr", {}, cells);
   });
   return card("Caches", muted("Hits since the nodes started"), table("Caches", headings, rows));
+}
+
+/** @param {Cluster} cluster */
+function gatewaysCard({ gateways }) {
+  const headings = ["Gateway", "Release", "Clients", "Requests per second", "State"].map((text) => h("th", {}, text));
+  const rows = gateways.map(({ name, reachable, requestsPerSecond, status }) => {
+    const state = reachable ? badge("Up", "ok") : badge("Silent", "warning");
+    const texts = [name, status?.version ?? "–", status ? count(status.clients) : "–", shortCount(requestsPerSecond)];
+    const cells = [...texts, state].map((content) => h("td", {}, content));
+    return h("tr", {}, cells);
+  });
+  return card("Gateways", muted("They serve clients, and store no data"), table("Gateways", headings, rows));
 }
 
 /** @param {Site} own */

@@ -44,7 +44,7 @@ class CliTest {
           server -host            | option '-h'; allowed: --config FILE, -Dkey=value, --check, --help
           server -Dpass secret    | an argument belongs to no option; allowed: --config FILE, -Dkey=value, --check, --help
           server --config         | option --config has no value
-          local --frob            | option '--frob'; allowed: --nodes N, --port PORT, --dir DIR, --standalone, --sentinel, --tls, --consistency LEVEL, --sites N, --help
+          local --frob            | option '--frob'; allowed: --nodes N, --port PORT, --dir DIR, --standalone, --sentinel, --tls, --consistency LEVEL, --sites N, --gateway PORT, --help
           local --nodes           | option --nodes has no value
           local --nodes 0         | option --nodes is '0'; allowed: a whole number from 1 to 9
           local --nodes -1        | option --nodes is '-1'; allowed: a whole number from 1 to 9
@@ -75,7 +75,9 @@ class CliTest {
   void unknownCommand_listsTheVisibleOnes() throws Exception {
     Ended ended = run("frob");
     assertEquals(2, ended.code);
-    assertTrue(ended.err.startsWith("cartwheel: unknown command 'frob'; allowed: server, local, "));
+    assertTrue(
+        ended.err.startsWith(
+            "cartwheel: unknown command 'frob'; allowed: server, gateway, local, "));
     assertFalse(ended.err.contains("man-page"));
   }
 

@@ -195,7 +195,8 @@ class DoctorTest {
           ring.add(new Fields(node.ring));
           if (!silent.containsKey(name)) {
             List<Fields> hints = node.hints.isEmpty() ? List.of() : List.of(new Fields(node.hints));
-            reports.add(new NodeReport(new Fields(node.info), new Fields(node.settings), hints));
+            reports.add(
+                new NodeReport(new Fields(node.info), new Fields(node.settings), hints, List.of()));
           }
         });
     List<String> found = new ArrayList<>();

@@ -31,6 +31,7 @@ import io.cartwheel.resp.server.FrontEnd;
 import io.cartwheel.resp.server.flow.ServerLimits;
 import io.cartwheel.storage.StorageEngine;
 import io.cartwheel.storage.StorageEngines;
+import io.cartwheel.storage.memory.MemoryProvider;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -89,6 +90,11 @@ final class SimulatedNode {
   /** Whether it opens a site port, from its next start on. */
   boolean hasSitePort;
 
+  /** For its next start. */
+  Build build;
+
+  Keyspaces keyspaces = KEYSPACES;
+
   private final int site;
   private final Setup setup;
   private final SimulatedTime time;
@@ -117,11 +123,22 @@ final class SimulatedNode {
 
   SimulatedNode(
       int index, Setup setup, SimulatedTime time, VirtualNetwork network, Path directory) {
+    this(index, false, setup, time, network, directory);
+  }
+
+  SimulatedNode(
+      int index,
+      boolean isGateway,
+      Setup setup,
+      SimulatedTime time,
+      VirtualNetwork network,
+      Path directory) {
     // The clients of all workloads, about a hundred, can meet at the last node that is up.
     config.maxClients = 150;
     this.site = setup.site();
-    this.name = Character.toString('n' + site) + index;
-    this.address = address(index);
+    this.name = (isGateway ? "g" : "") + Character.toString('n' + site) + index;
+    this.address = isGateway ? "10.1." + site + "." + (index + 1) + ":0" : address(index);
+    this.build = isGateway ? Build.GATEWAY : Build.UNMARKED;
     this.setup = setup;
     this.founders = setup.nodes();
     this.time = time;
@@ -241,6 +258,10 @@ final class SimulatedNode {
     if (process != null || isRetired) {
       return;
     }
+    if (address.endsWith(":0")) {
+      disk.close();
+      disk = MemoryProvider.withoutDirectory(Node.TABLES);
+    }
     clock.beforeStart();
     List<FakeEventLoop> loops = Stream.generate(time::newLoop).limit(setup.loops()).toList();
     FakeEventLoop control = time.newLoop();
@@ -272,7 +293,7 @@ final class SimulatedNode {
             io,
             ReadLimiter.NONE,
             time.newRandom(),
-            Build.UNMARKED,
+            build,
             NodeMemory.unlimited(),
             hasSitePort
                 ? new SitePort(network.forProcess(control, loops), siteName(), siteAddress(), "")
@@ -333,7 +354,7 @@ final class SimulatedNode {
     return new NodeSettings(
         "simulated",
         PARTITIONS,
-        KEYSPACES,
+        keyspaces,
         new NodeSettings.Self(new NodeName(name), rack, 1, address, address + "0", address + "1"),
         new NodeSettings.Peering(List.of(), 0, seeds, ""),
         NodeSettings.Timeouts.DEFAULTS,

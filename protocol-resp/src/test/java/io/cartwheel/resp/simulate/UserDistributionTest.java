@@ -1,20 +1,12 @@
 package io.cartwheel.resp.simulate;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cartwheel.cluster.kit.FakeEventLoop;
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.kit.Wire;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
-import io.netty.channel.embedded.EmbeddedChannel;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.SocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,52 +25,6 @@ class UserDistributionTest {
       new VirtualNetwork(time, message -> Wire.message(Wire.bytes(message)));
   private final List<SimulatedNode> nodes = new ArrayList<>();
   @TempDir private Path directory;
-
-  /** A connection that sends inline commands, and takes each reply in one piece. */
-  private final class Client extends EmbeddedChannel {
-    private final StringBuilder received = new StringBuilder();
-    private final FakeEventLoop loop;
-
-    Client(int node) {
-      SimulatedNode.ServerProcess process = nodes.get(node).process();
-      loop = process.loops().get(0);
-      loop.execute(() -> process.frontEnd().open(this, 0, false));
-    }
-
-    Client send(String line) {
-      loop.execute(() -> writeInbound(Unpooled.copiedBuffer(line + "\r\n", ISO_8859_1)));
-      return this;
-    }
-
-    String reply() {
-      assertTrue(time.runUntil(() -> !received.isEmpty(), 10_000));
-      String reply = received.toString().strip().replace("\r\n", " ");
-      received.setLength(0);
-      return reply;
-    }
-
-    Client expect(String line, String beginning) {
-      String reply = send(line).reply();
-      assertTrue(reply.startsWith(beginning), line + " answers " + reply);
-      return this;
-    }
-
-    @Override
-    protected void handleOutboundMessage(Object message) {
-      received.append(((ByteBuf) message).toString(ISO_8859_1));
-      ((ByteBuf) message).release();
-    }
-
-    @Override
-    protected SocketAddress localAddress0() {
-      return new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    }
-
-    @Override
-    protected SocketAddress remoteAddress0() {
-      return localAddress0();
-    }
-  }
 
   @BeforeEach
   void start() {
@@ -104,8 +50,8 @@ class UserDistributionTest {
     time.advanceMillis(1_200);
   }
 
-  private Client at(int node) {
-    return new Client(node);
+  private InlineClient at(int node) {
+    return new InlineClient(time, nodes.get(node));
   }
 
   @Test
@@ -125,10 +71,10 @@ class UserDistributionTest {
 
   @Test
   void afterACut_revocationAndDeletion_winOverLaterGrants() {
-    Client admin = at(0);
+    InlineClient admin = at(0);
     admin.expect("ACL SETUSER a on >pw +get +set ~*", "+OK");
     admin.expect("ACL SETUSER b on >pw +get ~*", "+OK");
-    Client deleted = at(1).expect("AUTH b pw", "+OK");
+    InlineClient deleted = at(1).expect("AUTH b pw", "+OK");
     cutOff(2);
 
     at(2).expect("ACL SETUSER a -set", "-NOQUORUM").expect("ACL DELUSER b", "-NOQUORUM");
@@ -150,7 +96,7 @@ class UserDistributionTest {
 
   @Test
   void simultaneousChanges_areQuietIfEqual_andReportedIfOneIsOverruled() {
-    List<Client> admins = List.of(at(0), at(1), at(2));
+    List<InlineClient> admins = List.of(at(0), at(1), at(2));
     admins.forEach(admin -> admin.send("ACL SETUSER u on >pw +get"));
     admins.forEach(admin -> assertEquals("+OK", admin.reply()));
 
@@ -163,7 +109,7 @@ class UserDistributionTest {
 
   @Test
   void restartedNode_letsNobodyInOnRulesThatChangedWhileItWasDown() {
-    Client admin = at(0).expect("ACL SETUSER u on >pw +@all", "+OK");
+    InlineClient admin = at(0).expect("ACL SETUSER u on >pw +@all", "+OK");
     nodes.get(2).kill();
     admin.expect("ACL DELUSER u", ":1").expect("ACL SETUSER default >new", "+OK");
 
@@ -174,14 +120,14 @@ class UserDistributionTest {
 
   @Test
   void loginAtANodeRestartedAlone_endsIfThePasswordHadBeenReplaced() {
-    Client admin = at(0).expect("ACL SETUSER u on >old >kept +@all", "+OK");
+    InlineClient admin = at(0).expect("ACL SETUSER u on >old >kept +@all", "+OK");
     admin.expect("ACL SETUSER default >pw", "+OK");
     nodes.get(2).kill();
     admin.expect("ACL SETUSER u <old", "+OK");
     cutOff(2);
     nodes.get(2).start();
-    Client stale = at(2).expect("AUTH u old", "+OK").expect("PING", "+PONG");
-    Client valid = at(2).expect("AUTH u kept", "+OK");
+    InlineClient stale = at(2).expect("AUTH u old", "+OK").expect("PING", "+PONG");
+    InlineClient valid = at(2).expect("AUTH u kept", "+OK");
 
     heal();
 
@@ -211,9 +157,9 @@ class UserDistributionTest {
     cutOff(2);
     nodes.set(2, new SimulatedNode(2, SETUP, time, network, directory.resolve("new")));
     nodes.get(2).start();
-    Client early = at(2).expect("PING", "+PONG").expect("GET k", "-CLUSTERDOWN");
+    InlineClient early = at(2).expect("PING", "+PONG").expect("GET k", "-CLUSTERDOWN");
     early.expect("ACL SETUSER planted on nopass +@all ~*", "-CLUSTERDOWN");
-    Client subscriber = at(2).expect("PSUBSCRIBE *", "*3");
+    InlineClient subscriber = at(2).expect("PSUBSCRIBE *", "*3");
 
     network.heal();
     time.advanceMillis(10_000);
@@ -225,8 +171,9 @@ class UserDistributionTest {
 
   @Test
   void broadcastTracking_tellsOnlyOfTheUsersKeys() {
-    Client admin = at(0).expect("ACL SETUSER u on >pw +@all ~mine", "+OK");
-    Client user = at(1).expect("HELLO 3 AUTH u pw", "%7").expect("CLIENT TRACKING ON BCAST", "+OK");
+    InlineClient admin = at(0).expect("ACL SETUSER u on >pw +@all ~mine", "+OK");
+    InlineClient user =
+        at(1).expect("HELLO 3 AUTH u pw", "%7").expect("CLIENT TRACKING ON BCAST", "+OK");
 
     admin.expect("SET foreign 1", "+OK");
     time.advanceMillis(200);
@@ -238,7 +185,7 @@ class UserDistributionTest {
 
   @Test
   void hotKeys_addUpAllNodes_andShowOnlyTheUsersKeysAndDatabases() {
-    Client admin = at(0).expect("ACL SETUSER u on >pw +@read ~mine", "+OK");
+    InlineClient admin = at(0).expect("ACL SETUSER u on >pw +@read ~mine", "+OK");
     admin.expect("MSET mine 1 foreign 1", "+OK").expect("EXISTS foreign", ":1");
     at(1).expect("EXISTS mine foreign", ":2").expect("SELECT 2", "+OK").expect("DEL mine", ":0");
 
@@ -255,7 +202,7 @@ class UserDistributionTest {
 
   @Test
   void conflicts_areListedOnlyForTheUsersKeys() {
-    Client admin = at(0).expect("ACL SETUSER u on >pw +@all ~mine", "+OK");
+    InlineClient admin = at(0).expect("ACL SETUSER u on >pw +@all ~mine", "+OK");
     for (String key : List.of("mine", "foreign")) {
       String token = admin.send("GET " + key + " CONTEXT").reply().split(" ", -1)[2];
       admin.expect("SET " + key + " 1 CONTEXT " + token, "+OK");

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NoSuchElementException;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +30,7 @@ final class MemoryEngine implements StorageEngine {
   static final int FORMAT_VERSION = 1;
 
   private final String name;
-  private final DataDirectory directory;
+  private final @Nullable DataDirectory directory;
   private final Gate gate;
   private final Object writing = new Object();
   private final boolean isKept;
@@ -40,14 +41,16 @@ final class MemoryEngine implements StorageEngine {
 
   /**
    * @param name of the engine, which its copies bear
+   * @param directory null for an engine that touches no disk
    * @param isKept whether syncs write checkpoints
    */
-  MemoryEngine(String name, DataDirectory directory, Map<Table, Treap> contents, boolean isKept) {
+  MemoryEngine(
+      String name, @Nullable DataDirectory directory, Map<Table, Treap> contents, boolean isKept) {
     this.name = name;
     this.isKept = isKept;
     this.saved = contents;
     this.directory = directory;
-    this.gate = new Gate(directory.path());
+    this.gate = new Gate(path());
     this.contents = contents;
   }
 
@@ -103,8 +106,8 @@ final class MemoryEngine implements StorageEngine {
     try {
       synchronized (writing) {
         if (isKept && contents != saved) {
-          DiskFullException.requireRoom(directory.path(), compactionRoomBytes());
-          CheckpointFile.write(directory.data(), contents);
+          DiskFullException.requireRoom(path(), compactionRoomBytes());
+          CheckpointFile.write(Objects.requireNonNull(directory).data(), contents);
           saved = contents;
         }
       }
@@ -166,7 +169,9 @@ final class MemoryEngine implements StorageEngine {
     if (gate.shut()) {
       contents = Map.of();
       saved = contents;
-      directory.close();
+      if (directory != null) {
+        directory.close();
+      }
     }
   }
 
@@ -179,7 +184,7 @@ final class MemoryEngine implements StorageEngine {
   private Treap existing(Map<Table, Treap> among, Table table) {
     Treap treap = among.get(table);
     if (treap == null) {
-      throw new IllegalArgumentException(directory.path() + " has no table " + table);
+      throw new IllegalArgumentException(path() + " has no table " + table);
     }
     return treap;
   }
@@ -230,5 +235,9 @@ final class MemoryEngine implements StorageEngine {
         throw new IllegalStateException("this iterator is closed");
       }
     }
+  }
+
+  private Path path() {
+    return directory == null ? Path.of(name) : directory.path();
   }
 }

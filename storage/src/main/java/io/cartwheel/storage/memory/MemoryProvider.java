@@ -8,6 +8,7 @@ import io.cartwheel.storage.StorageException;
 import io.cartwheel.storage.Table;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -42,6 +43,13 @@ public final class MemoryProvider implements StorageEngineProvider {
   @Override
   public boolean isDurable() {
     return false;
+  }
+
+  /** An empty engine for a process that has no data directory. */
+  public static StorageEngine withoutDirectory(List<Table> tables) {
+    Map<Table, Treap> contents = new HashMap<>();
+    tables.forEach(table -> contents.put(table, Treap.EMPTY));
+    return new MemoryEngine(NAME, null, contents, false);
   }
 
   /** As {@link MemoryEngine}. */

@@ -127,6 +127,11 @@ public final class Handshake {
         versions.get());
   }
 
+  /** Whether it is this node that opens the connections of a link to the peer. */
+  public boolean dialsLanesTo(Member peer) {
+    return self.isGateway() || (!peer.isGateway() && self.name().compareTo(peer.name()) < 0);
+  }
+
   /** Whether it was this very process that answered. */
   public boolean isSelf(Card card) {
     return card.process() == process && card.member().equals(self);

@@ -115,7 +115,9 @@ public final class Failures {
    */
   public static Reply.Error notReady(@Nullable String reason) {
     // Where it is this node that is missing, the cluster is not down.
-    boolean isOutside = reason != null && reason.contains("RING JOIN");
+    boolean isOutside =
+        reason != null
+            && (reason.contains("RING JOIN") || reason.startsWith(Failure.NotReady.NO_LEASE));
     return new Reply.Error(
         "CLUSTERDOWN "
             + (isOutside ? "" : "The cluster is down: ")

@@ -3,6 +3,7 @@ package io.cartwheel.resp.command.server;
 import static io.cartwheel.resp.command.CommandSpec.command;
 
 import io.cartwheel.cluster.handoff.HintsView;
+import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.KeyCount;
@@ -75,6 +76,8 @@ final class InfoCommand {
   private static Plan info(Call call) {
     if (call.argc() == 2 && Args.is(call.arg(1), "hints")) {
       return hints(call.services().ring().hints());
+    } else if (call.argc() == 2 && Args.is(call.arg(1), "gateways")) {
+      return new Plan.Local(() -> gatewaysSection(call.services().ring().gateways()));
     }
     Set<String> wanted = wanted(call);
     if (!wanted.contains("keyspace") || call.services().ring().ownership() == null) {
@@ -115,6 +118,21 @@ final class InfoCommand {
                         held.ageMillis(),
                         isPaused ? "yes" : "no")));
     return new Reply.Verbatim("# Hints\r\n" + String.join("", lines));
+  }
+
+  private static Reply gatewaysSection(List<RingView.Gateway> gateways) {
+    List<String> lines = new ArrayList<>();
+    for (RingView.Gateway gateway : gateways) {
+      lines.add(
+          "gateway%s:name=%s,reachable=%s,newest-version=%s,requests-per-second=%s\r\n"
+              .formatted(
+                  lines.size(),
+                  gateway.member().name(),
+                  gateway.reachable() ? "yes" : "no",
+                  gateway.newestVersion(),
+                  gateway.load().requestsPerSecond()));
+    }
+    return new Reply.Verbatim("# Gateways\r\n" + String.join("", lines));
   }
 
   private static Set<String> wanted(Call call) {

@@ -84,7 +84,10 @@ public final class Shedding {
   private synchronized void refresh() {
     boolean isInMinority = ring.isInMinority();
     if (isInMinority && ring.isCutOff()) {
-      reachedNodes = (int) ring.members().stream().filter(RingView.Peer::reachable).count();
+      reachedNodes =
+          ring.lacksLease()
+              ? 0
+              : (int) ring.members().stream().filter(RingView.Peer::reachable).count();
       if (phase == Phase.SERVING) {
         ticks = 0;
         cutNanos = clock.monotonicNanos();

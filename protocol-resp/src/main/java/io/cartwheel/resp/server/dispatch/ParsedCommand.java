@@ -224,11 +224,15 @@ abstract class ParsedCommand extends Ticket implements Call, Transaction.Command
     if (client.services().acl().store().isMissing() && !name().equals("quit")) {
       return Authorization.NO_USERS;
     } else if (permissions == checkedAgainst) {
-      return null;
+      return refusalOutsideRing(stage);
     }
     Reply.Error refusal = Authorization.refusal(this, spec(), permissions, stage);
     checkedAgainst = refusal == null ? permissions : null;
-    return refusal;
+    return refusal != null ? refusal : refusalOutsideRing(stage);
+  }
+
+  private Reply.@Nullable Error refusalOutsideRing(Stage stage) {
+    return spec == null ? null : GatewayRules.refusal(client.services(), spec, argv(), stage);
   }
 
   /** Whether the command only reads keys, so that it can run again. */

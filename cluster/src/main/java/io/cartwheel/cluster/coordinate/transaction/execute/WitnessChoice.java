@@ -28,7 +28,10 @@ final class WitnessChoice {
    */
   static List<NodeName> of(Ring ring) {
     List<NodeName> all = ring.owners(0).preferenceList();
-    int own = all.indexOf(ring.self());
+    int own =
+        ring.isOutside()
+            ? Math.floorMod(ring.self().hashCode(), all.size())
+            : all.indexOf(ring.self());
     List<NodeName> chosen = new ArrayList<>(WITNESSES);
     while (chosen.size() < WITNESSES) {
       NodeName best = null;
@@ -46,7 +49,8 @@ final class WitnessChoice {
       }
       chosen.add(best);
     }
-    return chosen;
+    // Without witnesses the executor keeps the record itself, which a gateway would lose.
+    return chosen.isEmpty() && ring.isOutside() ? List.of(all.get(own)) : chosen;
   }
 
   /**

@@ -1,0 +1,86 @@
+package io.cartwheel.cluster.bus;
+
+import io.cartwheel.cluster.format.Feature;
+import io.cartwheel.cluster.message.ClusterEvent;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.shard.Shard;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the notices of a gateway's shard to the other gateways, to which it has no links. One
+ * member relays them ({@link GatewayRelay}). If that member fails, the next one gets all that are
+ * unconfirmed, in their order, and the receivers drop duplicates. On the shard's loop only.
+ */
+@NullMarked
+final class RelaySender {
+  private record Pending(ClusterEvent.Relayed notice, IntConsumer done) {}
+
+  private final Shard shard;
+  private final EventStreams streams;
+  private final ArrayDeque<Pending> unconfirmed = new ArrayDeque<>();
+  private @Nullable NodeName relay;
+  private long number;
+
+  /** Counts the changes of the relay, so that the answers of a former one can be ignored. */
+  private long generation;
+
+  RelaySender(Shard shard, EventStreams streams) {
+    this.shard = shard;
+    this.streams = streams;
+  }
+
+  /** Whether this node's notices need a relay. */
+  boolean isNeeded() {
+    return shard.ring().isOutside() && shard.ring().isActive(Feature.GATEWAYS);
+  }
+
+  /**
+   * @param done told how many clients of other gateways the notice has reached
+   */
+  void send(ClusterEvent.ForSubscribers notice, IntConsumer done) {
+    Pending pending =
+        new Pending(new ClusterEvent.Relayed(shard.incarnation(), ++number, notice), done);
+    unconfirmed.add(pending);
+    if (relay == null) {
+      changeRelay();
+    } else {
+      transmit(relay, pending);
+    }
+  }
+
+  private void transmit(NodeName member, Pending pending) {
+    long sentIn = generation;
+    streams
+        .to(member)
+        .add(
+            pending.notice,
+            answer -> {
+              if (sentIn == generation && answer < GatewayRelay.CONFIRMED) {
+                changeRelay();
+              } else if (sentIn == generation) {
+                unconfirmed.remove().done.accept(answer - GatewayRelay.CONFIRMED);
+              }
+            });
+  }
+
+  private void changeRelay() {
+    generation++;
+    NodeName failed = relay;
+    List<NodeName> others =
+        shard.ring().reachable().stream().filter(member -> !member.equals(failed)).toList();
+    if (others.isEmpty()) {
+      relay = null;
+      List<Pending> lost = List.copyOf(unconfirmed);
+      unconfirmed.clear();
+      lost.forEach(pending -> pending.done.accept(0));
+    } else {
+      NodeName next = others.get(Math.floorMod(shard.incarnation() + generation, others.size()));
+      relay = next;
+      unconfirmed.forEach(pending -> transmit(next, pending));
+    }
+  }
+}

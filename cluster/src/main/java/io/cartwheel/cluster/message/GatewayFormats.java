@@ -1,0 +1,41 @@
+package io.cartwheel.cluster.message;
+
+import io.cartwheel.cluster.format.Feature;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** The binary forms of the messages that only members and gateways exchange. */
+@NullMarked
+final class GatewayFormats {
+  static final List<Format<?>> ALL =
+      List.of(
+          new Format<>(
+                  190, Control.InMinority.class, (out, m) -> {}, in -> new Control.InMinority())
+              .since(Feature.GATEWAYS),
+          new Format<>(
+                  191,
+                  Control.HoldWrites.class,
+                  (out, m) -> out.writeLong(m.hold()).writeVarint(m.millis()),
+                  in -> new Control.HoldWrites(in.readLong(), in.readVarint(Integer.MAX_VALUE)))
+              .since(Feature.GATEWAYS),
+          new Format<>(
+                  192,
+                  Control.WritesHeld.class,
+                  (out, m) -> out.writeLong(m.hold()),
+                  in -> new Control.WritesHeld(in.readLong()))
+              .since(Feature.GATEWAYS),
+          new Format<>(
+                  193,
+                  Control.AskConfigured.class,
+                  (out, m) -> {},
+                  in -> new Control.AskConfigured())
+              .since(Feature.GATEWAYS),
+          new Format<>(
+                  194,
+                  Control.TellConfigured.class,
+                  (out, m) -> KeyspaceCodec.writeKeyspaces(out, m.keyspaces()),
+                  in -> new Control.TellConfigured(KeyspaceCodec.readKeyspaces(in)))
+              .since(Feature.GATEWAYS));
+
+  private GatewayFormats() {}
+}

@@ -1,0 +1,35 @@
+package io.cartwheel.cluster.site;
+
+import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.SiteMessages;
+import io.cartwheel.cluster.request.SystemDatabase;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.shard.ShardService;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * What a gateway does for linked sites, although it has no site port: it respects the moves of
+ * homes, and takes part in {@link SiteBarriers}.
+ *
+ * @param afterRequests runs a task, on any thread, once the present requests have ended
+ */
+@NullMarked
+public record GatewaySite(Shard shard, Consumer<Runnable> afterRequests) implements ShardService {
+  /** The services of the shard, in place of {@link Sites#services}. */
+  public List<ShardService> services(SiteView view, SystemDatabase system) {
+    return List.of(new HomeCheck(view, system), this);
+  }
+
+  @Override
+  public boolean onMessage(NodeName from, Message message) {
+    if (!(message instanceof SiteMessages.Flush flush)) {
+      return false;
+    }
+    afterRequests.accept(
+        () -> shard.loop().execute(() -> shard.send(from, new SiteMessages.Done(flush.id()))));
+    return true;
+  }
+}

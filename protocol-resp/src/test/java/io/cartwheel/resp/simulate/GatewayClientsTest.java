@@ -1,0 +1,202 @@
+package io.cartwheel.resp.simulate;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cartwheel.cluster.format.VersionRange;
+import io.cartwheel.cluster.membership.Build;
+import io.cartwheel.cluster.ring.Consistency;
+import io.cartwheel.cluster.ring.Keyspace;
+import io.cartwheel.cluster.ring.Keyspaces;
+import io.cartwheel.resp.push.EventFilter;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What the clients of a gateway see, also when a member fails. */
+@NullMarked
+@Tag("slow")
+class GatewayClientsTest extends GatewayFixture {
+  /** What happens to a member. */
+  enum Event {
+    KILLED,
+    PAUSED,
+    CUT_FROM_MEMBERS
+  }
+
+  @ParameterizedTest
+  @EnumSource(Consistency.class)
+  void gateways_hearMembersAndEachOther(Consistency level) {
+    start(3, level);
+    SimulatedNode one = startGateway();
+    SimulatedNode other = startGateway();
+
+    assertHears(one, member(0));
+    assertHears(member(0), one);
+    assertHears(one, other);
+  }
+
+  @Test
+  void eventOfAGatewaysTransaction_reachesAnotherGatewayOnce() {
+    start(3, Consistency.TRANSACTIONAL);
+    SimulatedNode writer = startGateway();
+    SimulatedNode listener = newGateway();
+    listener.config.keyspaceEvents = new EventFilter("E$");
+    listener.start();
+    awaitLease(listener);
+    InlineClient subscriber = at(listener).expect("SUBSCRIBE __keyevent@0__:set", "*3");
+
+    at(writer).expect("SET k v", "+OK");
+    pass(100);
+
+    assertEquals("*3 $7 message $18 __keyevent@0__:set $1 k", subscriber.reply());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2})
+  void messagesBetweenGateways_arriveOnceAndInOrder_whenTheRelaysAnswersAreLost(int failing) {
+    start(3, Consistency.EVENTUAL);
+    SimulatedNode source = startGateway();
+    InlineClient subscriber = at(startGateway()).expect("SUBSCRIBE c", "*3");
+    InlineClient publisher = at(source).expect("PUBLISH c 1", ":1");
+
+    simulation.network.mute(member(failing).address, source.address);
+    for (int i = 2; i <= 5; i++) {
+      publisher.send("PUBLISH c " + i);
+      pass(10);
+    }
+    pass(3_000);
+
+    assertEquals("1 2 3 4 5", subscriber.reply().replace("*3 $7 message $1 c $1 ", ""));
+  }
+
+  @ParameterizedTest
+  @EnumSource(Event.class)
+  void failureOfAMember_failsNoTransactionalWrite(Event event) {
+    assertEveryIncrementCounts(Consistency.TRANSACTIONAL, event);
+  }
+
+  @ParameterizedTest
+  @EnumSource(Event.class)
+  void failureOfAMember_failsNoLinearizableWrite(Event event) {
+    assertEveryIncrementCounts(Consistency.LINEARIZABLE, event);
+  }
+
+  private void assertEveryIncrementCounts(Consistency level, Event event) {
+    start(3, level);
+    SimulatedNode gateway = startGateway();
+    List<InlineClient> clients = Stream.generate(() -> at(gateway)).limit(12).toList();
+
+    for (int round = 1; round <= 30; round++) {
+      if (round == 5) {
+        simulation.time.afterMillis(1, () -> inflict(event, member(0)));
+      }
+      for (int i = 0; i < clients.size(); i++) {
+        clients.get(i).send("INCR k" + i);
+      }
+      String expected = ":" + round;
+      long gapMillis =
+          millisOf(() -> clients.forEach(client -> assertEquals(expected, client.reply())));
+      assertTrue(gapMillis <= 1_500, "a gap of " + gapMillis + " ms in round " + round);
+      pass(100);
+    }
+  }
+
+  private void inflict(Event event, SimulatedNode victim) {
+    switch (event) {
+      case KILLED -> victim.kill();
+      case PAUSED -> {
+        Runnable unused = victim.pause();
+      }
+      case CUT_FROM_MEMBERS -> silence(victim);
+    }
+  }
+
+  @Test
+  void memberThatIsCutFromTheOthers_isAvoidedUntilItReturns() {
+    start(3, Consistency.EVENTUAL);
+    SimulatedNode gateway = startGateway();
+
+    silence(member(0));
+    pass(1_500);
+
+    InlineClient client = at(gateway);
+    for (int i = 0; i < 20; i++) {
+      client.expect("INCR k" + i, ":1");
+    }
+    simulation.network.heal();
+    awaitLease(gateway);
+  }
+
+  @Test
+  void gateway_isNoMember_andNamesOneForAdministration() {
+    start(3, Consistency.EVENTUAL);
+    SimulatedNode gateway = startGateway();
+
+    for (SimulatedNode node : List.of(gateway, member(0))) {
+      assertFalse(at(node).send("RING NODES").reply().contains(gateway.name));
+    }
+    assertTrue(at(member(0)).send("INFO gateways").reply().contains("name=gn0,reachable=yes"));
+    at(member(0)).expect("RING JOIN gn0", "-ERR");
+    at(gateway)
+        .expect("BGSAVE", "-ERR this is a gateway; send 'bgsave' to a member, such as 10.0.0.1:")
+        .expect("RING LEAVE n0", "-ERR this is a gateway");
+    assertEquals(Map.of(), ringOf(gateway).state().byCode());
+  }
+
+  @Test
+  void gateway_usesTheKeyspacesOfTheMembersFiles() {
+    prepare(3);
+    Keyspace expiring =
+        new Keyspace("", 3, 2, 2, Keyspace.Conflicts.SIBLINGS, 60_000, Keyspace.Fsync.ALWAYS);
+    simulation.nodes.forEach(node -> node.keyspaces = new Keyspaces(List.of(expiring)));
+    simulation.startAt(Consistency.EVENTUAL);
+
+    InlineClient client = at(startGateway());
+
+    client.expect("MSET a 1 b 2", "+OK").expect("TTL a", ":60");
+    assertEquals(at(member(0)).send("RING POLICY a").reply(), client.send("RING POLICY a").reply());
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {-3_600_000, 3_600_000})
+  void gatewayWithAWrongClock_takesTheTimeOfEvenASingleMember(long offsetMillis) {
+    start(1, Consistency.EVENTUAL);
+    SimulatedNode gateway = newGateway();
+    gateway.clock.jumpTo(offsetMillis);
+    gateway.start();
+    awaitLease(gateway);
+
+    at(gateway).expect("SET k v EX 100", "+OK");
+    pass(40_000);
+
+    for (SimulatedNode node : List.of(gateway, member(0))) {
+      at(node).expect("TTL k", ":60");
+      assertTrue(
+          Math.abs(node.process().node().clusterClock().wallMillis() - simulation.time.wallMillis())
+              < 10);
+    }
+  }
+
+  @Test
+  void clusterOfAnEarlierVersion_isRefusedWithAdvice() {
+    prepare(3);
+    member(0).build = new Build(new VersionRange(1, 4), version -> true);
+    simulation.startAt(Consistency.EVENTUAL);
+    SimulatedNode gateway = newGateway();
+
+    gateway.start();
+    pass(1_000);
+
+    String reason = ringOf(gateway).unavailableReason();
+    assertTrue(reason.contains("gateways need cluster version 5, but n0 is at 4"), reason);
+    assertEquals(3, member(0).admin().seats().size());
+  }
+}

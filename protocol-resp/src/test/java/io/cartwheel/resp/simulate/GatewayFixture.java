@@ -1,0 +1,131 @@
+package io.cartwheel.resp.simulate;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cartwheel.cluster.node.RingView;
+import io.cartwheel.cluster.ring.Consistency;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A simulated cluster for tests of the nodes that serve clients from outside its ring. */
+@NullMarked
+abstract class GatewayFixture {
+  static final String NO_LEASE = "-CLUSTERDOWN this node has no lease";
+
+  @TempDir Path directory;
+  Simulation simulation;
+  private final List<SimulatedNode> gateways = new ArrayList<>();
+
+  @AfterEach
+  void stop() {
+    gateways.forEach(SimulatedNode::close);
+    simulation.sites.forEach(site -> site.nodes.forEach(SimulatedNode::close));
+  }
+
+  void prepare(int members) {
+    simulation = Simulation.prepare(new Setup(1, members, 2, Set.of(), true), directory);
+  }
+
+  void start(int members, Consistency level) {
+    prepare(members);
+    simulation.startAt(level);
+    pass(1_000);
+  }
+
+  SimulatedNode member(int index) {
+    return simulation.nodes.get(index);
+  }
+
+  SimulatedNode newGateway() {
+    SimulatedNode gateway =
+        new SimulatedNode(
+            gateways.size(),
+            true,
+            simulation.setup,
+            simulation.time,
+            simulation.network,
+            directory);
+    gateways.add(gateway);
+    return gateway;
+  }
+
+  SimulatedNode startGateway() {
+    SimulatedNode gateway = newGateway();
+    gateway.start();
+    awaitLease(gateway);
+    return gateway;
+  }
+
+  void awaitLease(SimulatedNode node) {
+    simulation.await(
+        () -> "lease at " + node + ": " + ringOf(node).state().byCode(),
+        () ->
+            ringOf(node).state().isReady()
+                && ringOf(node).members().stream().allMatch(RingView.Peer::reachable));
+  }
+
+  static RingView ringOf(SimulatedNode node) {
+    return node.process().node().ring();
+  }
+
+  InlineClient at(SimulatedNode node) {
+    return new InlineClient(simulation.time, node);
+  }
+
+  void pass(long millis) {
+    simulation.time.advanceMillis(millis);
+  }
+
+  long millisOf(Runnable action) {
+    long begunNanos = simulation.time.monotonicNanos();
+    action.run();
+    return TimeUnit.NANOSECONDS.toMillis(simulation.time.monotonicNanos() - begunNanos);
+  }
+
+  /** Nothing passes between the node and the members, but their connections stay open. */
+  void silence(SimulatedNode node) {
+    for (SimulatedNode member : simulation.nodes) {
+      simulation.network.mute(node.address, member.address);
+      simulation.network.mute(member.address, node.address);
+    }
+  }
+
+  /** Clients that wait for changes at one node get those that are made at the other. */
+  void assertHears(SimulatedNode listener, SimulatedNode source) {
+    String key = listener + "-" + source;
+    InlineClient writer = at(source).expect("ACL SETUSER shop on >pw ~* +@all", "+OK");
+    at(listener).expect("AUTH shop pw", "+OK");
+    InlineClient subscriber = at(listener).expect("SUBSCRIBE " + key, "*3");
+    InlineClient cache =
+        at(listener)
+            .expect("HELLO 3", "%")
+            .expect("CLIENT TRACKING ON", "+OK")
+            .expect("GET " + key, "_");
+    InlineClient broadcast =
+        at(listener).expect("HELLO 3", "%").expect("CLIENT TRACKING ON BCAST PREFIX " + key, "+OK");
+    InlineClient worker = at(listener).send("BLPOP jobs 0");
+    pass(100);
+
+    writer
+        .expect("PUBLISH " + key + " hello", ":")
+        .expect("SET " + key + " 1", "+OK")
+        .expect("RPUSH jobs job", ":1");
+    pass(100);
+
+    assertTrue(Stream.of(subscriber, cache, broadcast, worker).allMatch(InlineClient::hasReply));
+    assertEquals("*3 $7 message $%d %s $5 hello".formatted(key.length(), key), subscriber.reply());
+    assertTrue(cache.reply().endsWith(key));
+    assertTrue(broadcast.reply().endsWith(key));
+    assertTrue(worker.reply().endsWith("job"));
+    writer.expect("ACL DELUSER shop", ":1");
+    at(listener).expect("AUTH shop pw", "-WRONGPASS");
+  }
+}
