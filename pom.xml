@@ -30,8 +30,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- 4.2.19 and 4.2.20 have no native classifier jars. -->
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <config.version>1.4.9</config.version>
     <metrics.version>4.2.40</metrics.version>
@@ -45,10 +44,10 @@
     <sqlite.version>3.55.0.0</sqlite.version>
     <hash4j.version>0.31.0</hash4j.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.6</logback.version>
+    <logback.version>1.6.10</logback.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
-    <jna.version>5.17.0</jna.version>
+    <jna.version>5.19.1</jna.version>
     <picocli.version>4.7.7</picocli.version>
     <prometheus.version>1.10.0</prometheus.version>
     <!-- deploy/src/test/browser/package.json has the same version, for its types. -->
@@ -63,7 +62,7 @@
     <xchart.version>3.8.8</xchart.version>
     <jedis.version>8.0.2</jedis.version>
     <gson.version>2.14.0</gson.version>
-    <jackson.version>2.22.3</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
     <re2j.version>1.8</re2j.version>
     <selenium.version>4.55.0</selenium.version>
     <snakeyaml.version>2.6</snakeyaml.version>
@@ -86,7 +85,7 @@
     <test.jvm.options/>
     <!-- Runs that share a checkout need folders of their own in target/. -->
     <test.lane>surefire</test.lane>
-    <!-- The JUnit tags that Surefire runs: the quick tier. See deploy/bin/test for the others. -->
+    <!-- The JUnit tags that Surefire runs: the stages quick and slow. See deploy/bin/test for the others. -->
     <groups>!long</groups>
   </properties>
 
@@ -234,7 +233,7 @@
         <dependency><groupId>org.infinispan</groupId><artifactId>infinispan-api</artifactId><version>${infinispan.version}</version></dependency>
       </dependencies>
     </profile>
-    <!-- What the tests turn on, on JDK 17: formatter, Error Prone, and every warning an error. -->
+    <!-- The stage checks of deploy/bin/test: formatter, Error Prone, and every warning an error. -->
     <profile>
       <id>checks</id>
       <build>
