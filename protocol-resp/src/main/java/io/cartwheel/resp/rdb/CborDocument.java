@@ -2,6 +2,7 @@ package io.cartwheel.resp.rdb;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import com.fasterxml.jackson.core.io.NumberOutput;
 import java.math.BigInteger;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -138,7 +139,7 @@ final class CborDocument {
           throw invalid("the simple value " + info);
         }
         // Widened exactly, because an encoder narrows a double whenever that loses nothing.
-        out.append(finite(FloatFormat.ofWidth(1 << (info - ONE_BYTE)), argument(info)));
+        appendNumber(finite(FloatFormat.ofWidth(1 << (info - ONE_BYTE)), argument(info)));
       }
     }
   }
@@ -165,7 +166,7 @@ final class CborDocument {
       if (isBfloat || isFloat) {
         // Redis has rounded what the client wrote, and prints it at the array's own precision.
         FloatFormat format = isBfloat ? FloatFormat.BFLOAT16 : FloatFormat.ofWidth(width);
-        out.append(format.shortest(finite(format, bits)));
+        appendNumber(format.shortest(finite(format, bits)));
       } else if ((tag & SIGNED_BIT) != 0) {
         out.append((bits << unusedBits) >> unusedBits);
       } else {
@@ -174,6 +175,11 @@ final class CborDocument {
       requireRoom();
     }
     out.append(']');
+  }
+
+  /** The digits of {@link Double#toString} depend on the JDK's version. */
+  private void appendNumber(double value) {
+    out.append(NumberOutput.toString(value, true));
   }
 
   private double finite(FloatFormat format, long bits) throws RdbException {
