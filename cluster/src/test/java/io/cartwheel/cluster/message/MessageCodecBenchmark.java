@@ -16,6 +16,7 @@ import org.openjdk.jmh.annotations.Measurement;
 import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Scope;
+import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
@@ -48,7 +49,12 @@ public class MessageCodecBenchmark {
           false,
           null,
           false);
-  private byte[] bytes = write().toByteArray();
+  private byte[] bytes;
+
+  @Setup
+  public void encode() {
+    bytes = write().toByteArray();
+  }
 
   @Benchmark
   public ByteWriter write() {

@@ -24,6 +24,7 @@ public abstract class Operation extends InFlightRequests.Running implements Merg
   private boolean ended;
 
   /** It is under way from now on, until {@link #end}. */
+  @SuppressWarnings("this-escape") // The list only links the operation, on the same loop.
   protected Operation(RequestShard shard) {
     this.shard = shard;
     shard.underWay().onBegun(this);

@@ -1,10 +1,10 @@
 package io.cartwheel.conformance.bench.load;
 
-import com.sun.nio.file.ExtendedOpenOption;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
@@ -43,8 +43,7 @@ public final class DirectReads {
    * @throws IOException where the file system has no direct reads
    */
   public double perSecond(int threads, long millis) throws IOException {
-    try (FileChannel in =
-        FileChannel.open(file, StandardOpenOption.READ, ExtendedOpenOption.DIRECT)) {
+    try (FileChannel in = FileChannel.open(file, StandardOpenOption.READ, directOption())) {
       long begunNanos = System.nanoTime();
       long endNanos = begunNanos + TimeUnit.MILLISECONDS.toNanos(millis);
       List<CompletableFuture<Long>> readers = new ArrayList<>();
@@ -57,6 +56,18 @@ public final class DirectReads {
       return reads * 1e9 / (System.nanoTime() - begunNanos);
     } catch (CompletionException | UnsupportedOperationException e) {
       throw new IOException("no direct reads: " + e.getMessage(), e);
+    }
+  }
+
+  /**
+   * By reflection, because the compiler of JDK 21 warns of this class, and cannot be told not to.
+   */
+  private static OpenOption directOption() {
+    try {
+      return (OpenOption)
+          Class.forName("com.sun.nio.file.ExtendedOpenOption").getField("DIRECT").get(null);
+    } catch (ReflectiveOperationException e) {
+      throw new UnsupportedOperationException(e);
     }
   }
 

@@ -36,6 +36,7 @@ public abstract class QuorumWrite {
   /**
    * @param copies that the rows' keyspaces keep
    */
+  @SuppressWarnings("this-escape") // See fallbacks().
   protected QuorumWrite(RequestShard shard, Owners owners, int copies) {
     this.shard = shard;
     this.owners = owners;
@@ -60,7 +61,10 @@ public abstract class QuorumWrite {
   /** Of the longest message. */
   protected abstract long sizeBytes();
 
-  /** Of {@link #owners}, in the order in which they stand in. */
+  /**
+   * The fallbacks of {@link #owners}, in the order in which they stand in. The constructor calls
+   * this method, so an override must not read its own fields.
+   */
   protected List<NodeName> fallbacks() {
     return owners.fallbacks();
   }
