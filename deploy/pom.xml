@@ -106,9 +106,10 @@
             <configuration>
               <exportAntProperties>true</exportAntProperties>
               <target>
-                <exec executable="git" dir="${project.basedir}/.." outputproperty="git.commit" errorproperty="git.error"
+                <!-- Through env, because Ant logs a missing program as an error. -->
+                <exec executable="env" dir="${project.basedir}/.." outputproperty="git.commit" errorproperty="git.error"
                       failifexecutionfails="false">
-                  <arg line="--git-dir=.git describe --always --dirty --abbrev=12 --exclude=*"/>
+                  <arg line="git --git-dir=.git describe --always --dirty --abbrev=12 --exclude=*"/>
                 </exec>
                 <property name="git.commit" value=""/>
               </target>

@@ -25,12 +25,10 @@ run_named() { # module, CLASS or CLASS#METHOD; options of Maven...
   need_maven
   # Conformance tests start nodes from the jars.
   [[ $modules != *conformance-tests* ]] || phase=package
-  # For several classes, Maven's line for each one shows the progress.
-  [[ ${selection[*]} = *,* ]] || options+=(-q)
   # Despite its name, this makes Maven compile single files instead of whole modules.
   [ ! -f "${known_sources:?}" ] || options+=(-Dmaven.compiler.useIncrementalCompilation=false)
-  echo "== building $modules, and running $1"
-  delete_outdated_classes && delete_reports &&
-    "${mvn:?}" "${options[@]}" "${selection[@]}" -Dtest.lane="lane-$TEST_LANE" "${@:2}" -pl "$modules" -am "$phase" &&
-    collect_reports
+  delete_outdated_classes && delete_reports || return
+  "${mvn:?}" "${options[@]}" "${selection[@]}" -Dtest.lane="lane-$TEST_LANE" "${@:2}" -pl "$modules" -am "$phase" |
+    condense_maven
+  [ "${PIPESTATUS[0]}" = 0 ] && collect_reports
 }

@@ -16,6 +16,18 @@ run_stage() { # name, command...
 
 delete_reports() { rm -rf ./*/target/"lane-$TEST_LANE-reports"; }
 
+# Filters Maven's output down to its progress, its problems, and what tests print.
+condense_maven() {
+  local line
+  while IFS= read -r line; do
+    case "$line" in
+      '[INFO] Building '*']' | '[INFO] Compiling '* | '[INFO] Tests run: '*' -- in '*) echo "   ${line#* }" ;;
+      '[INFO]'* | '[WARNING] Ant property '* | '[WARNING] JAR will be empty'*) ;;
+      *) printf '%s\n' "$line" ;;
+    esac
+  done
+}
+
 # Until it is killed, prints how many test classes have ended, and names each one that fails.
 show_progress() { # log of Maven, expected number of classes
   local started=$SECONDS ticks=0

@@ -58,7 +58,9 @@ public final class RealRedis implements AutoCloseable {
   /** Starts the Redis whose version INFO announces, or skips the test if that is not installed. */
   public static RealRedis reference(Path directory, String... options) {
     Path program = LocalCluster.CHECKOUT.resolve(".cartwheel/servers/redis-7.4.7/bin/redis-server");
-    assumeTrue(Files.isExecutable(program), "Redis 7.4 is missing; deploy/bin/test installs it");
+    assumeTrue(
+        Files.isExecutable(program),
+        "Redis 7.4 is missing; deploy/bin/test needs micromamba for it");
     return start(program.toString(), directory, options);
   }
 

@@ -39,7 +39,9 @@ public final class RealRedis implements AutoCloseable {
 
   /** Skips the test if that Redis is not installed. */
   public static RealRedis start(Path directory) throws IOException {
-    assumeTrue(Files.isExecutable(PROGRAM), "Redis 7.4 is missing; deploy/bin/test installs it");
+    assumeTrue(
+        Files.isExecutable(PROGRAM),
+        "Redis 7.4 is missing; deploy/bin/test needs micromamba for it");
     int port;
     try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       port = free.getLocalPort();
