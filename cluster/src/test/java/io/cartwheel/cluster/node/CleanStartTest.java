@@ -16,9 +16,11 @@ import io.cartwheel.cluster.version.RowCodec;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.List;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a clean stop saves of the rows, and when the next start may rely on it. */
+@Tag("slow")
 class CleanStartTest extends ClusterWithRows {
   private static final String CACHE_SIZE = "eviction.c:.size";
 

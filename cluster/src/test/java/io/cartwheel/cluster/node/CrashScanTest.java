@@ -12,11 +12,13 @@ import io.cartwheel.cluster.state.Condition;
 import io.cartwheel.storage.StorageIterator;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A node scans its rows after a crash. Its engine holds the scan up for as long as a test needs.
  */
+@Tag("slow")
 class CrashScanTest extends ClusterWithRows {
   private void startInSync() {
     start();

@@ -17,9 +17,11 @@ import io.cartwheel.cluster.ring.Key;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What tombstones and collections at rest cost a scan, and an idle node. */
+@Tag("slow")
 class DeadRowCostTest extends ClusterWithRows {
   private static final int LASTING = 48;
   private static final int DELETED = 12_000;

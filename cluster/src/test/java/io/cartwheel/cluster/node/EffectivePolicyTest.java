@@ -19,6 +19,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Random keyspace commands, at any node and mostly with a member down, against {@link PolicyModel}.
  * {@code -Dpolicy.seeds=N} runs the seeds from 1 to N.
  */
+@Tag("slow")
 class EffectivePolicyTest {
   private static final int NODES = 3;
   private static final List<List<String>> CHOICES =

@@ -16,12 +16,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes that are alive but cannot go on: engines that take no writes, turns that last, pauses. */
+@Tag("slow")
 class HeldUpNodesTest {
   private static final int INTERVAL = NodeSettings.Timeouts.DEFAULTS.heartbeatInterval();
   private static final int TIMEOUT = NodeSettings.Timeouts.DEFAULTS.heartbeatTimeout();

@@ -22,10 +22,12 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Messages, events and changes between whole nodes, under virtual time. */
+@Tag("slow")
 class NoticesTest {
   private static final long ALL_EVENTS = -1;
 

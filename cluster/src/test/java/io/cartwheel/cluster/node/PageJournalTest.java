@@ -20,9 +20,11 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The pages of a busy collection are written seldom, and no crash shows it. */
+@Tag("slow")
 class PageJournalTest extends OneCollection {
   private static final int FIELDS = 6_000;
 

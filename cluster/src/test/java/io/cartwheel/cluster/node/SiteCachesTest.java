@@ -12,10 +12,12 @@ import io.cartwheel.cluster.message.SiteMessages;
 import io.cartwheel.cluster.ring.KeyspaceOptions;
 import io.cartwheel.cluster.site.Site;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("slow")
 class SiteCachesTest extends TwoSites {
   private static final int KEYS = 20;
 

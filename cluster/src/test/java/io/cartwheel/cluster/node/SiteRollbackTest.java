@@ -15,10 +15,12 @@ import io.cartwheel.cluster.node.SimulatedCluster.Machine;
 import io.cartwheel.cluster.state.Condition;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A whole site comes back on snapshots of its volumes. */
 @NullMarked
+@Tag("slow")
 class SiteRollbackTest extends TwoSites {
   private void linkWithKey(int westSize) {
     east = sites.add(1, 1);

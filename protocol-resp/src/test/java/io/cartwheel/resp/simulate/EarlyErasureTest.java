@@ -9,12 +9,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** One replica has erased values long before their expiry, as under a clock that was far ahead. */
+@Tag("slow")
 class EarlyErasureTest {
   /** So many that the damaged node coordinates some, and forwards others. */
   private static final int KEYS = 6;

@@ -22,8 +22,10 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class BloomDumpTest {
   private static final String OK = "+OK\r\n";
   private static final Growth GROWTH = new Growth(true, 2);
