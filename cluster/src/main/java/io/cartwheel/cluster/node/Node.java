@@ -17,6 +17,7 @@ import io.cartwheel.cluster.request.SystemDatabase;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.Promise;
+import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shards;
 import io.cartwheel.cluster.state.NodeState;
 import io.cartwheel.cluster.transport.Network;
@@ -201,6 +202,11 @@ public final class Node {
   /** For tests that tell the time by it. */
   HybridClock clock() {
     return control.clock;
+  }
+
+  /** The cluster as its shards see it, for tests. */
+  Ring shardRing() {
+    return control.ring;
   }
 
   /** The roots of all hash trees; for tests that replicas are equal. */

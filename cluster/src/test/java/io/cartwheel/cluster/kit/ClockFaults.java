@@ -7,6 +7,7 @@ import io.cartwheel.cluster.version.TimeSource;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +37,7 @@ public final class ClockFaults {
   private final SplittableRandom random;
   private final List<Host> hosts;
   private final Consumer<String> log;
-  private final Runnable onLeap;
+  private final IntConsumer onLeap;
   private final Host victim;
   private long unsetMillis;
   private long nextMillis;
@@ -44,9 +45,11 @@ public final class ClockFaults {
   private boolean isEnded;
 
   /**
-   * @param onLeap told when a monotonic clock leaps: its node's timeouts then pass, as in a pause
+   * @param onLeap told the index of a host whose monotonic clock leaps: its node's timeouts then
+   *     pass, as in a pause
    */
-  public ClockFaults(SimulatedTime time, List<Host> hosts, Consumer<String> log, Runnable onLeap) {
+  public ClockFaults(
+      SimulatedTime time, List<Host> hosts, Consumer<String> log, IntConsumer onLeap) {
     this.time = time;
     this.random = time.newRandom();
     this.hosts = hosts;
@@ -144,7 +147,7 @@ public final class ClockFaults {
           Node node = victim.node.get();
           if (!isEnded && node != null && victim.clock.millisSinceSet() >= 1_000) {
             log.accept("monotonic clock " + hosts.indexOf(victim) + " leaps by " + millis + " ms");
-            onLeap.run();
+            onLeap.accept(hosts.indexOf(victim));
             victim.clock.shiftMonotonic(millis);
             check(node);
           }

@@ -53,6 +53,20 @@ public enum LastingFault {
    */
   public record Target(Host victim, List<? extends Host> peers, List<? extends Host> remote) {}
 
+  /**
+   * The last phase has its own random numbers, so it changes nothing that a seed does before it.
+   */
+  public static SplittableRandom randomFor(long seed) {
+    return new SplittableRandom(seed ^ 0x923f_82a4_af19_4f9bL);
+  }
+
+  /**
+   * A warning takes half a minute, as long as the rest of a run, so one run in four awaits them.
+   */
+  public static boolean awaitsWarnings(SplittableRandom random) {
+    return random.nextInt(4) == 0;
+  }
+
   /** The faults that a cluster can have, with or without a linked site. */
   public static List<LastingFault> possible(boolean hasSites) {
     return hasSites

@@ -2,11 +2,18 @@ package io.cartwheel.cluster.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Element;
+import io.cartwheel.cluster.kit.TestUpdates;
+import io.cartwheel.cluster.message.ForwardMessages.Write.Kind;
+import io.cartwheel.cluster.request.Coordinator.WriteRequest;
+import io.cartwheel.cluster.request.Failure;
+import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.Keyspaces;
+import io.cartwheel.cluster.version.VersionVector;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -56,6 +63,35 @@ class DeleteDuringRepairTest extends OneCollection {
     cluster.time.advanceMillis(10_000);
     assertEquals(FIELDS - seen, size(0));
     assertEquals(FIELDS - seen, size(2));
+  }
+
+  @Test
+  void retriedSet_thatMeetsALaterString_isNotAcknowledgedOverLiveElements() {
+    start(
+        new SimulatedCluster(
+            directory, 1, 3, 1, new Keyspaces(List.of(SimulatedCluster.keyspace("", 3, 1, 1)))));
+    split();
+    fill(0, 3);
+    cluster.time.advanceMillis(50);
+    Node first = nodes.get(0).node;
+    WriteRequest<byte[]> retry =
+        new WriteRequest<>(
+            List.of(TestUpdates.key(KEY)),
+            Kind.PLAIN,
+            TestUpdates.set("retried"),
+            VersionVector.EMPTY,
+            0,
+            first.clock().now());
+    cluster.time.advanceMillis(50);
+    cluster.set(nodes.get(2).index, KEY, "later");
+    cluster.network.heal();
+    cluster.await(() -> nodes.get(0).row(KEY).count() == 2, "the later string");
+    split();
+
+    Result<byte[]> result = cluster.call(done -> first.coordinator().write(retry, done), "retry");
+
+    assertInstanceOf(Failure.NoQuorum.class, result.failure());
+    assertEquals(3, size(0));
   }
 
   @Test

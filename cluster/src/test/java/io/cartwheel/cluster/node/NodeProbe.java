@@ -9,6 +9,7 @@ import io.cartwheel.cluster.ring.KeyspaceChange;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.Ownership;
+import io.cartwheel.cluster.shard.Ring;
 import java.util.List;
 
 /**
@@ -28,6 +29,10 @@ public final class NodeProbe {
   public static Owners ownersOf(Node node, Key key) {
     Ownership ownership = node.ring().ownership();
     return ownership.of(ownership.partitionOf(key));
+  }
+
+  public static Ring ring(Node node) {
+    return node.shardRing();
   }
 
   public static RowStore rows(Node node, int shard) {

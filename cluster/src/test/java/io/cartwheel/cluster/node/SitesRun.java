@@ -104,7 +104,7 @@ final class SitesRun {
   private static ClockFaults clockFaults(SimulatedCluster site) {
     List<ClockFaults.Host> hosts =
         machines(site).map(it -> new ClockFaults.Host(it.clock, () -> it.node)).toList();
-    return new ClockFaults(site.time, hosts, line -> {}, () -> {});
+    return new ClockFaults(site.time, hosts, line -> {}, node -> {});
   }
 
   private <T> T any(List<T> some) {

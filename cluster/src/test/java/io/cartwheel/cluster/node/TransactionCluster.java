@@ -51,7 +51,11 @@ abstract class TransactionCluster {
 
   void start(SimulatedCluster unstarted) {
     cluster = unstarted;
-    cluster.decoder = bytes -> updates.get(Integer.parseInt(TestUpdates.text(bytes)));
+    cluster.decoder =
+        bytes ->
+            Character.isDigit(bytes[0])
+                ? updates.get(Integer.parseInt(TestUpdates.text(bytes)))
+                : new TestUpdates().decode(bytes);
     cluster.startAll();
     cluster.time.advanceMillis(1_000);
   }

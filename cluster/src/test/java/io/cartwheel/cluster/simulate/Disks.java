@@ -22,6 +22,12 @@ interface Disks {
    */
   boolean isOwner(int node, String key, int giver);
 
+  /**
+   * Whether, since then, so many of a key's owners have counted as failed that a quorum needs
+   * fallbacks.
+   */
+  boolean hasLackedOwners(String key, int quorum, long sinceNanos);
+
   /** By the cluster's clock, which is the latest of the nodes'. */
   long nowMillis();
 

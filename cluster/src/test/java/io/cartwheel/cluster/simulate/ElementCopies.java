@@ -21,7 +21,6 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -133,11 +132,6 @@ final class ElementCopies {
 
   Row row(int node, EntryId id) {
     return rows(node).getOrDefault(id, Row.EMPTY);
-  }
-
-  /** How some disk has lost something; null if none has. */
-  Excuse anyLoss() {
-    return Arrays.stream(lastLoss).filter(Objects::nonNull).findFirst().orElse(null);
   }
 
   /** A row is a part of the present batch. */
@@ -281,7 +275,7 @@ final class ElementCopies {
   }
 
   private void onForgotten(int node, ElementValue value) {
-    if (isLive(node, value) && !run.oracle().mayComeBack()) {
+    if (isLive(node, value) && !run.oracle().mayComeBack(value.by.key)) {
       throw new Violation(value + " lives again on the disk of n" + node);
     }
     if (run.plan().reaps()) {

@@ -20,12 +20,12 @@ final class ElementOracle {
   final ElementHistory history;
   final ElementCopies copies;
   private final Run run;
-  private final Calm calm;
+
   private long latestMillis;
 
-  ElementOracle(Run run, SimulatedTime time, Calm calm) {
+  ElementOracle(Run run, SimulatedTime time) {
     this.run = run;
-    this.calm = calm;
+
     this.history = new ElementHistory(run.nodes());
     this.copies = new ElementCopies(run, time, history, this::latestMillis);
   }
@@ -110,10 +110,13 @@ final class ElementOracle {
 
   private void checkMayBeShown(Visit visit, ElementValue value, List<Integer> owners) {
     ElementCopies.Spread ended = copies.of(value, Fact.ENDED);
-    if (ended.reapedNanos < visit.request.begun.nanos() && !run.oracle().mayComeBack()) {
+    if (ended.reapedNanos < visit.request.begun.nanos()
+        && !run.oracle().mayComeBack(value.by.key)) {
       throw new Violation(visit + " is shown " + value + ", whose tombstone has been reaped");
     }
-    if (meets(visit, ended, owners) && isByOwners(visit) && !run.oracle().mayComeBack()) {
+    if (meets(visit, ended, owners)
+        && isByOwners(visit)
+        && !run.oracle().mayComeBack(value.by.key)) {
       throw new Violation(visit + " is shown " + value + ", which has ended, though R + W > N");
     }
   }
@@ -161,7 +164,7 @@ final class ElementOracle {
 
   private boolean isByOwners(Visit visit) {
     return keyspaceOf(visit.key).n() == run.nodes()
-        || calm.isSince(visit.request.begun.nanos())
+        || !run.hasLackedOwners(visit.key, keyspaceOf(visit.key).r(), visit.request.begun.nanos())
         || !run.oracle().excuses().excuse(Excuse.FALLBACKS);
   }
 
@@ -185,7 +188,7 @@ final class ElementOracle {
     int holders = copies.holders(value, fact, keyspace.fsync() == Keyspace.Fsync.ALWAYS);
     if (holders + spread.losses >= keyspace.w()
         || spread.isReaped()
-        || run.oracle().mayCutContexts()) {
+        || run.oracle().mayCutContexts(visit.key)) {
       return;
     }
     // What ends in the turn that has made it is never stored.
@@ -215,7 +218,7 @@ final class ElementOracle {
       if (last.shows(value)
           && value.endedBy != null
           && !copies.isLost(value, Fact.ENDED)
-          && !run.oracle().mayComeBack()) {
+          && !run.oracle().mayComeBack(value.by.key)) {
         throw new Violation(value + " is back, after " + value.endedBy);
       }
     }
@@ -245,7 +248,7 @@ final class ElementOracle {
         && set.request.visits.size() == 1
         && isLatest
         && !last.head.exists()
-        && (copies.anyLoss() == null || !run.oracle().excuses().excuse(copies.anyLoss()))) {
+        && !run.oracle().mayHaveLost(List.of(last.key), set.request.begun.nanos())) {
       throw new Violation(set + " was acknowledged and is lost");
     }
   }

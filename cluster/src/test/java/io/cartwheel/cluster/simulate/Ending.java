@@ -88,7 +88,7 @@ final class Ending {
         if (other != shown
             && other.write != shown.write
             && other.surelySeen.get(shown.number)
-            && !forgotten.mayCutContexts()) {
+            && !forgotten.mayCutContexts(key)) {
           throw new Violation(key + ": " + shown + " is there beside " + other + ", which saw it");
         }
       }

@@ -73,6 +73,8 @@ enum Excuse {
       "While a node can reach all others, it assumes that a silent one is busy, and a"
           + " request can take up to twelve times `request-timeout` before it fails."),
 
+  /** Fallbacks could have answered, and a silent owner had not failed yet. */
+  SLOW_OWNERS("The wait for a slow owner does not count toward `request-timeout`."),
   /** A hint has become too old for its holder. */
   HINT_GIVEN_UP(
       "A hint older than `hints.max-age` is dropped, and anti-entropy delivers its data"

@@ -57,6 +57,10 @@ enum Fault {
   CLEAN_STOP,
   /** A process gets no time for a while. */
   PAUSE,
+  /** Several processes are paused, too briefly to count as failed. */
+  BRIEF_STALLS,
+  /** Several processes are paused for up to two seconds. */
+  LONG_STALLS,
   /** A process is held up after its messages have left, before its commit. */
   HELD_TURN,
   /** A wall clock jumps. */
@@ -133,6 +137,8 @@ enum Fault {
       // A node that was cut off too briefly to be missed hears of what it has missed when that is
       // sent again.
       case ONE_WAY, SILENCED -> 500;
+      // A node that wakes has a backlog of messages.
+      case BRIEF_STALLS, LONG_STALLS -> 50;
       case LOST,
           UNMERGED,
           LATE,

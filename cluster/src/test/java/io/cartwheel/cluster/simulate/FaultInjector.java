@@ -2,6 +2,7 @@ package io.cartwheel.cluster.simulate;
 
 import io.cartwheel.cluster.kit.ClockFaults;
 import io.cartwheel.cluster.kit.SimulatedTime;
+import io.cartwheel.cluster.kit.Stalls;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.membership.StartRefusedException;
 import io.cartwheel.cluster.message.Message;
@@ -78,6 +79,7 @@ final class FaultInjector {
   private final Watcher watcher;
   private final Weather weather;
   private final LinkFaults links;
+  private final Stalls<Machine> stalls;
   private final Administrator administrator;
 
   /** Faults that last and can be drawn. */
@@ -119,6 +121,14 @@ final class FaultInjector {
     this.feltMillis = plan.faults().stream().mapToInt(Fault::feltMillis).max().orElse(0);
     this.weather = new Weather(plan, random.split(), calm, counts);
     this.links = new LinkFaults(random, network, machines, weather, calm, watcher);
+    this.stalls =
+        new Stalls<>(
+            time,
+            random,
+            (machine, millis) -> {
+              log.accept(machine + " stalls, and wakes in " + millis + " ms");
+              calm.disturb(machine, millis * MILLI + feltNanos(Fault.BRIEF_STALLS));
+            });
     this.administrator = new Administrator(plan, time, machines, counts, this::start, log);
     for (Fault fault : plan.faults()) {
       boolean isWeather =
@@ -155,7 +165,9 @@ final class FaultInjector {
           machines.stream()
               .map(it -> new ClockFaults.Host(it.clock, () -> it.isRunning() ? it.node : null))
               .toList();
-      clocks = new ClockFaults(time, hosts, log, () -> calm.disturb(feltNanos(Fault.PAUSE)));
+      clocks =
+          new ClockFaults(
+              time, hosts, log, node -> calm.disturb(machines.get(node), feltNanos(Fault.PAUSE)));
       // A leap is a pause to its node, and some runs promise that only one node is faulty.
       clocks.begin(
           plan.has(Fault.PAUSE) && !plan.isMild() && plan.victim() == TransactionPlans.ANY_NODE);
@@ -199,7 +211,7 @@ final class FaultInjector {
     network.setWeather(weather);
     int present = season;
     if (plan.has(Fault.HELD_TURN)) {
-      calm.begin(Fault.HELD_TURN);
+      machines.forEach(machine -> calm.begin(Fault.HELD_TURN, Way.at(machine)));
     }
     for (Machine machine : machines) {
       machine.disk.mood.coldPercent = plan.has(Fault.COLD_READ) ? 30 : 0;
@@ -243,11 +255,11 @@ final class FaultInjector {
     for (Machine machine : machines) {
       if (clocks == null && machine.clock.isWrong()) {
         // It jumps, as it does when it becomes wrong.
-        calm.disturb(0);
+        calm.disturb(machine, 0);
         machine.clock.correct();
       }
       // What its disk was asked for while it was slow is late, whatever happens now.
-      calm.disturb(machine.ioLeftNanos());
+      calm.disturb(machine, machine.ioLeftNanos());
       machine.disk.mood.commitNanos = 0;
       machine.disk.mood.syncNanos = 200_000;
       machine.disk.mood.fails = false;
@@ -259,7 +271,7 @@ final class FaultInjector {
       machine.thaw();
       if (machine.isRunning() && machine.disk.isDamaged()) {
         // A scrub finds what no read has.
-        calm.disturb(0);
+        calm.disturb(machine, 0);
         machine.kill();
       }
       if (!machine.isRunning()) {
@@ -302,12 +314,17 @@ final class FaultInjector {
       return false;
     }
     Machine target = random.nextInt(3) == 0 ? to : from;
-    if (!mayFail(target) || random.nextInt(isCommit ? COMMITS_ONE_IN : REQUESTS_ONE_IN) > 0) {
+    if (!(mayFail(target) || plan.stalls())
+        || random.nextInt(isCommit ? COMMITS_ONE_IN : REQUESTS_ONE_IN) > 0) {
       return false;
     }
     aimed++;
     int present = season;
-    Fault fault = lasting.get(random.nextInt(lasting.size()));
+    Fault drawn = lasting.get(random.nextInt(lasting.size()));
+    Fault fault =
+        mayFail(target)
+            ? drawn
+            : plan.has(Fault.LONG_STALLS) ? Fault.LONG_STALLS : Fault.BRIEF_STALLS;
     time.after(
         random.nextLong(random.nextBoolean() ? 1 : 3 * MILLI),
         () -> ifIn(present, () -> strike(fault, target, present)));
@@ -349,7 +366,7 @@ final class FaultInjector {
           if (machine.process() == process && machine.isRunning()) {
             log.accept("crash at " + machine + ", as it stops or starts");
             counts.add(Fault.CRASH);
-            calm.disturb(0);
+            calm.disturb(machine, 0);
             stop(Fault.CRASH, machine, random.nextLong(20, 500));
           }
         };
@@ -376,7 +393,8 @@ final class FaultInjector {
     switch (fault) {
       case SPLIT -> links.split();
       case CUT -> links.cutOff(machine);
-      case ONE_WAY -> network.mute(machine.address(), other.address());
+      case ONE_WAY -> links.mute(fault, machine, other);
+      case BRIEF_STALLS, LONG_STALLS -> stall(fault, machine, ofSeason);
       case SLOW_LINK -> links.slowDown(machine, other);
       case UNMERGED -> links.unmerge(machine, other);
       case SILENCED -> links.silence(machine);
@@ -431,15 +449,16 @@ final class FaultInjector {
     }
     counts.add(fault);
     switch (fault) {
-      case SPLIT, CUT, ONE_WAY, UNMERGED, SILENCED, SLOW_DISK, STALLED_DISK -> calm.begin(fault);
-      case SLOW_LINK -> {
-        // Which links are slow is asked for.
+      case SLOW_DISK, STALLED_DISK -> calm.begin(fault, Way.at(machine));
+      case SPLIT, CUT, ONE_WAY, UNMERGED, SILENCED, SLOW_LINK, BRIEF_STALLS, LONG_STALLS -> {
+        // These have recorded which links or nodes they hit.
       }
       case MOVED -> {
         // Nothing is wrong.
       }
-      case STALLED_ENGINE, LOW_DISK, PAUSE -> calm.disturb(lasts * MILLI + feltNanos(fault));
-      default -> calm.disturb(0);
+      case STALLED_ENGINE, LOW_DISK, PAUSE ->
+          calm.disturb(machine, lasts * MILLI + feltNanos(fault));
+      default -> calm.disturb(machine, 0);
     }
     log.accept(fault.label() + " at " + machine + ", " + lasts + " ms");
     if (OF_LINKS.contains(fault)) {
@@ -466,6 +485,19 @@ final class FaultInjector {
     }
   }
 
+  /**
+   * Quorums are at their weakest just when a node fails, so half of the stalls coincide with that.
+   */
+  private void stall(Fault fault, Machine first, int ofSeason) {
+    stalls.strike(
+        first, machines, fault == Fault.LONG_STALLS ? Stalls.LONG_MILLIS : Stalls.BRIEF_MILLIS);
+    for (Fault failure : StallPlans.FAILURES) {
+      if (plan.has(failure) && random.nextBoolean()) {
+        strike(failure, ofSeason);
+      }
+    }
+  }
+
   private boolean isAnyPaused() {
     return machines.stream().anyMatch(Machine::isFrozen);
   }
@@ -486,7 +518,7 @@ final class FaultInjector {
   private void pauseUntilMissed(Machine machine) {
     counts.add(Fault.PAUSE);
     log.accept(Fault.PAUSE.label() + " at " + machine + ", until it is missed");
-    calm.begin(Fault.PAUSE);
+    calm.begin(Fault.PAUSE, Way.at(machine));
     machine.freeze();
     awaitMissed(machine, machine.process());
   }
@@ -543,14 +575,14 @@ final class FaultInjector {
 
   /** An operator kills a process, and starts the next one after a while. */
   void restart(Machine machine, long millis) {
-    calm.disturb(0);
+    calm.disturb(machine, 0);
     machine.kill();
     startLater(machine, millis);
   }
 
   /** The disk has failed under a process, which has stopped itself. */
   void onDiskFailed(Machine machine) {
-    calm.disturb(0);
+    calm.disturb(machine, 0);
     log.accept("the disk of " + machine + " fails under it");
     machine.kill();
     startLater(machine, random.nextLong(100, 1_000));

@@ -5,8 +5,10 @@ import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** Dead rows that have gone from the disks: what they had overwritten is not to come back. */
@@ -24,8 +26,11 @@ final class Forgotten {
 
   private record Gone(Decision decision, long atNanos) {}
 
-  /** Whether a copy of a disk was put back that was older than the grace. */
-  private boolean oldCopy;
+  /** The keys that a copy of a disk has set back, which was older than the grace. */
+  private final Set<String> ofOldCopies = new HashSet<>();
+
+  /** The actors that have written each key. */
+  private final Map<String, Set<Long>> actors = new TreeMap<>();
 
   Forgotten(
       SimulatedTime time, History history, Plan plan, Fault.Counts counts, Excuse.Counts excuses) {
@@ -37,8 +42,16 @@ final class Forgotten {
   }
 
   /** An older copy of a disk has been put back. */
-  void onRestored(long ageNanos) {
-    oldCopy |= ageNanos >= plan.limits().tombstoneGraceMillis() * 1_000_000;
+  void onRestored(long ageNanos, Set<String> keys) {
+    if (ageNanos >= plan.limits().tombstoneGraceMillis() * 1_000_000) {
+      ofOldCopies.addAll(keys);
+    }
+  }
+
+  void onVersions(String key, Row row) {
+    for (int i = 0; i < row.context().size(); i++) {
+      actors.computeIfAbsent(key, any -> new HashSet<>()).add(row.context().actorAt(i));
+    }
   }
 
   /** A disk is about to forget a row. */
@@ -104,7 +117,7 @@ final class Forgotten {
       if (one.decision != shown
           && one.decision.surelySeen.get(shown.number)
           && one.atNanos < beforeNanos
-          && !isExcused()) {
+          && !isExcused(shown.write.key)) {
         throw new Violation(
             what
                 + " shows "
@@ -117,12 +130,14 @@ final class Forgotten {
   }
 
   /** Whether a value that had ended may be back. */
-  boolean isExcused() {
-    return (oldCopy && excuses.excuse(Excuse.OLD_COPY)) || mayCutContexts();
+  boolean isExcused(String key) {
+    return (ofOldCopies.contains(key) && excuses.excuse(Excuse.OLD_COPY)) || mayCutContexts(key);
   }
 
   /** Whether a context may have been cut, so that an old value comes back. */
-  boolean mayCutContexts() {
-    return plan.cutsContexts() && excuses.excuse(Excuse.CUT_CONTEXT);
+  boolean mayCutContexts(String key) {
+    return plan.cutsContexts()
+        && actors.getOrDefault(key, Set.of()).size() > plan.limits().vectorEntries()
+        && excuses.excuse(Excuse.CUT_CONTEXT);
   }
 }

@@ -18,8 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The last phase of a run: one node gets a {@link LastingFault}, and the others must make progress
- * while it stays. Work that needs the victim must either end or name it in a warning. The phase has
- * its own random numbers, so it changes nothing that a seed does before it.
+ * while it stays. Work that needs the victim must either end or name it in a warning.
  */
 @NullMarked
 final class LastingPhase {
@@ -29,9 +28,6 @@ final class LastingPhase {
   private static final int STEP_MILLIS = 300;
   private static final int MISSED_WRITES = 6;
   private static final int MISSING_MILLIS = 1_200;
-
-  /** A warning takes half a minute, as long as the rest of a run. */
-  private static final int WARNINGS_ONE_IN = 4;
 
   /** Longer than a warning about work that makes no progress takes. */
   private static final int LIMIT_MILLIS = 180_000;
@@ -45,38 +41,12 @@ final class LastingPhase {
   private final List<Machine> healthy;
   private final LastingLoad load;
 
-  private record Host(Machine machine) implements LastingFault.Host {
-    @Override
-    public String address() {
-      return machine.address();
-    }
-
-    @Override
-    public void setDiskFull(boolean isFull) {
-      machine.isDiskLow = isFull;
-    }
-
-    @Override
-    public void setDiskStalled(boolean isStalled) {
-      machine.disk.mood.stalls = isStalled;
-    }
-
-    @Override
-    public void setPaused(boolean isPaused) {
-      if (isPaused) {
-        machine.freeze();
-      } else {
-        machine.thaw();
-      }
-    }
-  }
-
   /** For a cluster that has recovered, and has at least three members. */
   LastingPhase(Run run, VirtualNetwork network, Consumer<String> log) {
     this.run = run;
     this.network = network;
     this.log = log;
-    this.random = new SplittableRandom(run.plan().seed() ^ 0x923f_82a4_af19_4f9bL);
+    this.random = LastingFault.randomFor(run.plan().seed());
     this.fault = any(LastingFault.possible(false));
     this.victim = any(run.ring().members());
     this.healthy = run.ring().members().stream().filter(machine -> machine != victim).toList();
@@ -87,12 +57,10 @@ final class LastingPhase {
     try {
       prepare();
       log.accept(fault.label() + " lasts at " + victim);
-      LastingFault.Target target =
-          new LastingFault.Target(
-              new Host(victim), healthy.stream().map(Host::new).toList(), List.of());
+      LastingFault.Target target = new LastingFault.Target(victim, healthy, List.of());
       Runnable end = fault.begin(target, network, random);
       demandProgress();
-      if (random.nextInt(WARNINGS_ONE_IN) == 0) {
+      if (LastingFault.awaitsWarnings(random)) {
         demandWarnings();
         log.accept(fault.label() + " ends");
         end.run();

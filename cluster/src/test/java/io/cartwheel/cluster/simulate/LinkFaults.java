@@ -41,7 +41,7 @@ final class LinkFaults {
     List<Machine> other = new ArrayList<>();
     machines.forEach(machine -> (random.nextBoolean() ? one : other).add(machine));
     for (Machine a : one) {
-      other.forEach(b -> network.cut(a.address(), b.address()));
+      other.forEach(b -> cut(Fault.SPLIT, a, b));
     }
   }
 
@@ -49,7 +49,7 @@ final class LinkFaults {
   void cutOff(Machine machine) {
     for (Machine other : machines) {
       if (other != machine && random.nextInt(3) > 0) {
-        network.cut(machine.address(), other.address());
+        cut(Fault.CUT, machine, other);
       }
     }
   }
@@ -58,7 +58,7 @@ final class LinkFaults {
   void slowDown(Machine from, Machine to) {
     if (from != to) {
       long nanos = SLOW_MILLIS.get(random.nextInt(SLOW_MILLIS.size())) * MILLI;
-      String way = way(from.address(), to.address());
+      Way way = Way.between(from, to);
       weather.slow.put(way, nanos);
       calm.slowDown(way);
       watcher.onSlowed(from, to);
@@ -67,7 +67,8 @@ final class LinkFaults {
 
   /** Rows that the first sends to the second to be merged are lost from now on. */
   void unmerge(Machine from, Machine to) {
-    weather.unmerged.add(way(from.address(), to.address()));
+    weather.unmerged.add(Way.between(from, to));
+    calm.begin(Fault.UNMERGED, Way.between(from, to));
   }
 
   /** No link is slow any more, and all rows arrive. */
@@ -77,16 +78,23 @@ final class LinkFaults {
     calm.endSlowness(FaultInjector.feltNanos(Fault.SLOW_LINK));
   }
 
-  static String way(String from, String to) {
-    return from + ">" + to;
+  private void cut(Fault fault, Machine one, Machine other) {
+    network.cut(one.address(), other.address());
+    calm.begin(fault, Way.between(one, other));
+  }
+
+  /** What the first sends to the second is lost from now on. */
+  void mute(Fault fault, Machine from, Machine to) {
+    network.mute(from.address(), to.address());
+    calm.begin(fault, Way.between(from, to));
   }
 
   /** Nothing reaches or leaves a node any more. */
   void silence(Machine machine) {
     for (Machine other : machines) {
       if (other != machine) {
-        network.mute(machine.address(), other.address());
-        network.mute(other.address(), machine.address());
+        mute(Fault.SILENCED, machine, other);
+        mute(Fault.SILENCED, other, machine);
       }
     }
   }

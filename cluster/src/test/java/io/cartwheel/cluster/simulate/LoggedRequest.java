@@ -27,6 +27,9 @@ final class LoggedRequest {
   /** Whether its last execution saw fields of the hash from different transactions. */
   boolean sawTornHash;
 
+  /** How many owners had stored its write when it was acknowledged. */
+  int owners;
+
   Request.Outcome outcome = Request.Outcome.PENDING;
   long endedNanos = Long.MAX_VALUE;
 

@@ -8,6 +8,7 @@ import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.format.VersionRange;
 import io.cartwheel.cluster.kit.CacheWrite;
 import io.cartwheel.cluster.kit.FakeEventLoop;
+import io.cartwheel.cluster.kit.LastingFault;
 import io.cartwheel.cluster.kit.MachineClock;
 import io.cartwheel.cluster.kit.Salvages;
 import io.cartwheel.cluster.kit.SimulatedTime;
@@ -40,7 +41,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** A machine with its disk and its clock; processes on it come and go. */
-final class Machine {
+final class Machine implements LastingFault.Host {
   private static final int SHORT_STEP_DELAY_MILLIS = 500;
 
   private static final int IO_MILLIS = 2;
@@ -137,7 +138,27 @@ final class Machine {
     return "10.0.0." + (index + 1) + ":16379";
   }
 
-  String address() {
+  @Override
+  public void setDiskFull(boolean isFull) {
+    isDiskLow = isFull;
+  }
+
+  @Override
+  public void setDiskStalled(boolean isStalled) {
+    disk.mood.stalls = isStalled;
+  }
+
+  @Override
+  public void setPaused(boolean isPaused) {
+    if (!isPaused) {
+      thaw();
+    } else if (isRunning()) {
+      freeze();
+    }
+  }
+
+  @Override
+  public String address() {
     return address(index);
   }
 

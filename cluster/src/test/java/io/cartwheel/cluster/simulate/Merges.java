@@ -95,7 +95,7 @@ final class Merges implements VirtualNetwork.Observer {
     if (!row.isEmpty()
         && !hasLetGo
         && !row.context().covers(merge.row().context())
-        && !forgotten.mayCutContexts()) {
+        && !forgotten.mayCutContexts(key)) {
       throw new Violation(key + " at " + at + " is " + row + " after a merge of " + merge.row());
     }
   }

@@ -14,6 +14,7 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /**
  * The ring as one sees it who can look into all nodes at once: who the members are, who owns what
@@ -33,6 +34,9 @@ final class ObservedRing {
 
   /** Partitions whose latest word was perhaps on a lost disk alone. */
   private final BitSet perhapsForgotten = new BitSet();
+
+  /** The nodes that have owned each key at any time; more than N only after a change. */
+  private final Map<String, BitSet> everOwners = new HashMap<>();
 
   /** By key. */
   private final Map<String, Integer> partitions = new HashMap<>();
@@ -59,7 +63,14 @@ final class ObservedRing {
   List<Integer> ownersOf(String key, int copies) {
     List<NodeName> committed = latestOwners(partitionOf(key)).committed();
     int n = Math.min(copies, committed.size());
-    return committed.subList(0, n).stream().map(ObservedRing::number).toList();
+    List<Integer> owners = committed.subList(0, n).stream().map(ObservedRing::number).toList();
+    owners.forEach(everOwners.computeIfAbsent(key, any -> new BitSet())::set);
+    return owners;
+  }
+
+  /** All that {@link #ownersOf} has answered for the key. */
+  IntStream everOwnersOf(String key) {
+    return everOwners.getOrDefault(key, new BitSet()).stream();
   }
 
   /** As {@link Disks#isOwner}, for a key with so many copies. */

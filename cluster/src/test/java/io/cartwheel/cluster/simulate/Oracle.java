@@ -6,6 +6,9 @@ import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -27,6 +30,7 @@ final class Oracle {
   private final Sight sight;
   private final Ending ending;
   private final Merges merges;
+  private final List<DiskLoss> losses = new ArrayList<>();
 
   Oracle(
       SimulatedTime time,
@@ -171,7 +175,7 @@ final class Oracle {
    */
   void onRestored(int node, long ageNanos, Set<String> hinted) {
     copies.onLost(node, false, hinted);
-    forgotten.onRestored(ageNanos);
+    forgotten.onRestored(ageNanos, losses.get(losses.size() - 1).keys());
   }
 
   /** A salvage has removed rows, and perhaps the hints of these keys. */
@@ -212,13 +216,28 @@ final class Oracle {
   }
 
   /** As {@link Forgotten#isExcused}. */
-  boolean mayComeBack() {
-    return forgotten.isExcused();
+  boolean mayComeBack(String key) {
+    return forgotten.isExcused(key);
   }
 
   /** As {@link Forgotten#mayCutContexts}. */
-  boolean mayCutContexts() {
-    return forgotten.mayCutContexts();
+  boolean mayCutContexts(String key) {
+    return forgotten.mayCutContexts(key);
+  }
+
+  /** A disk stores a row of the key, or of one of its elements. */
+  void onVersions(String key, Row row) {
+    forgotten.onVersions(key, row);
+  }
+
+  void onLoss(DiskLoss loss) {
+    losses.add(loss);
+  }
+
+  /** Whether a disk has lost data of one of these keys since then; that counts as an excuse. */
+  boolean mayHaveLost(Collection<String> keys, long sinceNanos) {
+    return losses.stream()
+        .anyMatch(loss -> loss.touches(keys, sinceNanos) && excuses.excuse(loss.how()));
   }
 
   boolean isFirstOwner(int node, String key) {

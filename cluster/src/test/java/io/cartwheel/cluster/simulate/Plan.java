@@ -200,6 +200,8 @@ record Plan(
         EnumSet.of(
             Fault.SLOW_LINK,
             Fault.UNMERGED,
+            Fault.BRIEF_STALLS,
+            Fault.LONG_STALLS,
             Fault.STALLED_ENGINE,
             Fault.LOW_DISK,
             Fault.DAMAGED_FILE);
@@ -443,6 +445,10 @@ record Plan(
         collections,
         transactions,
         victim);
+  }
+
+  boolean stalls() {
+    return has(Fault.BRIEF_STALLS) || has(Fault.LONG_STALLS);
   }
 
   boolean has(Fault fault) {

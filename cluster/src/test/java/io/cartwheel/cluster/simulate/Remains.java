@@ -2,6 +2,7 @@ package io.cartwheel.cluster.simulate;
 
 import io.cartwheel.cluster.replica.RowProbe;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
+import io.cartwheel.cluster.shard.Promise;
 import io.cartwheel.cluster.version.Row;
 
 /** What nodes still have that is to go by itself once all is well. */
@@ -44,12 +45,19 @@ final class Remains {
   void checkNothingIsLeft() {
     for (Machine machine : run.machines()) {
       String left = machine.isRunning() ? machine.leftovers() : null;
-      if (left == null && machine.isRunning() && !machine.disk.rows(NodeStore.RECORDS).isEmpty()) {
+      if (left == null
+          && machine.isRunning()
+          && !machine.disk.rows(NodeStore.RECORDS).values().stream().allMatch(Remains::isFence)) {
         left = "a commit record";
       }
       if (left != null) {
         throw new Violation("all is quiet, but " + machine + " has left: " + left);
       }
     }
+  }
+
+  /** A fence shares the table of the records, and outlives its attempt on purpose. */
+  private static boolean isFence(byte[] stored) {
+    return Promise.isOne(stored) && Promise.decode(stored).kind() == Promise.Kind.FENCE;
   }
 }

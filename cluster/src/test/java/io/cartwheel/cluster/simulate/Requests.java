@@ -58,6 +58,7 @@ final class Requests {
   private final Oracle oracle;
   private final Fault.Counts counts;
   private final Calm calm;
+  private final Suspicions suspicions;
   private final Consumer<String> log;
 
   /** Those in the ring at the last request, and since when it has been these. */
@@ -75,6 +76,7 @@ final class Requests {
       List<Machine> machines,
       Oracle oracle,
       Calm calm,
+      Suspicions suspicions,
       Fault.Counts counts,
       Consumer<String> log) {
     this.plan = plan;
@@ -83,6 +85,7 @@ final class Requests {
     this.machines = machines;
     this.oracle = oracle;
     this.calm = calm;
+    this.suspicions = suspicions;
     this.counts = counts;
     this.log = log;
   }
@@ -261,12 +264,11 @@ final class Requests {
     time.note(request.number * 31L + failure.hashCode());
     long took = request.endedNanos - request.begunNanos;
     if (isTooLong(took)) {
-      oracle.excuses().excuse(Excuse.HELD_UP);
       long held = at.heldNanos() - request.heldBeforeNanos;
-      if (isTooLong(took - held)) {
-        oracle.excuses().excuse(Excuse.BUSY);
-      }
-      if (isTooLong((took - held) / MAX_TIMEOUTS)) {
+      Excuse excuse = isTooLong(took - held) ? causeOfDelay(at, request) : Excuse.HELD_UP;
+      if (excuse == null
+          || isTooLong((took - held) / MAX_TIMEOUTS)
+          || !oracle.excuses().excuse(excuse)) {
         throw new Violation(
             request
                 + " "
@@ -276,6 +278,23 @@ final class Requests {
                 + " ms");
       }
     }
+  }
+
+  /** Why a request may outlast its timeout at a node that was running; null if it may not. */
+  private Excuse causeOfDelay(Machine at, Request request) {
+    if (suspicions.hasReachedAllSince(at, request.begunNanos)) {
+      return Excuse.BUSY;
+    }
+    if (!calm.at(at).isSince(request.begunNanos)) {
+      return Excuse.HELD_UP;
+    }
+    boolean mayAwaitOwners =
+        request.keys.stream()
+            .anyMatch(
+                key ->
+                    oracle.history().keyspaceOf(key).n() < machines.size()
+                        && !calm.around(key, at.index).isSince(request.begunNanos));
+    return mayAwaitOwners ? Excuse.SLOW_OWNERS : null;
   }
 
   private boolean isTooLong(long nanos) {

@@ -61,6 +61,7 @@ final class Run implements Disks {
   private final VirtualNetwork.Observer observer;
   private final ObservedRing ring;
   private final Calm calm;
+  private final Suspicions suspicions;
   private final Oracle oracle;
   private final FaultInjector faults;
   private final Requests requests;
@@ -88,12 +89,13 @@ final class Run implements Disks {
             ? SILENT
             : line -> log.accept(String.format("%9.3f %s", time.monotonicNanos() / 1e9, line));
     this.network = new VirtualNetwork(time, this::throughCodec);
-    this.calm = new Calm(time, ring::allSeeEachOther);
+    this.calm = new Calm(time, ring, machines);
+    this.suspicions = new Suspicions(time, machines);
     this.oracle = new Oracle(time, plan, this, calm, counts, this.log);
-    this.elements = new ElementOracle(this, time, calm);
+    this.elements = new ElementOracle(this, time);
     this.elementWorkload = new ElementWorkload(this, time, elements);
     this.counters = new CounterWorkload(this, time);
-    this.transactionOracle = new TransactionOracle(plan, oracle.excuses());
+    this.transactionOracle = new TransactionOracle(plan, oracle);
     this.transactions = new TransactionWorkload(this, time, transactionOracle);
     this.observer = this::onSent;
     network.observe(observer);
@@ -108,7 +110,8 @@ final class Run implements Disks {
       machines.get(i).comeAsNew(seeds);
     }
     SplittableRandom asking = time.newRandom();
-    this.requests = new Requests(plan, time, asking, machines, oracle, calm, counts, this.log);
+    this.requests =
+        new Requests(plan, time, asking, machines, oracle, calm, suspicions, counts, this.log);
     this.workload =
         new Workload(
             plan,
@@ -156,10 +159,10 @@ final class Run implements Disks {
               }
 
               @Override
-              public void onLost(Excuse how) {
-                elements.copies.onLost(index, how);
-                counters.onLost(how);
-                transactionOracle.onLost(how);
+              public void onLost(DiskLoss loss) {
+                elements.copies.onLost(index, loss.how());
+                counters.onLost(loss.how());
+                oracle.onLoss(loss);
               }
             },
             counts);
@@ -461,6 +464,12 @@ final class Run implements Disks {
     return !plan.has(Fault.MOVED) || ring.isOwner(node, key, copiesOf(key), giver);
   }
 
+  @Override
+  public boolean hasLackedOwners(String key, int quorum, long sinceNanos) {
+    int spare = ownersOf(key).size() - quorum;
+    return suspicions.suspectedSince(ring.everOwnersOf(key), sinceNanos) > spare;
+  }
+
   private int copiesOf(String key) {
     return oracle.history().keyspaceOf(key).n();
   }
@@ -481,6 +490,7 @@ final class Run implements Disks {
   }
 
   private void onSent(NodeName from, NodeName to, Message message, boolean arrives) {
+    suspicions.observe(machines.get(ObservedRing.number(from)));
     if (message instanceof StreamMessages.FetchedPage || message instanceof StreamMessages.Taken) {
       faults.onStreamed(
           message, machines.get(ObservedRing.number(from)), machines.get(ObservedRing.number(to)));
@@ -529,6 +539,7 @@ final class Run implements Disks {
     }
     // Whoever stores knows them; when rows are lost, nobody may run who could tell them.
     ownersOf(key);
+    oracle.onVersions(key, row);
     if (plan.transactions() || CacheWorkload.owns(RowProbe.key(rowKey))) {
       return;
     }

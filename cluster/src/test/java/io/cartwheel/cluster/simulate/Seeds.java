@@ -59,8 +59,11 @@ record Seeds(
 
   /** Runs a seed, perhaps again; differing traces are a failure. */
   Report one(long seed) {
-    Plan drawn = Plan.draw(seed, given);
-    Plan plan = TransactionPlans.covers(seed, given) ? TransactionPlans.of(drawn, given) : drawn;
+    // An operator's restarts and changes would be failures beside the one that stalls allow for.
+    Plan.Given chosen =
+        Set.of(Change.LASTING_FAULT).containsAll(changes) ? StallPlans.adjust(seed, given) : given;
+    Plan drawn = Plan.draw(seed, chosen);
+    Plan plan = TransactionPlans.covers(seed, chosen) ? TransactionPlans.of(drawn, chosen) : drawn;
     // Each upgrade is a restart, which the oracles must expect.
     plan = changes.contains(Change.UPGRADES) ? plan.with(Fault.KILL) : plan;
     Report once = Run.of(plan, changes, engine, log);

@@ -119,10 +119,10 @@ final class Sight {
     return owners.cardinality() - 1 + Math.min(asked, others) > others;
   }
 
-  /** Whether only owners can have answered: others do where these are out of reach or silent. */
-  private boolean byOwners(Request request, String key) {
+  /** Whether only owners can have answered: fallbacks stand in for failed ones alone. */
+  private boolean byOwners(Request request, String key, int asked) {
     return copiesOf(key) == disks.nodes()
-        || calm.isSince(request.begunNanos)
+        || !disks.hasLackedOwners(key, asked, request.begunNanos)
         || !excuses.excuse(Excuse.FALLBACKS);
   }
 
@@ -158,7 +158,7 @@ final class Sight {
       if (write.key.equals(key)
           && !write.isIn(seen)
           && meet(request, earlier, asked)
-          && byOwners(request, key)) {
+          && byOwners(request, key, asked)) {
         throw new Violation(request + " " + key + " does not see " + write + ", " + though);
       }
     }
@@ -169,7 +169,9 @@ final class Sight {
       for (Sibling other : reading.live()) {
         Decision shown = history.decisionOf(one);
         Decision later = history.decisionOf(other);
-        if (shown != later && later.surelySeen.get(shown.number) && !forgotten.mayCutContexts()) {
+        if (shown != later
+            && later.surelySeen.get(shown.number)
+            && !forgotten.mayCutContexts(shown.write.key)) {
           throw new Violation(request + " shows " + shown + " beside " + later + ", which saw it");
         }
       }
@@ -266,36 +268,37 @@ final class Sight {
    * @param asked how many replicas its coordinator asks
    */
   private boolean mayMakeSiblings(Known earlier, Request later, int asked) {
+    Calm.View near = calm.around(earlier.write.key, earlier.write.request.node, later.node);
     long pauseNanos = later.begunNanos - earlier.write.request.endedNanos;
     if (pauseNanos < ARRIVES_NANOS
-        && !calm.isButForSlowLinksSince(earlier.write.request.begunNanos)) {
+        && !near.isButForSlowLinksSince(earlier.write.request.begunNanos)) {
       // Its retry may have passed over the first owner, which does not have it yet.
       return excuses.excuse(Excuse.SIBLINGS);
     }
-    if (mayAwaitItsHint(earlier.write.request, later)) {
+    if (mayAwaitItsHint(earlier.write.request, later, near)) {
       return excuses.excuse(Excuse.LATE_HINT);
     }
-    if (calm.isSince(later.begunNanos)) {
+    if (near.isSince(later.begunNanos)) {
       int w = Math.min(history.keyspaceOf(earlier.write.key).w(), copiesOf(earlier.write.key));
       boolean byFallbacks = earlier.write.ownersAtAcknowledgement.cardinality() < w;
       return byFallbacks && excuses.excuse(Excuse.FALLBACKS);
     }
-    if (!calm.isButForSlowLinksSince(later.begunNanos)) {
+    if (!near.isButForSlowLinksSince(later.begunNanos)) {
       return excuses.excuse(Excuse.SIBLINGS);
     }
-    boolean isOnlyOne = calm.slowLinksSince(later.begunNanos) == 1;
+    boolean isOnlyOne = near.slowLinksSince(later.begunNanos) == 1;
     boolean mustSee =
         isOnlyOne && pauseNanos >= ARRIVES_NANOS && meetWithoutOne(later, earlier, asked);
     return !mustSee && excuses.excuse(Excuse.SLOW_LINKS);
   }
 
   /** Whether cuts that nobody has noticed may have taken a write, its repetition and its hint. */
-  private boolean mayAwaitItsHint(Request earlier, Request later) {
+  private boolean mayAwaitItsHint(Request earlier, Request later, Calm.View near) {
     return (plan.has(Fault.SILENCED) || plan.has(Fault.ONE_WAY))
-        && calm.isSince(later.begunNanos)
-        && calm.wereTogetherSince(earlier.begunNanos)
-        && !calm.isButForSlowLinksSince(earlier.endedNanos + FIRST_HINT_NANOS)
-        && !calm.isButForSlowLinksSince(later.begunNanos - HINT_REPEATED_NANOS);
+        && near.isSince(later.begunNanos)
+        && near.wereTogetherSince(earlier.begunNanos)
+        && !near.isButForSlowLinksSince(earlier.endedNanos + FIRST_HINT_NANOS)
+        && !near.isButForSlowLinksSince(later.begunNanos - HINT_REPEATED_NANOS);
   }
 
   /** Of two writes that each want to be the first only one is, while all see each other. */
@@ -314,11 +317,12 @@ final class Sight {
         long begunNanos = Math.min(write.request.begunNanos, other.request.begunNanos);
         int n = copiesOf(write.key);
         int r = Math.min(history.keyspaceOf(write.key).r(), n);
-        boolean mayBePassedOver = calm.slowLinksSince(begunNanos) > n - r;
+        Calm.View near = calm.around(write.key, write.request.node, other.request.node);
+        boolean mayBePassedOver = near.slowLinksSince(begunNanos) > n - r;
         if (mayBePassedOver && excuses.excuse(Excuse.SLOW_LOCK)) {
           continue;
         }
-        if (calm.wereTogetherSince(begunNanos)) {
+        if (near.wereTogetherSince(begunNanos)) {
           throw new Violation(
               write + " and " + other + " are both the first, though all nodes saw each other");
         }

@@ -49,7 +49,7 @@ final class SimulatedDisk {
     void onApplied();
 
     /** Rows may have gone without a batch. */
-    void onLost(Excuse how);
+    void onLost(DiskLoss loss);
   }
 
   /** How the disk behaves now. */
@@ -151,6 +151,7 @@ final class SimulatedDisk {
    * @return whether anything is
    */
   boolean crash() {
+    Copy before = copy();
     int kept = log.crash(random.split(), unsynced.size());
     boolean lost = kept < unsynced.size();
     for (int i = unsynced.size() - 1; i >= kept; i--) {
@@ -167,9 +168,13 @@ final class SimulatedDisk {
     }
     unsynced.clear();
     if (lost) {
-      observer.onLost(Excuse.LOST_TAIL);
+      reportLoss(before, Excuse.LOST_TAIL);
     }
     return lost;
+  }
+
+  private void reportLoss(Copy before, Excuse how) {
+    observer.onLost(DiskLoss.between(how, time.monotonicNanos(), before.contents, contents));
   }
 
   /** Nobody needs it any more. */
@@ -204,6 +209,7 @@ final class SimulatedDisk {
 
   /** Removes the unreadable range; no process may be running. */
   void salvage() {
+    Copy before = copy();
     Damage.Loss lost = damage;
     damage = null;
     isSalvaging = true;
@@ -213,7 +219,7 @@ final class SimulatedDisk {
     }
     isSalvaging = false;
     SplitStrings.check(table(NodeStore.ROWS));
-    observer.onLost(Excuse.LOST_DISK);
+    reportLoss(before, Excuse.LOST_DISK);
   }
 
   private void requireReadable(Table table, byte[] key) {
@@ -223,10 +229,11 @@ final class SimulatedDisk {
   }
 
   void lose() {
+    Copy before = copy();
     damage = null;
     contents = empty();
     unsynced.clear();
-    observer.onLost(Excuse.LOST_DISK);
+    reportLoss(before, Excuse.LOST_DISK);
     log.replace(contents);
   }
 
@@ -236,10 +243,11 @@ final class SimulatedDisk {
   }
 
   void restore(Copy copy) {
+    Copy before = copy();
     damage = null;
     contents = copyOf(copy.contents);
     unsynced.clear();
-    observer.onLost(Excuse.LOST_DISK);
+    reportLoss(before, Excuse.LOST_DISK);
     log.replace(contents);
   }
 

@@ -14,23 +14,17 @@ import java.util.TreeSet;
  *
  * <p>Under any faults a transaction is in all its logs or in none, and no acknowledged number or
  * job is missing. While at most one node is faulty, the dependencies between transactions and reads
- * have no cycle, real-time order included. Without faults that holds for plain writes too.
+ * have no cycle, real-time order included. Stalls do not count as faults. Without faults, and for
+ * the transactional keys of a run with long stalls, that holds for plain writes too.
  */
 final class TransactionOracle {
   final List<LoggedRequest> requests = new ArrayList<>();
   private final Plan plan;
-  private final Excuse.Counts excuses;
+  private final Oracle oracle;
 
-  /** How disks have lost rows; null if none has. */
-  private Excuse loss;
-
-  TransactionOracle(Plan plan, Excuse.Counts excuses) {
+  TransactionOracle(Plan plan, Oracle oracle) {
     this.plan = plan;
-    this.excuses = excuses;
-  }
-
-  void onLost(Excuse how) {
-    loss = how;
+    this.oracle = oracle;
   }
 
   boolean isIsolated() {
@@ -44,7 +38,8 @@ final class TransactionOracle {
     if (isIsolated()
         && request.isTransaction
         && request.node != plan.victim()
-        && !plan.has(Fault.MOVED)) {
+        && !plan.has(Fault.MOVED)
+        && !plan.has(Fault.LONG_STALLS)) {
       throw new Violation(
           request + " ends with " + failure + ", though only another node has failed");
     }
@@ -66,10 +61,13 @@ final class TransactionOracle {
         throw new Violation(request + " was refused, and has taken effect");
       }
       if (request.appends && in < request.logs.size() && (in > 0 || isAcknowledged)) {
-        excuseLoss(request + ", " + request.outcome + ", is in " + in + " of its logs");
+        excuseLoss(
+            request,
+            request.logs,
+            request + ", " + request.outcome + ", is in " + in + " of its logs");
       }
       if (request.addsJob && (in > 0 || isAcknowledged) && !jobs.contains(request.number)) {
-        excuseLoss("the job of " + request + " is lost");
+        excuseLoss(request, TransactionWorkload.QUEUES, "the job of " + request + " is lost");
       }
       if (in > 0 || isAcknowledged) {
         effective.add(request);
@@ -84,11 +82,10 @@ final class TransactionOracle {
     }
   }
 
-  private void excuseLoss(String what) {
-    if (loss == null || isIsolated()) {
+  private void excuseLoss(LoggedRequest writer, List<String> keys, String what) {
+    if (isIsolated() || !oracle.mayHaveLost(keys, writer.begunNanos)) {
       throw new Violation(what);
     }
-    excuses.excuse(loss);
   }
 
   private void checkSawOnlyCommitted(LoggedRequest reader, Map<String, BitSet> logs) {
@@ -99,6 +96,8 @@ final class TransactionOracle {
                 .forEach(
                     number ->
                         excuseLoss(
+                            requests.get(number),
+                            List.of(log),
                             reader
                                 + " has seen "
                                 + requests.get(number)
@@ -127,7 +126,7 @@ final class TransactionOracle {
   /** A reader comes after a write that it has seen, and before one that it has not. */
   private void addDependencies(LoggedRequest reader, LoggedRequest writer, BitSet[] before) {
     // While a key has two coordinators, a plain write can be concurrent with any other.
-    boolean isOrdered = writer.isTransaction || plan.isUntroubled();
+    boolean isOrdered = writer.isTransaction || plan.isUntroubled() || plan.has(Fault.LONG_STALLS);
     for (String log : writer.logs) {
       BitSet seen = reader.seen.get(log);
       if (seen == null || (!reader.isTransaction && reader.outcome != Request.Outcome.OK)) {
@@ -140,7 +139,8 @@ final class TransactionOracle {
       } else if (reader.isTransaction
           && writer.outcome == Request.Outcome.OK
           && writer.endedNanos < reader.begunNanos
-          && !seen.get(writer.number)) {
+          && !seen.get(writer.number)
+          && !(plan.stalls() && writer.owners < 2 && oracle.excuses().excuse(Excuse.FALLBACKS))) {
         throw new Violation(reader + " has missed the earlier " + writer);
       }
     }

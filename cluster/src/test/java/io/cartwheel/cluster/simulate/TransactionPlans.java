@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.simulate;
 
 import io.cartwheel.cluster.node.NodeSettings;
+import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
 import java.util.EnumSet;
@@ -40,6 +41,9 @@ final class TransactionPlans {
    */
   static Plan of(Plan drawn, Plan.Given given) {
     SplittableRandom random = new SplittableRandom(drawn.seed() ^ 0x428a_2f98_d728_ae22L);
+    if (StallPlans.promisesIsolation(drawn)) {
+      return with(drawn, given, drawn.faults(), 0, random.nextInt(drawn.nodes()));
+    }
     int kind = random.nextInt(10);
     if (kind < 3 || !given.faults().isEmpty()) {
       return with(drawn, given, drawn.faults(), drawn.spares(), ANY_NODE);
@@ -64,6 +68,11 @@ final class TransactionPlans {
     int copies = Math.min(3, drawn.nodes());
     int quorum = Math.min(2, copies);
     Keyspace.Fsync fsync = drawn.keyspaces().all().get(0).fsync();
+    Keyspace usual =
+        new Keyspace("", copies, quorum, quorum, Keyspace.Conflicts.SIBLINGS, 0, fsync);
+    if (faults.contains(Fault.LONG_STALLS) && quorum < copies) {
+      usual = usual.atLevel(Consistency.TRANSACTIONAL);
+    }
     return new Plan(
         drawn.seed(),
         drawn.nodes(),
@@ -71,12 +80,7 @@ final class TransactionPlans {
         drawn.shards(),
         drawn.partitions(),
         given.steps() == 0 ? STEPS : given.steps(),
-        isUsual
-            ? new Keyspaces(
-                List.of(
-                    new Keyspace(
-                        "", copies, quorum, quorum, Keyspace.Conflicts.SIBLINGS, 0, fsync)))
-            : drawn.keyspaces(),
+        isUsual ? new Keyspaces(List.of(usual)) : drawn.keyspaces(),
         drawn.limits(),
         faults,
         drawn.intensity(),

@@ -42,7 +42,7 @@ final class TransactionWorkload implements Update.Decoder {
   private static final long MILLI = 1_000_000;
   private static final long LOOK_NANOS = 200 * MILLI;
   private static final List<String> LOGS = List.of("list0", "list1", "q:list2", "text0", "text1");
-  private static final List<String> QUEUES = List.of("jobs0", "jobs1");
+  static final List<String> QUEUES = List.of("jobs0", "jobs1");
   private static final String HASH = "hash";
   private static final int FIELDS = 5;
   private static final int FIELD_BYTES = 70_000;
@@ -322,6 +322,7 @@ final class TransactionWorkload implements Update.Decoder {
     request.endedNanos = time.monotonicNanos();
     if (result.failure() == null) {
       request.outcome = Request.Outcome.OK;
+      request.owners = result.owners();
     } else {
       try {
         oracle.onFailed(request, result.failure());

@@ -5,12 +5,12 @@ import io.cartwheel.cluster.kit.VirtualNetwork.Passage;
 import io.cartwheel.cluster.kit.Wire;
 import io.cartwheel.cluster.message.Message;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.SortedSet;
+import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
-import java.util.TreeSet;
 
 /** What becomes of messages in a storm. */
 final class Weather implements VirtualNetwork.Weather {
@@ -35,10 +35,10 @@ final class Weather implements VirtualNetwork.Weather {
   private final int percent;
 
   /** How late what goes one way between two addresses is. */
-  final SortedMap<String, Long> slow = new TreeMap<>();
+  final Map<Way, Long> slow = new HashMap<>();
 
   /** The ways on which rows to be merged are lost. */
-  final SortedSet<String> unmerged = new TreeSet<>();
+  final Set<Way> unmerged = new HashSet<>();
 
   Weather(Plan plan, SplittableRandom random, Calm calm, Fault.Counts counts) {
     this.calm = calm;
@@ -50,47 +50,48 @@ final class Weather implements VirtualNetwork.Weather {
 
   @Override
   public Passage passage(String from, String to, Message message, long fairDelayNanos) {
+    Way way = new Way(from, to);
     List<Long> delays = new ArrayList<>(2);
-    boolean isUnmerged = Wire.bringsRows(message) && unmerged.contains(LinkFaults.way(from, to));
-    if (isUnmerged || hits(Fault.LOST)) {
+    boolean isUnmerged = Wire.bringsRows(message) && unmerged.contains(way);
+    if (isUnmerged || hits(way, Fault.LOST)) {
       return new Passage(delays, false);
     }
-    long delayNanos = delay(fairDelayNanos);
+    long delayNanos = delay(way, fairDelayNanos);
     if (delayNanos > fairDelayNanos) {
-      calm.holdBack(LinkFaults.way(from, to), delayNanos);
+      calm.holdBack(way, delayNanos);
     }
     // No fault: it only lets the messages of transactions on different links overtake each other.
     long jitterNanos =
         plan.transactions() && random.nextInt(4) == 0 ? random.nextLong(JITTER_MILLIS * MILLI) : 0;
-    delays.add(slow(from, to) + delayNanos + jitterNanos);
-    if (hits(Fault.DOUBLED)) {
+    delays.add(slow(way) + delayNanos + jitterNanos);
+    if (hits(way, Fault.DOUBLED)) {
       if (plan.mayReviveTheReaped() && Wire.bringsRows(message) && random.nextBoolean()) {
         delays.add(random.nextLong(1, LATEST_DOUBLE_MILLIS) * MILLI);
         return new Passage(delays, true);
       }
-      delays.add(delay(late(random.nextLong(1, 400) * MILLI)));
+      delays.add(delay(way, late(way, random.nextLong(1, 400) * MILLI)));
     }
-    return new Passage(delays, hits(Fault.OVERTAKEN));
+    return new Passage(delays, hits(way, Fault.OVERTAKEN));
   }
 
-  private long slow(String from, String to) {
-    Long nanos = slow.get(LinkFaults.way(from, to));
+  private long slow(Way way) {
+    Long nanos = slow.get(way);
     return nanos == null ? 0 : random.nextLong(nanos, nanos + nanos / JITTER_PART);
   }
 
-  private long delay(long fairDelayNanos) {
-    return hits(Fault.LATE) ? late(random.nextLong(5, 600) * MILLI) : fairDelayNanos;
+  private long delay(Way way, long fairDelayNanos) {
+    return hits(way, Fault.LATE) ? late(way, random.nextLong(5, 600) * MILLI) : fairDelayNanos;
   }
 
-  private long late(long nanos) {
-    calm.disturb(nanos + FaultInjector.feltNanos(Fault.LATE));
+  private long late(Way way, long nanos) {
+    calm.disturb(way, nanos + FaultInjector.feltNanos(Fault.LATE));
     return nanos;
   }
 
-  private boolean hits(Fault fault) {
+  private boolean hits(Way way, Fault fault) {
     if (plan.has(fault) && random.nextInt(100) < percent) {
       counts.add(fault);
-      calm.disturb(FaultInjector.feltNanos(fault));
+      calm.disturb(way, FaultInjector.feltNanos(fault));
       return true;
     }
     return false;

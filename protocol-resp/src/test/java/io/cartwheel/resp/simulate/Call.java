@@ -37,6 +37,9 @@ final class Call {
   /** The start of an error that it may get in any state of the cluster; null for none. */
   @Nullable String expectedError;
 
+  /** The node that it was sent to. */
+  SimulatedNode node;
+
   long beganNanos;
   long endedNanos = Long.MAX_VALUE;
 

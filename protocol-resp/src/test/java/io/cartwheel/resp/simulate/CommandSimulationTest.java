@@ -60,6 +60,21 @@ class CommandSimulationTest {
   @Test
   @Tag("long")
   @Tag("safety")
+  void stalls_breakNoIsolation() throws IOException {
+    SEEDS.run(
+        "CommandSimulationTest#stalls*",
+        Setup::stalling,
+        seed ->
+            WorkloadRun.runStalling(
+                Setup.stalling(seed),
+                List.of(WORKLOADS.split(",")),
+                Files.createTempDirectory(directory, "seed"),
+                SEEDS.isSingle()));
+  }
+
+  @Test
+  @Tag("long")
+  @Tag("safety")
   void linearizableKeys_areStrictlySerializable() throws IOException {
     SEEDS.run(
         "CommandSimulationTest#linearizable*",

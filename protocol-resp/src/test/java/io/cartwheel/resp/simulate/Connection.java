@@ -116,7 +116,8 @@ final class Connection {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     for (Call call : calls) {
       call.beganNanos = time.monotonicNanos();
-      call.healthy = simulation.isHealthy();
+      call.node = node;
+      simulation.onSent(this, call);
       pending.add(new Pending(call, call == Call.last(calls) ? then : () -> {}));
       bytes.writeBytes(call.encode());
     }

@@ -62,23 +62,26 @@ enum Excuse {
     this.sentence = sentence;
   }
 
-  /** Whether the faults of the setup can cause the anomaly. */
-  boolean appliesTo(Setup setup) {
+  /** Whether the faults that have touched a key can cause the anomaly. */
+  boolean appliesTo(Exposure exposure) {
+    Setup setup = exposure.faults();
     return switch (this) {
       case TWO_COORDINATORS, POPPED_TWICE -> setup.losesContact();
       case SIBLINGS, CONCURRENT_DOCUMENTS, IN_DOUBT, PARTIAL_RESULT, STALE_WAITER ->
           setup.losesNodes();
-      case SEVERAL_FAULTS -> setup.hasSeveralFaults();
-      case FALLBACKS, PUSH_ORDER -> setup.losesNodes() && setup.nodes() > Setup.N;
+      case SEVERAL_FAULTS -> exposure.hasSeveralFaults();
+      // While two owners are well, they store every write and answer every read.
+      case FALLBACKS, PUSH_ORDER ->
+          setup.losesNodes() && setup.nodes() > Setup.N && exposure.faultyOwners() > 1;
       case POP_IN_DOUBT -> setup.losesNodes() || setup.hasAny(Fault.DISCONNECT);
     };
   }
 
   /** Whether a consistency level leaves the anomaly possible. */
-  boolean appliesAt(Consistency level, Setup setup) {
+  boolean appliesAt(Consistency level, Exposure exposure) {
     return this == STALE_WAITER
         || this == POP_IN_DOUBT
         || level == Consistency.EVENTUAL
-        || (level == Consistency.TRANSACTIONAL && setup.hasSeveralFaults());
+        || (level == Consistency.TRANSACTIONAL && exposure.hasSeveralFaults());
   }
 }

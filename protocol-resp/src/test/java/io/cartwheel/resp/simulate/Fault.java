@@ -42,6 +42,13 @@ enum Fault {
   /** One node fails for many seconds; the others must serve every key. Never with another fault. */
   OUTAGE,
 
+  // These are only for the setups of Setup.stalling.
+
+  /** Several nodes are suspended, too briefly to count as failed. */
+  BRIEF_STALLS,
+  /** Several nodes are suspended for up to two seconds. */
+  LONG_STALLS,
+
   // The rest is only for a Combination, in which one node of each site is faulty at a time.
 
   /** A node restarts on a salvaged disk, or on an empty one. */

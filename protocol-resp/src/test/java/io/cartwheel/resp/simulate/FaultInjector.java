@@ -3,6 +3,7 @@ package io.cartwheel.resp.simulate;
 import io.cartwheel.cluster.kit.ClockFaults;
 import io.cartwheel.cluster.kit.Salvages;
 import io.cartwheel.cluster.kit.SimulatedTime;
+import io.cartwheel.cluster.kit.Stalls;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
@@ -55,6 +56,11 @@ final class FaultInjector {
   /** How many of a hundred messages each message fault hits while it is on. */
   private final int percent;
 
+  /** The latest occurrence of each fault, and of any. */
+  private final Map<Fault, FaultTimeline.Window> windows = new EnumMap<>(Fault.class);
+
+  private FaultTimeline.Window latest;
+  private final Stalls<SimulatedNode> stalls;
   private boolean stopped;
   private @Nullable ClockFaults clocks;
   private boolean awaitsCommit;
@@ -66,6 +72,7 @@ final class FaultInjector {
     this.network = network;
     this.nodes = simulation.nodes;
     this.percent = random.nextInt(1, 20);
+    this.stalls = new Stalls<>(simulation.time, random, this::onStall);
   }
 
   void start() {
@@ -84,7 +91,12 @@ final class FaultInjector {
               simulation.time,
               hosts,
               line -> simulation.log(() -> line),
-              () -> simulation.timeline.open(Fault.PAUSE).closeOnRecovery());
+              node ->
+                  simulation
+                      .timeline
+                      .open(Fault.PAUSE)
+                      .hit(List.of(nodes.get(node)))
+                      .closeOnRecovery());
       // A leap is a pause to its node, and may coincide with the pause of another.
       clocks.begin(simulation.setup.hasAny(Fault.PAUSE) && simulation.setup.hasSeveralFaults());
     }
@@ -107,9 +119,11 @@ final class FaultInjector {
   }
 
   private void begin(Fault fault) {
-    if (!stopped) {
+    if (!stopped && !active.containsKey(fault)) {
       simulation.log(() -> fault + " begins at " + nodes);
       FaultTimeline.Window window = simulation.timeline.open(fault);
+      windows.put(fault, window);
+      latest = window;
       Runnable undo = inject(fault);
       active.put(
           fault,
@@ -148,6 +162,8 @@ final class FaultInjector {
       case KILL -> restart(operator.admitVictim(victim));
       case KILL_MANY -> kill(group);
       case PAUSE -> pause(victim);
+      case BRIEF_STALLS -> stall(victim, Stalls.BRIEF_MILLIS);
+      case LONG_STALLS -> stall(victim, Stalls.LONG_MILLIS);
       case LOST_STEP -> loseStep(group);
       case POWER_LOSS -> {
         Runnable restart = kill(group);
@@ -181,10 +197,28 @@ final class FaultInjector {
       }
       case SITE_CUT -> cutSites();
       case DISCONNECT -> {
+        latest.hit(nodes);
         simulation.clients.resetSome();
         yield () -> {};
       }
     };
+  }
+
+  /**
+   * Quorums are at their weakest just when a node fails, so half of the stalls coincide with that.
+   */
+  private Runnable stall(SimulatedNode first, List<Long> lengthsMillis) {
+    stalls.strike(first, nodes, lengthsMillis);
+    if (simulation.setup.hasAny(Fault.KILL) && random.nextBoolean()) {
+      begin(Fault.KILL);
+    }
+    return () -> {};
+  }
+
+  private void onStall(SimulatedNode node, long millis) {
+    simulation.log(() -> node + " stalls, and wakes in " + millis + " ms");
+    simulation.time.afterMillis(
+        millis, simulation.timeline.open(latest.fault).hit(List.of(node))::closeOnRecovery);
   }
 
   private Runnable loseStep(List<SimulatedNode> group) {
@@ -258,6 +292,7 @@ final class FaultInjector {
 
   private Runnable cut(List<SimulatedNode> group) {
     simulation.log(() -> group + " are cut off");
+    latest.hit(group, nodes);
     for (SimulatedNode outside : nodes) {
       if (!group.contains(outside)) {
         group.forEach(inside -> network.cut(inside.address, outside.address));
@@ -271,6 +306,7 @@ final class FaultInjector {
         nodes.get((nodes.indexOf(from) + random.nextInt(1, nodes.size())) % nodes.size());
     simulation.log(() -> from + " cannot send to " + to);
     network.mute(from.address, to.address);
+    latest.hit(List.of(from), List.of(to));
     return this::repairLinks;
   }
 
@@ -287,6 +323,7 @@ final class FaultInjector {
     if (awaitsCommit && isOfStep(message, "StoreRecord")) {
       awaitsCommit = false;
       simulation.log(() -> sender + " hears nobody");
+      windows.get(Fault.ONE_WAY).hit(nodes, nodesAt(sender));
       nodes.stream()
           .filter(peer -> !peer.address.equals(sender))
           .forEach(peer -> network.mute(peer.address, sender));
@@ -307,12 +344,14 @@ final class FaultInjector {
 
   private Runnable kill(List<SimulatedNode> victims) {
     simulation.log(() -> victims + " are killed");
+    latest.hit(victims);
     victims.forEach(SimulatedNode::kill);
     return () -> victims.forEach(SimulatedNode::start);
   }
 
   private Runnable pause(SimulatedNode victim) {
     simulation.log(() -> victim + " is paused");
+    latest.hit(List.of(victim));
     return victim.isRunning() ? victim.pause() : () -> {};
   }
 
@@ -321,18 +360,26 @@ final class FaultInjector {
     if (from.endsWith(SimulatedNode.SITE_PORT)) {
       long distanceNanos = (1 + simulation.setup.seed() % MAX_SITE_DELAY_MILLIS) * 1_000_000;
       return new VirtualNetwork.Passage(List.of(delayNanos + distanceNanos), false);
-    } else if (isOfLostStep.test(to, message) || hits(Fault.LOST)) {
+    } else if (isOfLostStep.test(to, message) || hits(Fault.LOST, from, to)) {
       return new VirtualNetwork.Passage(List.of(), false);
-    } else if (hits(Fault.DOUBLED)) {
+    } else if (hits(Fault.DOUBLED, from, to)) {
       // The copy must not hold up the messages behind it: that would be the next fault.
       return new VirtualNetwork.Passage(
           List.of(delayNanos, random.nextLong(MAX_DELAY_NANOS)), true);
     }
     return new VirtualNetwork.Passage(
-        List.of(hits(Fault.LATE) ? random.nextLong(MAX_DELAY_NANOS) : delayNanos), false);
+        List.of(hits(Fault.LATE, from, to) ? random.nextLong(MAX_DELAY_NANOS) : delayNanos), false);
   }
 
-  private boolean hits(Fault fault) {
-    return active.containsKey(fault) && random.nextInt(100) < percent;
+  private boolean hits(Fault fault, String from, String to) {
+    boolean isHit = active.containsKey(fault) && random.nextInt(100) < percent;
+    if (isHit && fault != Fault.DOUBLED) {
+      windows.get(fault).hit(nodesAt(from), nodesAt(to));
+    }
+    return isHit;
+  }
+
+  private List<SimulatedNode> nodesAt(String address) {
+    return nodes.stream().filter(node -> node.address.equals(address)).toList();
   }
 }

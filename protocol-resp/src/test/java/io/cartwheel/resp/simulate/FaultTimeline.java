@@ -2,14 +2,15 @@ package io.cartwheel.resp.simulate;
 
 import io.cartwheel.cluster.kit.SimulatedTime;
 import java.util.ArrayList;
-import java.util.EnumSet;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
- * When each fault could affect commands: from its start until the cluster was seen to have
- * recovered from it.
+ * When and where each fault could affect commands: from its start until the cluster was seen to
+ * have recovered from it.
  */
 final class FaultTimeline {
   private static final long POLL_MILLIS = 40;
@@ -20,12 +21,33 @@ final class FaultTimeline {
 
   /** One occurrence of a fault, with its aftermath. */
   final class Window {
-    private final Fault fault;
+    final Fault fault;
+
+    /** The nodes that it has struck. */
+    final Set<SimulatedNode> nodes = new HashSet<>();
+
+    /** The other ends of their faulty links; empty for a fault of the nodes themselves. */
+    final Set<SimulatedNode> peers = new HashSet<>();
+
     private final long beganNanos = time.monotonicNanos();
     private long recoveredNanos = Long.MAX_VALUE;
 
     private Window(Fault fault) {
       this.fault = fault;
+    }
+
+    Window hit(Collection<SimulatedNode> struck) {
+      return hit(struck, List.of());
+    }
+
+    Window hit(Collection<SimulatedNode> struck, Collection<SimulatedNode> otherEnds) {
+      nodes.addAll(struck);
+      peers.addAll(otherEnds);
+      return this;
+    }
+
+    boolean overlaps(long fromNanos, long toNanos) {
+      return beganNanos <= toNanos && fromNanos <= recoveredNanos;
     }
 
     /** To be called when the fault itself has ended. */
@@ -53,14 +75,7 @@ final class FaultTimeline {
     return window;
   }
 
-  /** The faults whose windows overlap this interval. */
-  Set<Fault> between(long fromNanos, long toNanos) {
-    Set<Fault> faults = EnumSet.noneOf(Fault.class);
-    for (Window window : windows) {
-      if (window.beganNanos <= toNanos && fromNanos <= window.recoveredNanos) {
-        faults.add(window.fault);
-      }
-    }
-    return faults;
+  List<Window> between(long fromNanos, long toNanos) {
+    return windows.stream().filter(window -> window.overlaps(fromNanos, toNanos)).toList();
   }
 }

@@ -21,53 +21,15 @@ final class LastingPhase {
   private static final int CACHE_BYTES = 800;
   private static final int SITE_WAIT_MILLIS = 30_000;
 
-  /** A warning takes half a minute, as long as the rest of a run. */
-  private static final int WARNINGS_ONE_IN = 4;
-
   private final Simulation first;
   private final SplittableRandom random;
   private final LastingFault fault;
   private final Simulation struck;
   private final SimulatedNode victim;
 
-  private static final class Host implements LastingFault.Host {
-    private final SimulatedNode node;
-    private Runnable resume = () -> {};
-
-    Host(SimulatedNode node) {
-      this.node = node;
-    }
-
-    @Override
-    public String address() {
-      return node.address;
-    }
-
-    @Override
-    public String siteAddress() {
-      return node.siteAddress();
-    }
-
-    @Override
-    public void setDiskFull(boolean isFull) {
-      node.isDiskLow = isFull;
-    }
-
-    @Override
-    public void setDiskStalled(boolean isStalled) {
-      node.disk().isStalled = isStalled;
-    }
-
-    @Override
-    public void setPaused(boolean isPaused) {
-      resume.run();
-      resume = isPaused ? node.pause() : () -> {};
-    }
-  }
-
   private LastingPhase(Simulation first) {
     this.first = first;
-    this.random = new SplittableRandom(first.setup.seed() ^ 0x923f_82a4_af19_4f9bL);
+    this.random = LastingFault.randomFor(first.setup.seed());
     this.fault = any(LastingFault.possible(first.sites.size() > 1));
     this.struck = any(first.sites);
     this.victim = any(struck.nodes);
@@ -118,16 +80,18 @@ final class LastingPhase {
     first.log(() -> fault.label() + " lasts at " + victim);
     first.count("lasting " + fault.label());
     if (fault == LastingFault.ONE_WAY_LINK || fault == LastingFault.SHORT_PAUSES) {
-      struck.timeline.open(fault == LastingFault.ONE_WAY_LINK ? Fault.ONE_WAY : Fault.PAUSE);
+      boolean isOfLinks = fault == LastingFault.ONE_WAY_LINK;
+      struck
+          .timeline
+          .open(isOfLinks ? Fault.ONE_WAY : Fault.PAUSE)
+          .hit(List.of(victim), isOfLinks ? healthy(struck) : List.of());
     }
-    List<Host> peers = healthy(struck).stream().map(Host::new).toList();
-    List<Host> remote =
+    List<SimulatedNode> remote =
         first.sites.stream()
             .filter(site -> site != struck)
             .flatMap(site -> site.nodes.stream())
-            .map(Host::new)
             .toList();
-    fault.begin(new LastingFault.Target(new Host(victim), peers, remote), first.network, random);
+    fault.begin(new LastingFault.Target(victim, healthy(struck), remote), first.network, random);
   }
 
   private void serve() {
@@ -157,7 +121,7 @@ final class LastingPhase {
       demand(() -> wrongKeys(site, "lasting:*:string", CLIENTS));
       demand(() -> wrongKeys(site, "lasting:*:expiring", 0));
     }
-    if (random.nextInt(WARNINGS_ONE_IN) == 0) {
+    if (LastingFault.awaitsWarnings(random)) {
       demand(oracle::unreportedHints);
     }
     for (SimulatedNode node : healthy(struck)) {

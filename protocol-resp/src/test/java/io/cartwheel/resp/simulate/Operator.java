@@ -72,7 +72,8 @@ final class Operator {
    */
   SimulatedNode admitVictim(SimulatedNode drawn) {
     if (lastVictim == null
-        || !simulation.setup.hasAny(Fault.DAMAGE, Fault.LEAVE)
+        || !simulation.setup.hasAny(
+            Fault.DAMAGE, Fault.LEAVE, Fault.BRIEF_STALLS, Fault.LONG_STALLS)
         || hasCaughtUp(lastVictim)) {
       lastVictim = drawn;
     }
@@ -111,7 +112,7 @@ final class Operator {
                   return false;
                 }
                 // For its clients, and the transactions that it executes, this is a kill.
-                simulation.timeline.open(Fault.KILL).closeOnRecovery();
+                simulation.timeline.open(Fault.KILL).hit(List.of(victim)).closeOnRecovery();
                 victim.isJoining = true;
               }
               simulation.log(() -> victim + " starts again with an empty disk");

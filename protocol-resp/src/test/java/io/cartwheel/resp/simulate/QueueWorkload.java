@@ -152,7 +152,12 @@ final class QueueWorkload implements Workload {
     if (job.push.healthy
         && waitedMillis > MAX_WAIT_MILLIS
         && !(waitedMillis <= maxHeldUpMillis()
-            && simulation.excuses(0, job.push.endedNanos, Excuse.STALE_WAITER))) {
+            && simulation.excusesAt(
+                simulation.level(),
+                List.of(job.push),
+                0,
+                job.push.endedNanos,
+                Excuse.STALE_WAITER))) {
       throw new AssertionError("no worker was woken for " + job);
     }
   }

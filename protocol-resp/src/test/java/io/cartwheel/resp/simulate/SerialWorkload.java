@@ -99,11 +99,13 @@ final class SerialWorkload implements Workload {
   }
 
   /**
-   * Plain appends are left out: a fault can make them concurrent, unless the keys are linearizable.
+   * Plain appends are left out: a fault can make them concurrent, unless the keys have a higher
+   * level.
    */
   private void checkIsolation(Map<String, List<Operation>> lists) {
     Set<Operation> judged = new LinkedHashSet<>(operations);
-    judged.removeIf(one -> one.isPlain() && !one.appends.isEmpty() && !simulation.isLinearizable());
+    judged.removeIf(
+        one -> one.isPlain() && !one.appends.isEmpty() && !simulation.isTransactional());
     if (isolationAnomaly(lists, judged).isEmpty()) {
       return;
     }

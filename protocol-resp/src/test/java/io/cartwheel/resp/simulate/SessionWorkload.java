@@ -201,7 +201,7 @@ final class SessionWorkload implements Workload {
     private boolean mayBeStale(Sent read) {
       Consistency level = key.startsWith(TOKENS) ? simulation.level() : Consistency.EVENTUAL;
       return read.site.excusesAt(
-          level, read.call.beganNanos, read.call.endedNanos, Excuse.FALLBACKS);
+          level, List.of(read.call), read.call.beganNanos, read.call.endedNanos, Excuse.FALLBACKS);
     }
 
     @Override

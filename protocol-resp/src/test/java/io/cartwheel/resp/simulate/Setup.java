@@ -1,6 +1,7 @@
 package io.cartwheel.resp.simulate;
 
 import io.cartwheel.cluster.kit.ClockFaults;
+import io.cartwheel.cluster.kit.Stalls;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -60,6 +61,26 @@ record Setup(long seed, int nodes, int loops, Set<Fault> faults, boolean isAcros
     return new Setup(seed, nodes, random.nextInt(1, 3), faults, true);
   }
 
+  /** Several nodes stall, in two of three seeds beside one that is killed. */
+  static Setup stalling(long seed) {
+    SplittableRandom random = new SplittableRandom(seed);
+    Set<Fault> faults = EnumSet.of(seed % 2 == 0 ? Fault.LONG_STALLS : Fault.BRIEF_STALLS);
+    if (random.nextInt(3) > 0) {
+      faults.add(Fault.KILL);
+    }
+    int nodes = Stalls.CLUSTER_SIZES.get((int) ((seed + 1) % Stalls.CLUSTER_SIZES.size()));
+    return new Setup(seed, nodes, random.nextInt(1, 3), faults, random.nextBoolean());
+  }
+
+  boolean stalls() {
+    return hasAny(Fault.BRIEF_STALLS, Fault.LONG_STALLS);
+  }
+
+  /** Whether any node can count as failed, without which no command may fail. */
+  boolean causesErrors() {
+    return losesNodes() && !faults.equals(Set.of(Fault.BRIEF_STALLS));
+  }
+
   /** The same cluster with other faults. */
   Setup with(Set<Fault> others) {
     return new Setup(seed, nodes, loops, others, isAcrossSlots, site);
@@ -87,7 +108,8 @@ record Setup(long seed, int nodes, int loops, Set<Fault> faults, boolean isAcros
 
   /** Whether two running owners can fail to hear from each other in time. */
   boolean losesContact() {
-    return hasAny(Fault.LOST, Fault.LATE, Fault.CUT, Fault.ONE_WAY, Fault.PAUSE, Fault.KILL_MANY);
+    return hasAny(Fault.LOST, Fault.LATE, Fault.CUT, Fault.ONE_WAY, Fault.PAUSE, Fault.KILL_MANY)
+        || stalls();
   }
 
   /** Whether a node can be missing, from the point of view of another. */

@@ -6,6 +6,7 @@ import io.cartwheel.cluster.environment.DiskSpace;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.environment.ReadLimiter;
 import io.cartwheel.cluster.kit.FakeEventLoop;
+import io.cartwheel.cluster.kit.LastingFault;
 import io.cartwheel.cluster.kit.MachineClock;
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.kit.VirtualNetwork;
@@ -45,7 +46,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A machine with its disk, on which a server process comes and goes. */
-final class SimulatedNode {
+final class SimulatedNode implements LastingFault.Host {
   static final String SITE_PORT = ":17379";
 
   static final int PARTITIONS = 16;
@@ -107,6 +108,7 @@ final class SimulatedNode {
   private final Map<String, Long> earlierCounts = new HashMap<>();
   private @Nullable ServerProcess process;
   private SimulatedThreads scriptThreads;
+  private Runnable resume = () -> {};
 
   /** One run of the server, from its start until it is killed. */
   record ServerProcess(
@@ -155,7 +157,29 @@ final class SimulatedNode {
     return "s" + site;
   }
 
-  String siteAddress() {
+  @Override
+  public String address() {
+    return address;
+  }
+
+  @Override
+  public void setDiskFull(boolean isFull) {
+    isDiskLow = isFull;
+  }
+
+  @Override
+  public void setDiskStalled(boolean isStalled) {
+    disk().isStalled = isStalled;
+  }
+
+  @Override
+  public void setPaused(boolean isPaused) {
+    resume.run();
+    resume = isPaused && isRunning() ? pause() : () -> {};
+  }
+
+  @Override
+  public String siteAddress() {
     return address.replace(":16379", SITE_PORT);
   }
 

@@ -58,6 +58,7 @@ final class Simulation {
   @Nullable SimulatedNode failedNode;
 
   private final FaultInjector faults;
+  private final KeyUses keyUses = new KeyUses(this);
   private final boolean verbose;
   private final Map<String, Long> counts;
   private boolean healthy = true;
@@ -317,7 +318,10 @@ final class Simulation {
     return healthy;
   }
 
-  /** Whether the call ran during faults, or the recovery from them, that justify an excuse. */
+  /**
+   * Whether the call ran during faults of its keys, or the recovery from them, that justify an
+   * excuse.
+   */
   boolean excuses(Call call, Excuse... candidates) {
     return excuses(call, call, candidates);
   }
@@ -330,19 +334,18 @@ final class Simulation {
   /** The same for an operation that lasts from the start of one call to the end of another. */
   boolean excuses(Call first, Call last, Excuse... candidates) {
     long endNanos = last.endedNanos + (last.isUnknown() ? IN_DOUBT_NANOS : 0);
-    return excuses(first.beganNanos, endNanos, candidates);
+    return excusesAt(level, List.of(first, last), first.beganNanos, endNanos, candidates);
   }
 
-  /** The same for an interval. */
-  boolean excuses(long fromNanos, long toNanos, Excuse... candidates) {
-    return excusesAt(level, fromNanos, toNanos, candidates);
-  }
-
-  /** The same for keys at another level than the run's. */
-  boolean excusesAt(Consistency ofKeys, long fromNanos, long toNanos, Excuse... candidates) {
-    Setup exposure = setup.with(timeline.between(fromNanos, toNanos));
+  /** The same for the keys of some calls during any interval, and at any level. */
+  boolean excusesAt(
+      Consistency ofKeys, List<Call> calls, long fromNanos, long toNanos, Excuse... candidates) {
+    List<FaultTimeline.Window> windows = timeline.between(fromNanos, toNanos);
+    List<Exposure> exposures =
+        calls.stream().distinct().flatMap(call -> keyUses.exposuresOf(call, windows)).toList();
     for (Excuse excuse : candidates) {
-      if (excuse.appliesTo(exposure) && excuse.appliesAt(ofKeys, exposure)) {
+      if (exposures.stream()
+          .anyMatch(key -> excuse.appliesTo(key) && excuse.appliesAt(ofKeys, key))) {
         count(excuse.name());
         return true;
       }
@@ -355,12 +358,19 @@ final class Simulation {
     return setup.isAcrossSlots() ? new Excuse[] {Excuse.SEVERAL_FAULTS} : withinASlot;
   }
 
+  void onSent(Connection connection, Call call) {
+    call.healthy = healthy;
+    if (hasLastingFault || !setup.faults().isEmpty()) {
+      keyUses.onSent(connection, call);
+    }
+  }
+
   /** The oracle for all commands: only faults cause errors, and only the documented ones. */
   void onEnded(SimulatedNode node, Call call) {
     log(() -> node + " " + call);
     count(call.outcome.name());
     call.healthy &= healthy;
-    boolean mayFail = !call.healthy && (setup.losesNodes() || hasLastingFault);
+    boolean mayFail = !call.healthy && (setup.causesErrors() || hasLastingFault);
     if (failedNode != null && node != failedNode) {
       mayFail = false;
       long limitMillis = failedNode.isRunning() ? SILENT_WAIT_MILLIS : KILLED_WAIT_MILLIS;

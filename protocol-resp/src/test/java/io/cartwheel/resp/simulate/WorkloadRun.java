@@ -76,6 +76,24 @@ final class WorkloadRun {
     }
   }
 
+  /**
+   * Runs a setup of {@link Setup#stalling}, at the lowest level that its stalls must not affect.
+   */
+  static Report runStalling(Setup setup, List<String> workloads, Path directory, boolean verbose) {
+    Simulation simulation = new Simulation(setup, directory, verbose);
+    try {
+      simulation.startAt(
+          setup.hasAny(Fault.LONG_STALLS) ? Consistency.TRANSACTIONAL : Consistency.EVENTUAL);
+      runPhases(
+          simulation,
+          workloads.stream().map(name -> WORKLOADS.get(name).apply(simulation)).toList(),
+          FAULTY_MILLIS);
+      return simulation.report();
+    } finally {
+      simulation.nodes.forEach(SimulatedNode::close);
+    }
+  }
+
   /** Runs a setup of {@link Setup#strict}, whose oracles accept no {@link Excuse}. */
   static Report runStrict(Setup setup, Path directory, boolean verbose) {
     Simulation simulation = Simulation.startStrict(setup, directory, verbose);

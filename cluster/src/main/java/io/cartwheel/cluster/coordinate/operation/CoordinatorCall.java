@@ -170,6 +170,10 @@ public abstract class CoordinatorCall extends Operation implements Calls.TimedAn
       attemptAfter(null);
     } else if (how.outcome() == Outcome.BUSY) {
       retryAfter(null, shard.settings().retryPauseNanos());
+    } else if (how.outcome() == Outcome.UNREAD
+        && FallbackRule.forRead(shard, route).isAwaitingOwners(route.owners(), quorum())) {
+      // The next coordinator would wait for the same owner, or be that owner.
+      retryAfter(passedOver, shard.settings().retryPauseNanos());
     } else {
       failOver();
     }

@@ -82,8 +82,9 @@ public record FallbackRule(RequestShard shard, Consistency level, boolean isForL
 
   /** Whether a node has shown a sign of life just now, so that it is neither paused nor down. */
   public boolean responds(NodeName node) {
+    // A little less than a read-check waits, so that its refusal finds the owner silent here too.
+    long limitNanos = shard.settings().attemptTimeoutNanos() * 5 / 6;
     return node.equals(shard.self())
-        || (shard.ring().isReachable(node)
-            && shard.ring().silentNanos(node) < shard.settings().attemptTimeoutNanos());
+        || (shard.ring().isReachable(node) && shard.ring().silentNanos(node) < limitNanos);
   }
 }

@@ -16,8 +16,10 @@ import io.cartwheel.cluster.request.Trait;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.version.RequestId;
+import io.cartwheel.cluster.version.Sibling;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,12 +108,21 @@ final class CollectionExecutor extends CollectionOperation<PendingWrite> {
     return write.retry()
         && write.kind() == Write.Kind.PLAIN
         && drafts.stream()
-            .flatMap(draft -> draft.original().liveAndHidden().stream())
+            .flatMap(CollectionExecutor::valuesOf)
             .anyMatch(
                 value ->
                     value.time() > write.firstSent()
                         && !value.isOf(write.request())
                         && !value.isOf(PartialDelete.idFor(write)));
+  }
+
+  /** A reading leaves out the strings that a concurrent collection hides. */
+  private static Stream<Sibling> valuesOf(Draft draft) {
+    long nowMillis = draft.execution().nowMillis();
+    return Stream.concat(
+        draft.original().liveAndHidden().stream(),
+        draft.storedHead().siblings().stream()
+            .filter(one -> !one.isCollection() && one.isLive(nowMillis)));
   }
 
   private static boolean isExecutedAlready(PendingWrite write, List<Draft> drafts) {
