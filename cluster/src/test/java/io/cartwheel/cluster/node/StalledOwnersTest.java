@@ -14,12 +14,14 @@ import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A slow owner is not a dead one: no fallback may answer, or be locked, in its place. */
+@Tag("slow")
 class StalledOwnersTest extends TransactionCluster {
   private final List<TransactionRun<List<String>>> runs = new ArrayList<>();
 
