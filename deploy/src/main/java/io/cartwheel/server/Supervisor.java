@@ -4,19 +4,22 @@ import io.cartwheel.cluster.membership.OldCopyException;
 import io.cartwheel.cluster.time.ClockAheadException;
 import io.cartwheel.server.settings.Settings;
 import io.cartwheel.server.support.UserError;
+import io.cartwheel.storage.RolledBackException;
 import io.cartwheel.storage.StorageException;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a node running in this process. It starts the node again after the failures that a start
- * can mend: damaged files, which it salvages first; an old copy of the data directory; and a time
- * that has run far ahead. Any other failure ends the process.
+ * can mend: damaged files, which it salvages first; an old copy of the data directory or of its
+ * database; and a time that has run far ahead. Any other failure ends the process.
  */
 final class Supervisor {
   private static final Logger log = LoggerFactory.getLogger(Supervisor.class);
@@ -75,7 +78,10 @@ final class Supervisor {
   }
 
   private static boolean needsOnlyRestart(Throwable cause) {
-    return cause instanceof OldCopyException || cause instanceof ClockAheadException;
+    return cause instanceof OldCopyException
+        || cause instanceof ClockAheadException
+        || Stream.iterate(cause, Objects::nonNull, Throwable::getCause)
+            .anyMatch(RolledBackException.class::isInstance);
   }
 
   private void onFailed(Settings present, Throwable cause) {

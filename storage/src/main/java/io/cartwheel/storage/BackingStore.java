@@ -112,6 +112,14 @@ public interface BackingStore extends AutoCloseable {
     return List.of();
   }
 
+  /**
+   * The rollback that the opening has found, or null. Only a store outside the data directory can
+   * go back while the directory does not.
+   */
+  default @Nullable Rollback rollback() {
+    return null;
+  }
+
   /** Syncs and closes. Idempotent. Open iterators become unusable. */
   @Override
   void close();

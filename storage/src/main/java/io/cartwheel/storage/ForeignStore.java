@@ -84,6 +84,11 @@ class ForeignStore implements BackingStore {
   }
 
   @Override
+  public @Nullable Rollback rollback() {
+    return call(engine::rollback);
+  }
+
+  @Override
   public long compactionRoomBytes() {
     return call(engine::compactionRoomBytes);
   }

@@ -189,6 +189,11 @@ public final class GuardedStore implements BackingStore {
   }
 
   @Override
+  public @Nullable Rollback rollback() {
+    return files.rollback();
+  }
+
+  @Override
   public long compactionRoomBytes() {
     return read(files::compactionRoomBytes);
   }

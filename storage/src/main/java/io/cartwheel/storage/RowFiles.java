@@ -46,6 +46,11 @@ public interface RowFiles {
     return 0;
   }
 
+  /** As {@link BackingStore#rollback}. */
+  default @Nullable Rollback rollback() {
+    return null;
+  }
+
   /** Nothing that has been sealed is lost. */
   void close();
 }

@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -117,10 +118,35 @@ public final class Restore {
    * disk; from any thread.
    */
   void markAsCopy(long clusterId, long copyMillis, long newDataId) {
+    markAsCopy(memory, clusterId, copyMillis, newDataId);
+  }
+
+  private static void markAsCopy(Memory memory, long clusterId, long copyMillis, long newDataId) {
     String clusterName = Objects.requireNonNull(DirectoryOwner.stored(memory)).clusterName();
     // In this order: a lineage alone would form a new cluster.
     memory.put(DETECTED_NAME, bytesOf(newDataId));
     new Lineage(clusterName, clusterId, copyMillis, newDataId, false).write(memory);
+  }
+
+  /**
+   * Marks a directory whose engine has gone back in time as an old copy; before {@link #claim}. A
+   * single node has nothing to rejoin, and a checkpoint stays one.
+   *
+   * @param stateMillis the time to which it has gone back; 0 if unknown
+   */
+  public static void markAsRolledBack(Memory memory, long stateMillis, long newDataId) {
+    PersistedRingState ring = RingNotes.read(memory);
+    Lineage lineage = Lineage.read(memory);
+    if (ring != null
+        && ring.members().size() > 1
+        && (lineage == null || !lineage.isUndecided(ring))) {
+      long copyMillis =
+          LongStream.of(stateMillis, CounterHistory.read(memory).inSyncMillis())
+              .filter(millis -> millis > 0)
+              .min()
+              .orElse(0);
+      markAsCopy(memory, ring.origin(), copyMillis, newDataId);
+    }
   }
 
   private static byte[] bytesOf(long dataId) {

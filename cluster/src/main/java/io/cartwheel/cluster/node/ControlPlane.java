@@ -63,6 +63,7 @@ final class ControlPlane {
             ports.io(),
             ports.control(),
             metrics);
+    RollbackRecovery.run(ports.engine(), ports.random()::nextLong);
     SalvageRecovery.run(ports.engine());
     this.store = NodeStore.open(ports.engine(), settings.partitions(), ports.random()::nextLong);
     this.lostRows = LostRows.read(store);

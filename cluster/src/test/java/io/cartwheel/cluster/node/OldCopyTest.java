@@ -16,6 +16,7 @@ import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.node.SimulatedCluster.Machine;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
+import io.cartwheel.storage.Rollback;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -128,6 +129,33 @@ class OldCopyTest {
     String reason = assertThrows(StartRefusedException.class, node::start).getMessage();
 
     assertTrue(reason.contains("old copy") && reason.contains("empty directory"), reason);
+  }
+
+  @Test
+  void rolledBackEngine_rejoinsAsAnotherDirectory_withoutAPeersWord() {
+    DiskImage snapshot = startAndTakeSnapshot();
+    long directory = directoryAtPeer();
+    node.disk.rollback = new Rollback(cluster.time.wallMillis(), () -> node.disk.rollback = null);
+
+    restart(snapshot);
+
+    assertNull(node.disk.rollback);
+    assertUndetected();
+    cluster.awaitLasting(() -> node.storedKeys().size() == 2, "the later key");
+    assertNotEquals(directory, directoryAtPeer());
+  }
+
+  @Test
+  void rollbackBeyondTheGrace_isRefused_atEveryStart() {
+    startAndTakeSnapshot();
+    node.kill();
+    node.disk.rollback =
+        new Rollback(cluster.time.wallMillis() - TWO_DAYS_MILLIS, () -> node.disk.rollback = null);
+
+    for (int start = 0; start < 2; start++) {
+      String reason = assertThrows(StartRefusedException.class, node::start).getMessage();
+      assertTrue(reason.contains("tombstone.grace"), reason);
+    }
   }
 
   @Test

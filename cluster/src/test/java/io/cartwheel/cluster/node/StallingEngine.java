@@ -2,6 +2,7 @@ package io.cartwheel.cluster.node;
 
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.storage.Durability;
+import io.cartwheel.storage.Rollback;
 import io.cartwheel.storage.StorageEngine;
 import io.cartwheel.storage.StorageIterator;
 import io.cartwheel.storage.Table;
@@ -43,8 +44,15 @@ final class StallingEngine implements StorageEngine {
   /** How many of the searches for rows might have gone to the disk. */
   final AtomicInteger coldGets = new AtomicInteger();
 
+  Rollback rollback;
+
   StallingEngine(StorageEngine engine) {
     this.engine = engine;
+  }
+
+  @Override
+  public Rollback rollback() {
+    return rollback;
   }
 
   @Override

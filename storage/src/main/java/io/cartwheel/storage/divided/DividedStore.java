@@ -4,6 +4,7 @@ import io.cartwheel.storage.BackingStore;
 import io.cartwheel.storage.Compaction;
 import io.cartwheel.storage.DataDirectory;
 import io.cartwheel.storage.DiskUsage;
+import io.cartwheel.storage.Rollback;
 import io.cartwheel.storage.StorageIterator;
 import io.cartwheel.storage.Table;
 import io.cartwheel.storage.WriteBatch;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.StreamSupport;
@@ -150,6 +152,15 @@ final class DividedStore implements BackingStore {
   @Override
   public List<Runnable> fileChecks(Table table, byte @Nullable [] from, byte @Nullable [] to) {
     return stores.stream().flatMap(store -> store.fileChecks(table, from, to).stream()).toList();
+  }
+
+  @Override
+  public @Nullable Rollback rollback() {
+    return stores.stream()
+        .map(BackingStore::rollback)
+        .filter(Objects::nonNull)
+        .findFirst()
+        .orElse(null);
   }
 
   @Override

@@ -32,6 +32,8 @@ final class Database implements AutoCloseable {
   /** Apart from {@link #outage}, so that reads go on while a server only refuses changes. */
   private final Outage changeOutage;
 
+  private volatile Change readCheck = connection -> {};
+
   private Database(Path directory, Dialect dialect, HikariDataSource pool) {
     this.dialect = dialect;
     this.pool = pool;
@@ -90,10 +92,16 @@ final class Database implements AutoCloseable {
     }
   }
 
+  /** Sets what each read does first with its connection. */
+  void checkReads(Change check) {
+    readCheck = check;
+  }
+
   /** Reads; each statement by itself sees what is committed. */
   <T extends @Nullable Object> T read(Query<T> query) {
     boolean isTrial = outage.begin();
     try (Connection connection = pool.getConnection()) {
+      readCheck.make(connection);
       T result = query.read(connection);
       outage.onAnswer();
       return result;

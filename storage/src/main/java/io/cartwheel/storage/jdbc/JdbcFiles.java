@@ -2,10 +2,12 @@ package io.cartwheel.storage.jdbc;
 
 import io.cartwheel.storage.Compaction;
 import io.cartwheel.storage.DiskUsage;
+import io.cartwheel.storage.Rollback;
 import io.cartwheel.storage.RowFiles;
 import io.cartwheel.storage.StorageIterator;
 import io.cartwheel.storage.Table;
 import io.cartwheel.storage.WriteBatch;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -29,6 +31,9 @@ final class JdbcFiles implements RowFiles {
   private final Moments moments;
   private final TableSpace space;
   private final Map<Table, Tables> tables = new LinkedHashMap<>();
+
+  /** Null for a file, which cannot go back without its directory. */
+  private @Nullable RollbackWatch watch;
 
   /** What a table is in the database. */
   private static final class Tables {
@@ -66,6 +71,12 @@ final class JdbcFiles implements RowFiles {
           RowTable rows = new RowTable(its.rows(), database.dialect());
           tables.put(table, new Tables(rows, new Notes(its.notes(), rows)));
         });
+  }
+
+  /** Starts a watch, which is closed with the tables. */
+  void startWatch(RollbackWatch ofServer) throws IOException {
+    ofServer.start(database, moments.nextChange());
+    watch = ofServer;
   }
 
   /** What a table and the notes of its changes are called in the database. */
@@ -122,12 +133,18 @@ final class JdbcFiles implements RowFiles {
     }
     database.change(
         connection -> {
+          if (watch != null) {
+            watch.record(connection, change);
+          }
           fence.make(connection);
           if (!walked.isEmpty()) {
             its.notes.take(connection, change, walked, entry -> moments.latestAt(its.rows, entry));
           }
           its.rows.write(connection, some);
         });
+    if (watch != null) {
+      watch.onCommitted(change);
+    }
     space.onChanged(some.size());
   }
 
@@ -156,7 +173,11 @@ final class JdbcFiles implements RowFiles {
 
   /** A transaction is on the disk when it ends. */
   @Override
-  public void seal() {}
+  public void seal() throws IOException {
+    if (watch != null) {
+      watch.seal();
+    }
+  }
 
   @Override
   public long approximateSizeBytes(Table table, byte @Nullable [] from, byte @Nullable [] to) {
@@ -186,12 +207,24 @@ final class JdbcFiles implements RowFiles {
   }
 
   @Override
+  public @Nullable Rollback rollback() {
+    return watch == null ? null : watch.rollback();
+  }
+
+  /** Even an idle node asks this every second, and so learns what a probe has found. */
+  @Override
   public long compactionRoomBytes() {
+    if (watch != null) {
+      watch.requireNoLoss();
+    }
     return space.compactionRoomBytes();
   }
 
   @Override
   public void close() {
+    if (watch != null) {
+      watch.close();
+    }
     database.close();
   }
 }

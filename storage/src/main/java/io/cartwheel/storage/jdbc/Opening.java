@@ -77,7 +77,7 @@ final class Opening {
     String url = own.url() + data.resolve(ROWS).toAbsolutePath();
     try {
       SqliteFile.prepare(data.resolve(ROWS));
-      return finish(new Register(directory, own, tables).open(url, claim), claim, FILE);
+      return finish(new Register(directory, own, tables).open(url, claim, data), claim, FILE);
     } catch (DatabaseFailure e) {
       throw StorageException.damaged(directory, String.valueOf(e.getMessage()), e);
     }
@@ -88,7 +88,7 @@ final class Opening {
     Claim claim = known == null ? Claim.fresh().write(data, SERVER) : known;
     try {
       Register register = new Register(directory, settings, tables);
-      return finish(register.open(settings.url(), claim), claim, SERVER);
+      return finish(register.open(settings.url(), claim, data), claim, SERVER);
     } catch (DatabaseFailure e) {
       throw new StorageException(
           directory

@@ -2,6 +2,7 @@ package io.cartwheel.storage.jdbc;
 
 import io.cartwheel.storage.StorageException;
 import io.cartwheel.storage.Table;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -17,7 +18,7 @@ import java.util.TreeMap;
  * The table that says whose the others are, and which there are:
  *
  * <pre>
- * PREFIX_register   id, format, openings, and a line for each table
+ * PREFIX_register   id, format, openings, last change, and a line for each table
  * PREFIX_t_TABLE    the rows of a table; a dash in its name is an underscore here
  * PREFIX_n_TABLE    what they were while snapshots are open
  * </pre>
@@ -30,7 +31,7 @@ final class Register {
   private static final String OPENINGS = "openings";
   private static final String TABLE = "table ";
   private static final Map<String, String> FIRST_ENTRIES =
-      Map.of(FORMAT_NAME, "" + FORMAT, OPENINGS, "0");
+      Map.of(FORMAT_NAME, "" + FORMAT, OPENINGS, "0", RollbackWatch.ENTRY, RollbackWatch.NO_CHANGE);
 
   /** The shortest limit is PostgreSQL's, which cuts longer names without a word. */
   private static final int LONGEST_NAME = 63;
@@ -60,11 +61,16 @@ final class Register {
    *     asked for
    * @throws DatabaseFailure where the database does not do as it is told
    */
-  JdbcFiles open(String url, Claim claim) {
+  JdbcFiles open(String url, Claim claim, Path data) throws IOException {
+    RollbackWatch watch =
+        dialect == Dialect.SQLITE
+            ? null
+            : new RollbackWatch(directory, data, name, !claim.isMade());
+    long known = watch == null ? 0 : watch.committed() >> CHANGE_BITS;
     Database database = Database.open(directory, url, settings);
     boolean opened = false;
     try {
-      long openings = database.read(connection -> check(connection, claim));
+      long openings = database.read(connection -> check(connection, claim, known));
       Map<Table, JdbcFiles.TableNames> names = new LinkedHashMap<>();
       for (Table table : tables) {
         names.put(table, namesOf(table));
@@ -82,6 +88,9 @@ final class Register {
                       names.values())
                   : new ServerSpace(database, names.values()));
       files.clean(!claim.isMade());
+      if (watch != null) {
+        files.startWatch(watch);
+      }
       opened = true;
       return files;
     } finally {
@@ -91,7 +100,8 @@ final class Register {
     }
   }
 
-  private long check(Connection connection, Claim claim) throws SQLException {
+  /** Returns the number of this opening, above the last one that the directory knows. */
+  private long check(Connection connection, Claim claim, long known) throws SQLException {
     dialect.requireDurable(connection);
     if (!exists(connection, name)) {
       if (claim.isMade()) {
@@ -118,14 +128,14 @@ final class Register {
               + FORMAT
               + "; use the release that wrote them or a later one");
     }
-    // A crash in the first opening can have left any of them out.
+    // An earlier release, or a crash in the first opening, can have left any of them out.
     for (Map.Entry<String, String> entry : FIRST_ENTRIES.entrySet()) {
       if (!entries.containsKey(entry.getKey())) {
         add(connection, entry.getKey(), entry.getValue());
       }
     }
     checkTables(connection, entries);
-    return countOpening(connection, entries);
+    return countOpening(connection, entries, known);
   }
 
   private void checkTables(Connection connection, Map<String, String> entries) throws SQLException {
@@ -158,9 +168,9 @@ final class Register {
     }
   }
 
-  private long countOpening(Connection connection, Map<String, String> entries)
+  private long countOpening(Connection connection, Map<String, String> entries, long known)
       throws SQLException {
-    long openings = 1 + Long.parseLong(entries.getOrDefault(OPENINGS, "0"));
+    long openings = 1 + Math.max(known, Long.parseLong(entries.getOrDefault(OPENINGS, "0")));
     try (PreparedStatement update =
         connection.prepareStatement("UPDATE " + name + " SET value = ? WHERE name = ?")) {
       update.setString(1, "" + openings);

@@ -5,6 +5,7 @@ import io.cartwheel.storage.Compaction;
 import io.cartwheel.storage.DiskUsage;
 import io.cartwheel.storage.Durability;
 import io.cartwheel.storage.Gate;
+import io.cartwheel.storage.Rollback;
 import io.cartwheel.storage.StorageEngine;
 import io.cartwheel.storage.StorageException;
 import io.cartwheel.storage.StorageIterator;
@@ -139,6 +140,10 @@ public final class LoggedEngine implements StorageEngine {
   private static long recover(
       LogFiles files, BackingStore engine, Path directory, List<Table> tables, LogSettings settings)
       throws IOException {
+    if (engine.rollback() != null) {
+      // The log builds on the lost writes. Replayed over the gap, it would make them look present.
+      SegmentedLog.delete(files);
+    }
     Generation[] rows = {new Generation(tables)};
     LogReplay replay =
         new LogReplay(
@@ -339,6 +344,11 @@ public final class LoggedEngine implements StorageEngine {
   public List<Runnable> fileChecks(Table table, byte @Nullable [] from, byte @Nullable [] to) {
     requireUsable();
     return engine.fileChecks(table, from, to);
+  }
+
+  @Override
+  public @Nullable Rollback rollback() {
+    return engine.rollback();
   }
 
   @Override

@@ -2,11 +2,14 @@ package io.cartwheel.storage.jdbc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.storage.BackingStore;
 import io.cartwheel.storage.Durability;
+import io.cartwheel.storage.RolledBackException;
 import io.cartwheel.storage.StorageEngine;
 import io.cartwheel.storage.StorageException;
 import io.cartwheel.storage.WriteBatch;
@@ -29,6 +32,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What holds for a database on a server, which can be away. */
 @Tag("long")
@@ -190,6 +195,52 @@ abstract class ServerContract extends JdbcContract {
     load(second, Map.of(key(7), key(7)));
     first.close();
     second.close();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @Timeout(120)
+  void tablesThatGoBackAreNoticed_andReportedUntilThatIsAcknowledged(boolean isIdle)
+      throws SQLException {
+    Path directory = temporary.resolve("db");
+    String prefix = settings(directory).get("table-prefix");
+    List<String> tables = List.of(prefix + "_t_rows", prefix + "_register");
+    long begunMillis = System.currentTimeMillis();
+    StorageEngine engine = open(directory);
+    put(engine, ROWS, "k", "old");
+    engine.flush();
+    for (String table : tables) {
+      execute("CREATE TABLE standby_" + table + " AS SELECT * FROM " + table);
+    }
+    put(engine, ROWS, "k", "lost");
+    engine.flush();
+    put(engine, ROWS, "later", "only in the log");
+    for (String table : tables) {
+      execute("DELETE FROM " + table);
+      execute("INSERT INTO " + table + " SELECT * FROM standby_" + table);
+    }
+
+    if (isIdle) {
+      assertThrows(
+          RolledBackException.class,
+          () -> {
+            while (engine.compactionRoomBytes() > 0) {
+              Thread.sleep(20);
+            }
+          });
+      assertThrows(RolledBackException.class, () -> get(engine, ROWS, "k"));
+    }
+    assertInstanceOf(
+        RolledBackException.class, assertThrows(StorageException.class, engine::flush).getCause());
+    engine.close();
+
+    open(directory).close();
+    try (StorageEngine again = open(directory)) {
+      assertEquals(List.of("k=old"), range(again, ROWS, null, null));
+      assertTrue(again.rollback().stateMillis() >= begunMillis);
+      again.rollback().acknowledge().run();
+    }
+    assertNull(open(directory).rollback());
   }
 
   @Test
