@@ -8,7 +8,7 @@ import io.cartwheel.resp.metrics.FrontMetrics;
 /** What all flushes of a node share. */
 record FlushPorts(
     Coordinator coordinator,
-    Flushes.KeyspaceReader keyspaces,
+    KeyspaceReader keyspaces,
     EventLoop loop,
     Clock clock,
     FrontMetrics metrics,

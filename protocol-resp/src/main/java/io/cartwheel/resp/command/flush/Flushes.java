@@ -4,7 +4,6 @@ import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.inspect.FlushesView;
 import io.cartwheel.cluster.request.Coordinator;
-import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.cluster.site.ReadOnlyKeys;
 import io.cartwheel.resp.command.plan.WriteLedger;
@@ -22,7 +21,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The flushes that run at one node. At a site that may not write some keys, a first pass looks for
@@ -50,12 +48,6 @@ public final class Flushes {
       PartitionSet scope,
       ReadOnlyKeys readOnly,
       WriteLedger ledger) {}
-
-  /** As {@link FlushesView#readKeyspaces}. */
-  @FunctionalInterface
-  public interface KeyspaceReader {
-    void read(Consumer<@Nullable Keyspaces> done);
-  }
 
   /** A RING FLUSH STOP that waits for the commands up to a number. */
   private record Stop(long lastNumber, Runnable reply) {}
