@@ -32,9 +32,11 @@ final class ClientPorts {
   }
 
   /**
-   * @throws UserError if a TLS port is out of range, or is another port of the node
+   * @throws UserError if a TLS port is out of range, or is another port of the node, or a setting
+   *     of the {@link UnixSocket} is wrong
    */
   static void check(Settings settings) {
+    var unused = UnixSocket.of(settings);
     List<Integer> taken =
         new ArrayList<>(
             List.of(settings.peerPort(), settings.number("sentinel.port"), settings.httpPort()));
@@ -60,6 +62,11 @@ final class ClientPorts {
           resp.listen(address);
         }
       }
+    }
+    UnixSocket socket = UnixSocket.of(settings);
+    if (socket != null) {
+      socket.listen(resp);
+      log.info("clients on this machine: {}", socket.path());
     }
     if (settings.number("tls-port") != 0) {
       log.info(

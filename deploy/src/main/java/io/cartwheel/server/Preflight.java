@@ -27,6 +27,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,6 +50,7 @@ final class Preflight {
   static void check(Settings settings, Path data) {
     checkSettings(settings);
     ListenAddresses.of(settings).probe();
+    Optional.ofNullable(UnixSocket.of(settings)).ifPresent(UnixSocket::prepare);
     checkSecret(settings, data);
   }
 

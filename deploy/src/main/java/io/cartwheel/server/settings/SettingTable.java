@@ -93,6 +93,16 @@ public final class SettingTable {
               65535,
               "port on which clients are served without TLS; 0 for none, and the other ports then follow tls-port"),
           text(
+              "unixsocket",
+              "",
+              "path of a Unix socket on which clients are also served; none if empty"),
+          number(
+              "unixsocketperm",
+              0,
+              0,
+              777,
+              "that socket's permissions in octal, such as 770; 0 leaves them to the umask"),
+          text(
               "resp.announce",
               "",
               "host:port advertised to clients; resp.bind and resp.port if empty"),

@@ -29,6 +29,7 @@ import io.cartwheel.resp.server.flow.ServerLimits;
 import io.cartwheel.resp.server.flow.SessionScheduler;
 import io.netty.channel.Channel;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -195,8 +196,8 @@ public final class FrontEnd {
     ClientState.Identity identity =
         new ClientState.Identity(
             registry.nextId(),
-            text((InetSocketAddress) channel.remoteAddress()),
-            text((InetSocketAddress) channel.localAddress()));
+            text(channel, channel.remoteAddress()),
+            text(channel, channel.localAddress()));
     Session session = new Session(channel, scheduler, face, limits, identity);
     registry.add(session);
     scheduler.add(session);
@@ -204,8 +205,14 @@ public final class FrontEnd {
     return session;
   }
 
-  /** {@code ip:port}, an IPv6 address in brackets, as Redis writes it. */
-  private static String text(InetSocketAddress address) {
+  /**
+   * As Redis writes it: {@code ip:port} with an IPv6 address in brackets, or {@code path:0} for
+   * both ends of a Unix socket.
+   */
+  private static String text(Channel channel, @Nullable SocketAddress end) {
+    if (!(end instanceof InetSocketAddress address)) {
+      return channel.parent().localAddress() + ":0";
+    }
     String ip = address.getAddress().getHostAddress();
     return (ip.indexOf(':') >= 0 ? "[" + ip + "]" : ip) + ":" + address.getPort();
   }

@@ -23,7 +23,9 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -115,17 +117,9 @@ public final class RespServer implements AutoCloseable {
 
   private InetSocketAddress listen(
       InetSocketAddress address, NodeServices face, @Nullable TlsAcceptor tls) throws IOException {
-    if (!isStarted) {
-      isStarted = true;
-      frontEnd.start();
-    }
-    ChannelFuture bound =
+    ServerBootstrap bootstrap =
         new ServerBootstrap()
-            .group(loops.group())
             .channel(loops.serverChannel())
-            .option(ChannelOption.SO_BACKLOG, BACKLOG)
-            .option(ChannelOption.RECVBUF_ALLOCATOR, acceptLimit.allocator())
-            .handler(acceptLimit)
             .option(ChannelOption.SO_REUSEADDR, true)
             .childOption(ChannelOption.TCP_NODELAY, true)
             // A client that has finished sending still gets its replies.
@@ -141,17 +135,51 @@ public final class RespServer implements AutoCloseable {
                       tls.accept(channel, NOT_TLS, () -> accept(channel, face));
                     }
                   }
-                })
+                });
+    String name = address.getHostString() + ", port " + address.getPort();
+    return (InetSocketAddress) bind(bootstrap, address, name, face).localAddress();
+  }
+
+  /**
+   * As {@link #listen}, on a Unix socket, whose file is removed when the server closes.
+   *
+   * @param path absolute, and absent
+   */
+  public void listenOnUnixSocket(Path path) throws IOException {
+    NodeServices face = frontEnd.face(backend.facts(), false);
+    ServerBootstrap bootstrap =
+        new ServerBootstrap()
+            .channel(loops.io().unixServerChannel())
+            .childHandler(
+                new ChannelInitializer<Channel>() {
+                  @Override
+                  protected void initChannel(Channel channel) {
+                    // NIO lacks this option, and the bootstrap would warn of that for each client.
+                    channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
+                    accept(channel, face);
+                  }
+                });
+    bind(bootstrap, loops.io().unixAddress(path), path.toString(), face);
+  }
+
+  private Channel bind(
+      ServerBootstrap bootstrap, SocketAddress address, String name, NodeServices face)
+      throws IOException {
+    if (!isStarted) {
+      isStarted = true;
+      frontEnd.start();
+    }
+    ChannelFuture bound =
+        bootstrap
+            .group(loops.group())
+            .option(ChannelOption.SO_BACKLOG, BACKLOG)
+            .option(ChannelOption.RECVBUF_ALLOCATOR, acceptLimit.allocator())
+            .handler(acceptLimit)
             .bind(address)
             .awaitUninterruptibly();
     if (!bound.isSuccess()) {
       throw new IOException(
-          "cannot listen for clients on "
-              + address.getHostString()
-              + ", port "
-              + address.getPort()
-              + ": "
-              + NettyLoops.whyNotBound(bound.cause()),
+          "cannot listen for clients on " + name + ": " + NettyLoops.whyNotBound(bound.cause()),
           bound.cause());
     }
     synchronized (listening) {
@@ -160,7 +188,7 @@ public final class RespServer implements AutoCloseable {
         clusterPorts.add(bound.channel());
       }
     }
-    return (InetSocketAddress) bound.channel().localAddress();
+    return bound.channel();
   }
 
   /**
@@ -196,14 +224,16 @@ public final class RespServer implements AutoCloseable {
     return new LocalConnection(channel.requests, channel.replies, timeoutMillis);
   }
 
-  private void accept(SocketChannel channel, NodeServices face) {
+  private void accept(Channel channel, NodeServices face) {
     services.frontMetrics().connectionsReceived.inc();
     if (closed) {
       Future<?> unused = channel.close();
-    } else if (isStranger(channel.remoteAddress())) {
+    } else if (channel instanceof SocketChannel tcp && isStranger(tcp.remoteAddress())) {
       refuse(channel, Refusals.PROTECTED);
     } else if (frontEnd.open(channel, loops.of(channel.eventLoop()).index(), face)) {
-      probeWhenSilent(channel, services.config().keepAliveSeconds());
+      if (channel instanceof SocketChannel tcp) {
+        probeWhenSilent(tcp, services.config().keepAliveSeconds());
+      }
     } else {
       refuse(channel, Refusals.MAX_CLIENTS);
     }

@@ -57,10 +57,19 @@ public final class ClientState implements Client, Receiver {
   /**
    * Which connection it is.
    *
-   * @param address {@code ip:port} of the client
+   * @param address {@code ip:port} of the client, or {@code path:0} of a Unix socket
    * @param localAddress {@code ip:port} of this end
    */
-  public record Identity(long id, String address, String localAddress) {}
+  public record Identity(long id, String address, String localAddress) {
+    boolean isUnixSocket() {
+      return address.startsWith("/");
+    }
+
+    /** The client as MONITOR shows it. */
+    String source() {
+      return isUnixSocket() ? "unix:" + address.substring(0, address.lastIndexOf(':')) : address;
+    }
+  }
 
   /**
    * @param transactionBytes how long a transaction may be
@@ -301,6 +310,7 @@ public final class ClientState implements Client, Receiver {
             + (tracking != null ? "t" : "")
             + (tracker.isRedirectBroken() ? "R" : "")
             + (tracking != null && tracking.choice() == TrackingMode.Choice.BCAST ? "B" : "")
+            + (identity.isUnixSocket() ? "U" : "")
             + (noEvict ? "e" : "")
             + (noTouch ? "T" : "");
     return flags.isEmpty() ? "N" : flags;

@@ -78,7 +78,7 @@ final class CommandObserver {
   }
 
   private void show(ParsedCommand command) {
-    services.monitors().onCommand(command.spec(), command, client.identity.address());
+    services.monitors().onCommand(command.spec(), command, client.identity.source());
   }
 
   /** As {@link Call#newScriptListener}. Only MONITOR needs each command's words. */
