@@ -97,6 +97,9 @@ final class ControlPlane {
     metrics.register(
         NodeMetrics.SETTINGS_DIFFERING,
         (Gauge<Integer>) () -> membership.memberSettings().differing().size());
+    metrics.register(
+        NodeMetrics.GATEWAYS,
+        (Gauge<Integer>) () -> membership.leases().granted().holders().size());
     this.siteView =
         new SiteView(
             () -> system.get().contents(),

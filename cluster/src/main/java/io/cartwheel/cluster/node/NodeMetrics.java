@@ -34,6 +34,7 @@ public final class NodeMetrics {
   static final String SETTINGS_DIFFERING = "settings.differing";
   static final String CLUSTER_VERSION = "cluster.version";
   static final String UPGRADE_PENDING = "upgrade.pending";
+  static final String GATEWAYS = "ring.gateways";
   static final String WORK_WAITING = "work.waiting";
 
   private static final List<Metric> OWN =
@@ -46,6 +47,7 @@ public final class NodeMetrics {
           gauge(
               WITHOUT_VOTE,
               "partitions in which this node does not count for linearizable keys until it has copied both other owners"),
+          gauge(GATEWAYS, "gateways and former members that hold a lease from this node"),
           gauge(WORK_WAITING, "kinds of background work that are held up by a node or site"),
           gauge(SALVAGES, "how often this data directory has been salvaged after damage"),
           gauge(

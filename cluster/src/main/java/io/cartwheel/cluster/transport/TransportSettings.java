@@ -73,7 +73,9 @@ public record TransportSettings(
         2_000,
         5_000,
         50,
-        1_000,
+        // No peer can dial a node that does not listen, so only its own dials find one that is
+        // back.
+        bindHosts.isEmpty() ? 250 : 1_000,
         10_000);
   }
 

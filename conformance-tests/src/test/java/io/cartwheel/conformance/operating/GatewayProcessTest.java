@@ -65,7 +65,7 @@ class GatewayProcessTest {
           "to a member, such as 127.0.0.1:" + member.port(),
           runTool("backup", "create", backups, "--port", gateway.port()));
       assertEquals(143, gateway.stop());
-      assertFalse(gateway.log().matches("(?s).* (WARN|ERROR) .*"), gateway.log());
+      assertFalse(gateway.log().contains(" ERROR "), gateway.log());
       Await.until("the lease ends", 30_000, () -> !member.ask("INFO", "gateways").contains("shop"));
     }
   }

@@ -164,6 +164,19 @@ class CommandSimulationTest {
         seed -> BloomRun.run(seed, Files.createTempDirectory(directory, "seed"), seeds.isSingle()));
   }
 
+  @Test
+  @Tag("long")
+  @Tag("safety")
+  void gatewaysThatDieAndPause_keepTheGuarantees() throws IOException {
+    Seeds seeds = Seeds.chosenOr(Tier.size(3, 100, 500));
+    seeds.run(
+        "CommandSimulationTest#gateways*",
+        GatewayRun::of,
+        seed ->
+            GatewayRun.of(seed)
+                .run(Files.createTempDirectory(directory, "seed"), seeds.isSingle()));
+  }
+
   @ParameterizedTest
   @EnumSource(Refusal.class)
   void refusal_quotesTheManual(Refusal refusal) throws IOException {

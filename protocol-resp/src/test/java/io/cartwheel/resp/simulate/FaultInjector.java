@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.BiPredicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Turns each fault of a run on and off at random times, independently of the others. */
@@ -135,7 +136,9 @@ final class FaultInjector {
           });
       if (fault != Fault.OUTAGE) {
         simulation.time.afterMillis(
-            DURATIONS_MILLIS.get(random.nextInt(DURATIONS_MILLIS.size())), () -> end(fault));
+            DURATIONS_MILLIS.get(random.nextInt(DURATIONS_MILLIS.size()))
+                + simulation.gateways.extraMillis(window),
+            () -> end(fault));
       }
     }
   }
@@ -159,9 +162,9 @@ final class FaultInjector {
       case LOST, DOUBLED, LATE -> () -> {};
       case CUT -> cut(group);
       case ONE_WAY -> random.nextBoolean() ? mute(victim) : deafenNextCommitter();
-      case KILL -> restart(operator.admitVictim(victim));
+      case KILL -> restart(simulation.gateways.victimOr(operator.admitVictim(victim), fault));
       case KILL_MANY -> kill(group);
-      case PAUSE -> pause(victim);
+      case PAUSE -> pause(simulation.gateways.victimOr(victim, fault));
       case BRIEF_STALLS -> stall(victim, Stalls.BRIEF_MILLIS);
       case LONG_STALLS -> stall(victim, Stalls.LONG_MILLIS);
       case LOST_STEP -> loseStep(group);
@@ -380,6 +383,8 @@ final class FaultInjector {
   }
 
   private List<SimulatedNode> nodesAt(String address) {
-    return nodes.stream().filter(node -> node.address.equals(address)).toList();
+    return Stream.concat(nodes.stream(), simulation.gateways.all.stream())
+        .filter(node -> node.address.equals(address))
+        .toList();
   }
 }

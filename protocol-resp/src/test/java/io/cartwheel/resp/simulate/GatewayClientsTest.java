@@ -12,6 +12,9 @@ import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.resp.push.EventFilter;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
@@ -119,6 +122,44 @@ class GatewayClientsTest extends GatewayFixture {
     }
   }
 
+  /** A gateway that has yet to reconnect sends its writes to another owner than the members do. */
+  @ParameterizedTest
+  @EnumSource(Consistency.class)
+  void plannedRestart_failsNoWrite_evenIfTheGatewayReconnectsLate(Consistency level) {
+    start(3, level);
+    SimulatedNode gateway = startGateway();
+    SimulatedNode restarted = member(0);
+    List<InlineClient> clients =
+        IntStream.range(0, 12).mapToObj(i -> at(i % 2 == 0 ? gateway : member(2))).toList();
+    simulation.time.afterMillis(
+        100,
+        () ->
+            restarted.admin().drain().drain(() -> simulation.time.afterMillis(1, restarted::kill)));
+    simulation.time.afterMillis(
+        1_000,
+        () -> {
+          simulation.network.cut(gateway.address, restarted.address);
+          restarted.start();
+        });
+    simulation.time.afterMillis(1_500, simulation.network::heal);
+
+    Set<String> counts = new TreeSet<>();
+    for (int round = 0; round < 50; round++) {
+      for (int i = 0; i < clients.size(); i++) {
+        clients.get(i).send("INCR k" + i / 2);
+      }
+      assertTrue(
+          simulation.time.runUntil(() -> clients.stream().allMatch(InlineClient::hasReply), 700),
+          "round " + round);
+      for (int i = 0; i < clients.size(); i++) {
+        String reply = clients.get(i).reply();
+        assertTrue(
+            reply.startsWith(":") && counts.add(i / 2 + reply), reply + " in round " + round);
+      }
+      pass(40);
+    }
+  }
+
   @Test
   void memberThatIsCutFromTheOthers_isAvoidedUntilItReturns() {
     start(3, Consistency.EVENTUAL);
@@ -161,7 +202,7 @@ class GatewayClientsTest extends GatewayFixture {
 
     InlineClient client = at(startGateway());
 
-    client.expect("MSET a 1 b 2", "+OK").expect("TTL a", ":60");
+    client.expect("MSETNX a 1 b 2", ":1").expect("TTL a", ":60");
     assertEquals(at(member(0)).send("RING POLICY a").reply(), client.send("RING POLICY a").reply());
   }
 
@@ -198,5 +239,36 @@ class GatewayClientsTest extends GatewayFixture {
     String reason = ringOf(gateway).unavailableReason();
     assertTrue(reason.contains("gateways need cluster version 5, but n0 is at 4"), reason);
     assertEquals(3, member(0).admin().seats().size());
+  }
+
+  @Test
+  void gateway_reachesSubscribersOfAnotherSite_andFollowsTheMoveOfAHome() {
+    prepare(3);
+    Simulation second =
+        new Simulation(new Setup(1, 3, 1, Set.of(), true, 1), directory, false, simulation);
+    for (Simulation site : simulation.sites) {
+      site.nodes.forEach(node -> node.hasSitePort = true);
+      site.startAt(Consistency.EVENTUAL);
+      site.setKeyspace("h:", "CONFLICTS", "newest");
+    }
+    new LinkedSites(simulation, second).link();
+    pass(2_000);
+    SimulatedNode gateway = startGateway();
+    InlineClient client = at(gateway);
+    InlineClient remote = at(second.nodes.get(1));
+    List<InlineClient> subscribers = List.of(at(gateway), at(second.nodes.get(2)));
+    subscribers.forEach(subscriber -> subscriber.expect("SUBSCRIBE c", "*3"));
+
+    for (InlineClient publisher : List.of(client, remote)) {
+      publisher.expect("PUBLISH c m", ":");
+      pass(200);
+      subscribers.forEach(
+          subscriber -> assertEquals("*3 $7 message $1 c $1 m", subscriber.reply()));
+    }
+    client.expect("SET h:k 1", "+OK");
+    at(member(0)).expect("RING SITE WAIT 1 5000", ":1").expect("RING SITE HOME h: s1", "+OK");
+
+    client.expect("SET h:k 2", "-READONLY");
+    remote.expect("GET h:k", "$1 1");
   }
 }

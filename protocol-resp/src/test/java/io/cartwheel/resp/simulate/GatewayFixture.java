@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.ring.Consistency;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -22,11 +20,10 @@ abstract class GatewayFixture {
 
   @TempDir Path directory;
   Simulation simulation;
-  private final List<SimulatedNode> gateways = new ArrayList<>();
 
   @AfterEach
   void stop() {
-    gateways.forEach(SimulatedNode::close);
+    simulation.gateways.all.forEach(SimulatedNode::close);
     simulation.sites.forEach(site -> site.nodes.forEach(SimulatedNode::close));
   }
 
@@ -45,16 +42,7 @@ abstract class GatewayFixture {
   }
 
   SimulatedNode newGateway() {
-    SimulatedNode gateway =
-        new SimulatedNode(
-            gateways.size(),
-            true,
-            simulation.setup,
-            simulation.time,
-            simulation.network,
-            directory);
-    gateways.add(gateway);
-    return gateway;
+    return simulation.gateways.add();
   }
 
   SimulatedNode startGateway() {

@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.format.DataFormat;
+import io.cartwheel.cluster.format.VersionRange;
+import io.cartwheel.cluster.membership.Build;
 import io.cartwheel.cluster.node.NodeProbe;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.ring.Consistency;
@@ -184,5 +187,34 @@ class GatewayLeaseTest extends GatewayFixture {
         millisOf(() -> client.expect("INCR count", ":101").expect("PUBLISH c m", ":50")) < 1_500);
     simulation.setLevel("default", Consistency.EVENTUAL);
     assertEquals(50, ringOf(member(0)).gateways().size());
+  }
+
+  @Test
+  void finalization_outwaitsAPausedGateway_andTellsAnOldOneToUpgrade() {
+    int next = DataFormat.SUPPORTED.newest() + 1;
+    start(3, Consistency.EVENTUAL);
+    for (SimulatedNode member : simulation.nodes) {
+      member.kill();
+      member.build = new Build(new VersionRange(1, next), version -> true);
+      member.start();
+      simulation.awaitConvergence();
+    }
+    SimulatedNode old = startGateway();
+    SimulatedNode upgraded = newGateway();
+    upgraded.build = new Build(new VersionRange(next - 1, next), version -> true);
+    upgraded.start();
+    awaitLease(upgraded);
+    Runnable resume = upgraded.pause();
+
+    long millis = millisOf(() -> at(member(0)).expect("RING UPGRADE FINALIZE", "+OK"));
+    resume.run();
+    pass(1_000);
+
+    assertTrue(2_500 < millis && millis < 4_000, millis + " ms");
+    at(upgraded).expect("SET k v", "+OK");
+    assertEquals(next, upgraded.admin().upgrade().active());
+    at(old).expect("SET k v", NO_LEASE);
+    String reason = ringOf(old).unavailableReason();
+    assertTrue(reason.contains("upgrade " + old), reason);
   }
 }

@@ -32,6 +32,8 @@ import io.cartwheel.resp.server.FrontEnd;
 import io.cartwheel.resp.server.flow.ServerLimits;
 import io.cartwheel.storage.StorageEngine;
 import io.cartwheel.storage.StorageEngines;
+import io.cartwheel.storage.StorageIterator;
+import io.cartwheel.storage.Table;
 import io.cartwheel.storage.memory.MemoryProvider;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -418,5 +420,11 @@ final class SimulatedNode implements LastingFault.Host {
   @Override
   public String toString() {
     return name;
+  }
+
+  boolean stores(Table table) {
+    try (StorageIterator entries = disk.iterate(table, null, null)) {
+      return entries.next();
+    }
   }
 }

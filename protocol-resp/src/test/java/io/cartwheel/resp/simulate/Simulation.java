@@ -42,6 +42,7 @@ final class Simulation {
   final SimulatedTime time;
   final SplittableRandom random;
   final List<SimulatedNode> nodes = new ArrayList<>();
+  final SimulatedGateways gateways;
   final Clients clients;
   final VirtualNetwork network;
   final CostMeter meter = new CostMeter();
@@ -91,6 +92,7 @@ final class Simulation {
       nodes.add(new SimulatedNode(i, setup, time, network, directory));
       nodes.get(i).meter = meter;
     }
+    this.gateways = new SimulatedGateways(this, directory);
     this.clients = new Clients(this);
     this.operator = new Operator(this);
     this.timeline = new FaultTimeline(time, this::hasRecovered);
@@ -237,12 +239,14 @@ final class Simulation {
   void awaitConvergence() {
     await("reply to every command", clients::areIdle);
     await("contact between all nodes", () -> nodes.stream().allMatch(SimulatedNode::reachesAll));
+    await("leases of all gateways", gateways::areInContact);
     await("equal replicas", () -> NodeProbe.treeDifference(servers().toList()) == null);
   }
 
   /** Whether all nodes are in contact, have no request under way, and store the same. */
   private boolean hasRecovered() {
     return nodes.stream().allMatch(SimulatedNode::reachesAll)
+        && gateways.haveRecovered()
         && servers().allMatch(node -> NodeProbe.leftovers(node) == null)
         && NodeProbe.treeDifference(servers().toList()) == null;
   }
@@ -282,7 +286,8 @@ final class Simulation {
   }
 
   @Nullable Connection connect(int selected) {
-    List<SimulatedNode> serving = nodes.stream().filter(SimulatedNode::takesClients).toList();
+    List<SimulatedNode> serving =
+        gateways.orMembers(nodes.stream().filter(SimulatedNode::takesClients).toList());
     return serving.isEmpty() ? null : new Connection(this, any(serving), selected);
   }
 

@@ -98,15 +98,7 @@ final class WorkloadRun {
   static Report runStrict(Setup setup, Path directory, boolean verbose) {
     Simulation simulation = Simulation.startStrict(setup, directory, verbose);
     try {
-      List<Workload> workloads =
-          new ArrayList<>(List.of(new VersionWorkload(simulation), new LeaseWorkload(simulation)));
-      if (!setup.hasAny(Fault.LEVEL)) {
-        workloads.add(new SerialWorkload(simulation));
-      }
-      if (setup.hasAny(Fault.LOST_DISK, Fault.MOVE)) {
-        simulation.operator.keepUnblocking();
-      }
-      runPhases(simulation, workloads, STRICT_FAULTY_MILLIS);
+      runPhases(simulation, strictWorkloads(simulation), STRICT_FAULTY_MILLIS);
       simulation.count(
           "purged rows", simulation.nodes.stream().mapToLong(node -> node.count("reaped")).sum());
       LastingPhase.run(simulation);
@@ -114,6 +106,20 @@ final class WorkloadRun {
     } finally {
       simulation.nodes.forEach(SimulatedNode::close);
     }
+  }
+
+  /** Adds the clients and the operator for a setup of {@link Setup#strict}. */
+  static List<Workload> strictWorkloads(Simulation simulation) {
+    Setup setup = simulation.setup;
+    List<Workload> workloads =
+        new ArrayList<>(List.of(new VersionWorkload(simulation), new LeaseWorkload(simulation)));
+    if (!setup.hasAny(Fault.LEVEL)) {
+      workloads.add(new SerialWorkload(simulation));
+    }
+    if (setup.hasAny(Fault.LOST_DISK, Fault.MOVE)) {
+      simulation.operator.keepUnblocking();
+    }
+    return workloads;
   }
 
   /** Runs the workloads on a started cluster, and on the sites that are linked with it. */

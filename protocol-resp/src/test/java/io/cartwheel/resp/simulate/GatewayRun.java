@@ -1,0 +1,85 @@
+package io.cartwheel.resp.simulate;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.cartwheel.cluster.replica.rows.disk.NodeStore;
+import io.cartwheel.cluster.ring.Consistency;
+import io.cartwheel.storage.Table;
+import java.nio.file.Path;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * A {@link WorkloadRun} with most clients at two gateways. The seeds take the three levels in turn.
+ *
+ * @param setup with kills or pauses, besides the faults that the seed has drawn for the members
+ */
+@NullMarked
+record GatewayRun(Setup setup, Consistency level) {
+  private static final int GATEWAYS = 2;
+
+  /** Long enough for a lease to end, and for the next one to begin. */
+  private static final long FAULTY_MILLIS = 7_000;
+
+  /** A few workloads in each run, because many runs try more timings than few large ones. */
+  private static final int WORKLOADS = 4;
+
+  static GatewayRun of(long seed) {
+    Consistency level = List.of(Consistency.values()).get((int) (seed % 3));
+    Setup drawn = level == Consistency.LINEARIZABLE ? Setup.strict(seed) : Setup.of(seed);
+    Set<Fault> faults =
+        EnumSet.of(new SplittableRandom(~seed).nextBoolean() ? Fault.KILL : Fault.PAUSE);
+    // Transactional keys stay isolated through one failure at a time, and an outage admits no
+    // other.
+    if (level != Consistency.TRANSACTIONAL) {
+      faults.addAll(drawn.faults());
+    }
+    return new GatewayRun(drawn.hasAny(Fault.OUTAGE) ? drawn : drawn.with(faults), level);
+  }
+
+  Simulation.Report run(Path directory, boolean verbose) {
+    Simulation simulation = new Simulation(setup, directory, verbose);
+    List<SimulatedNode> gateways = simulation.gateways.all;
+    try {
+      if (level == Consistency.LINEARIZABLE) {
+        simulation.startFallible(level);
+      } else {
+        simulation.nodes.forEach(SimulatedNode::useTinyBlocks);
+        simulation.startAt(level);
+      }
+      for (int i = 0; i < GATEWAYS; i++) {
+        SimulatedNode gateway = simulation.gateways.add();
+        gateway.nodeLimits = simulation.nodes.get(0).nodeLimits;
+        gateway.start();
+      }
+      simulation.awaitConvergence();
+      WorkloadRun.runPhases(simulation, workloadsOf(simulation), FAULTY_MILLIS);
+      simulation.await("end of all requests in the gateways", simulation.gateways::haveRecovered);
+      for (Table table : List.of(NodeStore.ROWS, NodeStore.HINTS, NodeStore.RECORDS)) {
+        gateways.forEach(gateway -> assertFalse(gateway.stores(table), gateway + " has " + table));
+      }
+      return simulation.report();
+    } finally {
+      simulation.nodes.forEach(SimulatedNode::close);
+      gateways.forEach(SimulatedNode::close);
+    }
+  }
+
+  /** Without the import, which only members run. */
+  private List<Workload> workloadsOf(Simulation simulation) {
+    return level == Consistency.LINEARIZABLE
+        ? WorkloadRun.strictWorkloads(simulation)
+        : simulation
+            .some(
+                WORKLOADS,
+                WorkloadRun.WORKLOADS.keySet().stream()
+                    .filter(name -> !name.equals("import"))
+                    .toList())
+            .stream()
+            .map(name -> WorkloadRun.WORKLOADS.get(name).apply(simulation))
+            .toList();
+  }
+}

@@ -1,0 +1,76 @@
+package io.cartwheel.resp.simulate;
+
+import io.cartwheel.cluster.node.NodeProbe;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The gateways of a simulated cluster. They get most of its clients, and half of its kills and
+ * pauses. Without any, this draws no random number.
+ */
+@NullMarked
+final class SimulatedGateways {
+  /** Longer than a lease. */
+  private static final int LONG_PAUSE_MILLIS = 3_500;
+
+  final List<SimulatedNode> all = new ArrayList<>();
+  private final Simulation simulation;
+  private final Path directory;
+
+  SimulatedGateways(Simulation simulation, Path directory) {
+    this.simulation = simulation;
+    this.directory = directory;
+  }
+
+  /** One more, which is not started yet. */
+  SimulatedNode add() {
+    SimulatedNode gateway =
+        new SimulatedNode(
+            all.size(), true, simulation.setup, simulation.time, simulation.network, directory);
+    all.add(gateway);
+    return gateway;
+  }
+
+  /** The nodes among which a client chooses, given the members that serve. */
+  List<SimulatedNode> orMembers(List<SimulatedNode> members) {
+    List<SimulatedNode> ready = all.stream().filter(SimulatedGateways::hasLease).toList();
+    return !ready.isEmpty() && simulation.random.nextInt(4) > 0 ? ready : members;
+  }
+
+  /** The victim of a fault for which this member was drawn. */
+  SimulatedNode victimOr(SimulatedNode member, Fault fault) {
+    if (all.isEmpty() || simulation.random.nextBoolean()) {
+      return member;
+    }
+    simulation.count(fault + " of gateways");
+    return simulation.any(all);
+  }
+
+  /** By how much a fault that has just begun outlasts its drawn time. */
+  long extraMillis(FaultTimeline.Window window) {
+    boolean isLong =
+        window.fault == Fault.PAUSE
+            && !Collections.disjoint(window.nodes, all)
+            && simulation.random.nextBoolean();
+    if (isLong) {
+      simulation.count("pauses beyond a lease");
+    }
+    return isLong ? LONG_PAUSE_MILLIS : 0;
+  }
+
+  boolean areInContact() {
+    return all.stream().allMatch(gateway -> hasLease(gateway) && gateway.reachesAll());
+  }
+
+  boolean haveRecovered() {
+    return areInContact()
+        && all.stream().allMatch(gateway -> NodeProbe.leftovers(gateway.process().node()) == null);
+  }
+
+  private static boolean hasLease(SimulatedNode gateway) {
+    return gateway.isServing() && !gateway.process().node().ring().lacksLease();
+  }
+}
