@@ -78,7 +78,6 @@ public final class RowProbe {
         : row(joined(rowKey(id), records.apply(rowKey(id)), records));
   }
 
-  /** Whether a record, null for none, is a packed collection. */
   /**
    * A record as it would be if no string were split. This does not use the production's reader.
    *

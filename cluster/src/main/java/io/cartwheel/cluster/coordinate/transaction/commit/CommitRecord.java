@@ -44,7 +44,6 @@ public final class CommitRecord {
       return slices.get(0).copies();
     }
 
-    /** If so, only owners count towards its quorum. */
     /** The highest level among the keys that it changes. */
     Consistency consistency(Keyspaces keyspaces) {
       return keyspaces.consistencyOf(
