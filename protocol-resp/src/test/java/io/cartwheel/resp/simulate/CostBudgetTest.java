@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -55,12 +56,37 @@ class CostBudgetTest {
     check(3, 1, level);
   }
 
+  @Test
+  void operationsAtAGateway_stayWithinTheirBudgets() throws IOException {
+    Map<String, Function<Simulation, CostLoad>> rows = new LinkedHashMap<>();
+    for (String name : List.of("set", "get", "job")) {
+      rows.put(
+          "gateway-" + name, CostRows.at(EVENTUAL).get(name).compose(CostBudgetTest::withGateway));
+    }
+    check(3, 1, EVENTUAL, rows);
+  }
+
+  private static Simulation withGateway(Simulation cluster) {
+    SimulatedNode gateway = cluster.gateways.add();
+    gateway.meter = cluster.meter;
+    gateway.start();
+    cluster.awaitConvergence();
+    cluster.time.advanceMillis(5_000);
+    return cluster;
+  }
+
   private void check(int nodes, int loops, Consistency level) throws IOException {
+    check(nodes, loops, level, CostRows.at(level));
+  }
+
+  private void check(
+      int nodes, int loops, Consistency level, Map<String, Function<Simulation, CostLoad>> rows)
+      throws IOException {
     CostBudgets budgets = new CostBudgets(TABLE);
     assertTrue(REWRITES || budgets.hasRowMatching(ROWS), "no row matches " + ROWS);
     String cluster = nodes + "x" + loops + (level == EVENTUAL ? "" : "-" + level.word());
     List<String> violations = new ArrayList<>();
-    for (Map.Entry<String, Function<Simulation, CostLoad>> row : CostRows.at(level).entrySet()) {
+    for (Map.Entry<String, Function<Simulation, CostLoad>> row : rows.entrySet()) {
       String name = cluster + "/" + row.getKey();
       if (!name.matches(ROWS)) {
         continue;
@@ -121,6 +147,7 @@ class CostBudgetTest {
       return counts;
     } finally {
       cluster.nodes.forEach(SimulatedNode::close);
+      cluster.gateways.all.forEach(SimulatedNode::close);
     }
   }
 

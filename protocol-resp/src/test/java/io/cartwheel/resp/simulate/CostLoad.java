@@ -1,5 +1,7 @@
 package io.cartwheel.resp.simulate;
 
+import java.util.List;
+
 /** One row of the table of budgets: clients at one node that check each reply. */
 interface CostLoad {
   /** How many runs are measured together. */
@@ -15,10 +17,17 @@ interface CostLoad {
     return 0;
   }
 
-  /** The clients share the first node's loops, and are equally far away. */
+  /**
+   * The clients share the loops of the gateway, or else of the first node, and are equally far
+   * away.
+   */
   static Connection connect(Simulation simulation, int client) {
+    List<SimulatedNode> gateways = simulation.gateways.all;
     return new Connection(
-        simulation, simulation.nodes.get(0), 100_000, client % simulation.setup.loops());
+        simulation,
+        (gateways.isEmpty() ? simulation.nodes : gateways).get(0),
+        100_000,
+        client % simulation.setup.loops());
   }
 
   /** Brings the data and the nodes' caches into their steady state. */

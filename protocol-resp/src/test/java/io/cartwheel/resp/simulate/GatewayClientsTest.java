@@ -46,6 +46,25 @@ class GatewayClientsTest extends GatewayFixture {
     assertHears(one, other);
   }
 
+  @ParameterizedTest
+  @EnumSource(Consistency.class)
+  void commandsWithoutKeys_seeTheWholeCluster(Consistency level) {
+    start(3, level);
+    InlineClient client = at(startGateway());
+
+    client
+        .expect("EVAL \"return redis.call('SET', 'k', 'v')\" 0", "+OK")
+        .expect("WAIT 2 0", ":2")
+        .expect("WAITAOF 1 2 0", "*2 :1 :2")
+        .expect("DBSIZE", ":1")
+        .expect("RANDOMKEY", "$1 k")
+        .expect("KEYS *", "*1 $1 k")
+        .expect("FLUSHALL", "+OK")
+        .expect("DBSIZE", ":0");
+    String sha = client.send("SCRIPT LOAD \"return 7\"").reply().substring("$40 ".length());
+    at(startGateway()).expect("EVALSHA " + sha + " 0", ":7");
+  }
+
   @Test
   void eventOfAGatewaysTransaction_reachesAnotherGatewayOnce() {
     start(3, Consistency.TRANSACTIONAL);
