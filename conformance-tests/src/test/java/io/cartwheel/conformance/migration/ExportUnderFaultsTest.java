@@ -8,6 +8,8 @@ import static io.cartwheel.conformance.migration.MigrationKit.url;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.conformance.faults.KillTest;
+import io.cartwheel.conformance.injection.FaultyCluster;
 import io.cartwheel.conformance.kit.Await;
 import io.cartwheel.conformance.kit.RealRedis;
 import io.cartwheel.conformance.kit.SharedCluster;
@@ -123,6 +125,38 @@ class ExportUnderFaultsTest {
       ask(target.port(), "MSET cartwheel:copy:{7}:a 1 cartwheel:copy:{7}:other 1");
       MigrationKit.cartwheel(node, directory, again + " --force --match ?").expect(0);
       assertEquals("*1 $24 cartwheel:copy:{7}:other", ask(target.port(), "KEYS *"));
+    }
+  }
+
+  @Test
+  void exportWhoseNodeLeavesTheRing_goesOnAtAMember() throws Exception {
+    try (TestCluster cluster = TestCluster.prepare(2, KillTest.PATIENT);
+        RealRedis target = redis(DEBIAN, directory)) {
+      TestNode member = cluster.node(0);
+      TestNode leaver = cluster.node(1).with("node.name=leaver");
+      cluster
+          .nodes()
+          .forEach(
+              node ->
+                  node.with(
+                          "cluster.partitions=16",
+                          "keyspaces.default.n=1",
+                          "keyspaces.default.r=1",
+                          "keyspaces.default.w=1")
+                      .start());
+      FaultyCluster.awaitWhole(cluster);
+      ask(member.port(), "SET order unpaid");
+      try (WayBack export = new WayBack(leaver, target, directory)) {
+        export.awaitFollowing();
+        ask(member.port(), "RING LEAVE leaver", "RING COMMIT");
+        Await.until(
+            "the export moves",
+            WAIT_MILLIS,
+            () -> member.ask("CLIENT", "LIST", "TYPE", "pubsub").contains("id="));
+        ask(member.port(), "SET order paid");
+
+        export.finish(member, target);
+      }
     }
   }
 

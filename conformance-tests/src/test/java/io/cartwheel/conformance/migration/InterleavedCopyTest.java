@@ -188,13 +188,13 @@ class InterleavedCopyTest extends MigrationFixture {
         redis(DEBIAN, directory.resolve("source"), "--notify-keyspace-events", "EA")) {
       int source = readsRedis ? other.port() : port;
       ask(source, setAll(0, 3_000, "old"));
-      int[] scanned = {0};
-      afterScannedKey =
+      int[] changed = {0};
+      afterAnyKey =
           () -> {
-            if (scanned[0] % 20 == 0) {
-              ask(source, setAll(scanned[0] % 3_000, 20, "new"));
+            // One change for each scanned key. The progress is up to a page behind.
+            for (; changed[0] < Math.min(3_000, report.progress().keys() + 60); changed[0] += 20) {
+              ask(source, setAll(changed[0], 20, "new"));
             }
-            scanned[0]++;
           };
 
       copy(source, OnConflict.KEEP, 400).withBacklogLimit(300 * 150).run(this::openSink);

@@ -131,8 +131,7 @@ final class ExportCommand implements Callable<Integer> {
     Foreground foreground = new Foreground(output, report);
     RedisExport export =
         new RedisExport(
-            new RedisExport.Options(
-                what, redis, master -> options.keptKeys(master, report), isForced),
+            new RedisExport.Options(what, redis, options.comparesKeptKeys(), isForced),
             report,
             output::note,
             foreground::isSignalled);

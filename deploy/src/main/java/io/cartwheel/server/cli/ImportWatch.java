@@ -114,7 +114,9 @@ final class ImportWatch {
         return status;
       } else if (summary.text("state").equals("following") && notes.add(COPIED)) {
         output.note(COPIED);
-      } else if (summary.text("cut-over").equals("yes") && notes.add(CUT_OVER)) {
+      } else if (summary.text("cut-over").equals("yes")
+          && summary.number("problems") == 0
+          && notes.add(CUT_OVER)) {
         output.note(CUT_OVER);
       }
       output.onProgress(status.summary());

@@ -81,6 +81,19 @@ public final class ServerInfo {
     return ids.isEmpty() ? List.of(connection.url().host() + ":" + connection.url().port()) : ids;
   }
 
+  /**
+   * Whether a Redis has restarted or failed over since an earlier INFO, which a proxy can hide by
+   * keeping its clients' connections. A promotion sets the second replication ID; the first also
+   * changes for harmless reasons, such as a first replica.
+   */
+  public boolean hasReplaced(ServerInfo earlier) {
+    String formerHistory = field("master_replid2");
+    return !isCartwheel()
+        && (!field("run_id").equals(earlier.field("run_id"))
+            || !(formerHistory.matches("0*")
+                || formerHistory.equals(earlier.field("master_replid2"))));
+  }
+
   public boolean isRedisCluster() {
     return !isCartwheel() && field("cluster_enabled").equals("1");
   }

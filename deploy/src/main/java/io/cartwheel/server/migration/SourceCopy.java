@@ -3,17 +3,22 @@ package io.cartwheel.server.migration;
 import io.cartwheel.resp.command.Migrations.ImportFlag;
 import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.LinkException;
+import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.Retries;
+import io.cartwheel.server.client.ServerInfo;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.client.SlotOwner;
 import io.cartwheel.server.client.SlotsUncoveredException;
 import io.cartwheel.server.client.TargetLimits;
 import io.cartwheel.server.migration.JobRecord.Fact;
 import io.cartwheel.server.migration.live.ChangesLostException;
+import io.cartwheel.server.migration.live.CopiedKeys;
 import io.cartwheel.server.migration.live.CopyLoops;
+import io.cartwheel.server.migration.live.ForeignKeys;
 import io.cartwheel.server.migration.live.KeptKeyCheck;
 import io.cartwheel.server.migration.live.LiveCopy;
 import io.cartwheel.server.migration.live.RedisProbe;
+import io.cartwheel.server.migration.live.SampleCheck;
 import io.cartwheel.server.migration.live.Shard;
 import io.cartwheel.server.migration.replica.ImportedLibraries;
 import io.cartwheel.server.migration.replica.LossGuard;
@@ -81,6 +86,21 @@ final class SourceCopy {
     if (!job.has(ImportFlag.DRYRUN)) {
       CopyLoops.requireNoExportTo(host.self().get(), source);
     }
+    if (modeOf(source).equals("standalone") && modeOf(host.self().get()).equals("cluster")) {
+      report.warn(
+          "the source is a single Redis, but the nodes present themselves as a Redis Cluster; an"
+              + " application that detects a cluster may use other key names or only database 0, and"
+              + " then needs resp.mode = standalone");
+    }
+  }
+
+  private static String modeOf(ServerUrl server) throws IOException {
+    try (RedisConnection connection = RedisConnection.open(server)) {
+      ServerInfo info = new ServerInfo(connection);
+      return info.isCartwheel()
+          ? info.field("redis_mode")
+          : info.isRedisCluster() ? "cluster" : "standalone";
+    }
   }
 
   void dryRun() throws IOException {
@@ -91,6 +111,16 @@ final class SourceCopy {
 
   /** Runs on the caller's thread; an interrupt cancels it. */
   void run() throws IOException {
+    // A replica that takes over continues the stream, and so never sees the keys of the snapshot.
+    CopiedKeys copied = new CopiedKeys(job.has(ImportFlag.SCAN) || !job.has(Fact.OPENED));
+    try {
+      copyUntilDone(copied);
+    } finally {
+      copied.release();
+    }
+  }
+
+  private void copyUntilDone(CopiedKeys copied) throws IOException {
     ServerUrl named = job.source();
     target.open();
     for (Retries retries = new Retries(); ; retries.pause()) {
@@ -100,13 +130,13 @@ final class SourceCopy {
         located = source;
         if (!job.has(ImportFlag.SCAN)) {
           report.resumes(this);
-          replicate(source, limits);
+          replicate(source, limits, copied);
           return;
         }
         Source.requireStableSlots(masters);
         report.resumes(this);
         if (guard.admitsOrWaits(SCAN_STREAM, List.of(SCAN_STREAM), masters)) {
-          scan(masters, limits);
+          scan(masters, limits, copied);
           return;
         }
       } catch (LinkException
@@ -133,8 +163,10 @@ final class SourceCopy {
   }
 
   /** A scan misses keys that move between masters, so it counts only if no slot has moved. */
-  private void scan(List<SlotOwner> masters, TargetLimits limits) throws IOException {
+  private void scan(List<SlotOwner> masters, TargetLimits limits, CopiedKeys copied)
+      throws IOException {
     LiveCopy started = new LiveCopy(scanOptions(masters.get(0).url(), limits), report, isFinishing);
+    started.withGuards(new ForeignKeys(copied, report), finalCheck(limits, copied));
     scan = started;
     SortSpace sortSpace = new SortSpace(host.directory(), host.hasDiskSpace());
     started.run(
@@ -155,7 +187,7 @@ final class SourceCopy {
         writes && job.has(ImportFlag.DELETEEXTRA) ? host.self().get() : null);
   }
 
-  private void replicate(Source source, TargetLimits limits) throws IOException {
+  private void replicate(Source source, TargetLimits limits, CopiedKeys copied) throws IOException {
     Status.Line request = job.line(Fact.REQUEST);
     ReplicaOptions options =
         new ReplicaOptions(
@@ -167,13 +199,22 @@ final class SourceCopy {
             new SpoolSpace(host.directory(), request.number("spool-bytes"), host.hasDiskSpace()),
             limits,
             guard,
-            libraries);
+            libraries,
+            copied);
     boolean isOnce = job.has(ImportFlag.ONCE);
     ReplicaImport started =
         new ReplicaImport(
             target, options, host.commands(), () -> isOnce || isFinishing.getAsBoolean());
     replica = started;
-    started.run(source);
+    started.run(source, isOnce ? null : finalCheck(limits, copied));
+  }
+
+  private SampleCheck finalCheck(TargetLimits limits, CopiedKeys copied) {
+    return SampleCheck.ofImport(
+        host.self().get(),
+        new Shard.Options(job.selection(), limits.maxValueBytes(), false, 0),
+        copied,
+        report);
   }
 
   private KeptKeys keptKeys() {

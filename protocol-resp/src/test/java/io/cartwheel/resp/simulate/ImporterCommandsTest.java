@@ -118,6 +118,27 @@ class ImporterCommandsTest {
   }
 
   @Test
+  void marked_tellsImportedKeysFromThoseOfClients_alsoWithinABatch() {
+    assertEquals(
+        "", batch("", "SET long " + "x".repeat(100_000), "HSET shared a 1", "HSET own a 1"));
+    run("HSET shared b 2");
+
+    assertEquals("1", run("IMPORTER MARKED long"));
+    assertEquals("0", run("IMPORTER MARKED shared"));
+    assertEquals(
+        "0 UNMARKED 2 UNMARKED",
+        batch(
+            "UPDATE",
+            "IMPORTER MARKED shared",
+            "IMPORTER MARKED own",
+            "IMPORTER MARKED new",
+            "SADD new a",
+            "IMPORTER MARKED new"));
+    assertEquals("0", run("IMPORTER MARKED shared"));
+    assertEquals("1", run("IMPORTER MARKED own"));
+  }
+
+  @Test
   void script_writesAsTheImport_alsoToUndeclaredKeys() {
     String[] batch = {
       "IMPORTER ADVANCE job a 0 one",

@@ -8,6 +8,7 @@ import io.cartwheel.server.client.Retries;
 import io.cartwheel.server.client.ServerInfo;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.client.SlotOwner;
+import io.cartwheel.server.migration.live.ChangesLostException;
 import io.cartwheel.server.migration.live.CopyLoops;
 import io.cartwheel.server.migration.live.Resources;
 import io.cartwheel.server.migration.report.Report;
@@ -19,7 +20,9 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -27,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes to a Redis as long as the cluster does not import from it; see {@link CopyLoops}. It
  * repeats that check once a second, because a restart or a failover changes the servers'
- * identities. The same check notices evictions, and a lost or replaced master while nothing is
- * being written.
+ * identities. The same check notices evictions, a node that has left the ring, and a lost or
+ * replaced master while nothing is being written.
  */
 final class ExportSink implements KeySink {
   private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -36,8 +39,10 @@ final class ExportSink implements KeySink {
 
   private final Resources resources;
   private final RedisConnection node;
+  private final SourceNodes nodes;
   private final TargetServers target;
   private final List<RedisConnection> masters = new ArrayList<>();
+  private final Map<ServerUrl, ServerInfo> firstInfos = new HashMap<>();
   private final KeySink sink;
   private final Report report;
   private final TargetEvictions evictions;
@@ -47,11 +52,13 @@ final class ExportSink implements KeySink {
 
   private ExportSink(
       Resources resources,
+      SourceNodes nodes,
       RedisConnection node,
       TargetServers target,
       KeySink sink,
       Report report) {
     this.resources = resources;
+    this.nodes = nodes;
     this.node = node;
     this.target = target;
     this.sink = sink;
@@ -63,7 +70,7 @@ final class ExportSink implements KeySink {
    * @param keptKeys gives the listener for the keys that one master keeps
    */
   static ExportSink open(
-      ServerUrl cartwheel,
+      SourceNodes nodes,
       TargetServers target,
       Function<ServerUrl, KeptKeys> keptKeys,
       Report report)
@@ -79,8 +86,9 @@ final class ExportSink implements KeySink {
       }
       KeySink sink =
           target.isCluster() ? new RedisClusterSink(target.masters(), sinks) : sinks.get(0);
-      RedisConnection node = resources.add(RedisConnection.openKeptAlive(cartwheel));
-      ExportSink opened = new ExportSink(resources, node, target, sink, report);
+
+      RedisConnection node = resources.add(RedisConnection.openKeptAlive(nodes.current()));
+      ExportSink opened = new ExportSink(resources, nodes, node, target, sink, report);
       for (SlotOwner master : target.masters()) {
         opened.masters.add(resources.add(RedisConnection.openKeptAlive(master.url())));
       }
@@ -96,10 +104,14 @@ final class ExportSink implements KeySink {
   /** Waits so long for an import to announce its source. Nothing is written meanwhile. */
   private void check(long patienceNanos) throws IOException {
     dueNanos = System.nanoTime() + INTERVAL_NANOS;
+    nodes.requireStillMember(node);
     List<String> ids = new ArrayList<>();
     for (RedisConnection master : masters) {
       ServerInfo info = new ServerInfo(master);
       target.requireSameMasters(info);
+      if (info.hasReplaced(firstInfos.computeIfAbsent(master.url(), url -> info))) {
+        throw ChangesLostException.ofReplaced(master.url());
+      }
       evictions.check(master.url(), info);
       ids.addAll(info.identities());
     }
@@ -172,10 +184,15 @@ final class ExportSink implements KeySink {
     checked().flush();
   }
 
-  /** The last writes count only if they have reached the current masters. */
   @Override
   public void finish() throws IOException {
     sink.flush();
+    requireIntact();
+  }
+
+  /** The last writes count only if they have reached the current masters. */
+  @Override
+  public void requireIntact() throws IOException {
     check(ANNOUNCEMENT_NANOS);
     target.requireStableSlots();
   }

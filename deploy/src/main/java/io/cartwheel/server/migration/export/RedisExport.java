@@ -6,8 +6,14 @@ import io.cartwheel.server.client.Retries;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.client.SlotsUncoveredException;
 import io.cartwheel.server.migration.live.ChangesLostException;
+import io.cartwheel.server.migration.live.CopiedKeys;
+import io.cartwheel.server.migration.live.ForeignKeys;
+import io.cartwheel.server.migration.live.KeptKeyCheck;
+import io.cartwheel.server.migration.live.KeyName;
 import io.cartwheel.server.migration.live.LiveCopy;
+import io.cartwheel.server.migration.live.SampleCheck;
 import io.cartwheel.server.migration.report.FailureText;
+import io.cartwheel.server.migration.report.Problem;
 import io.cartwheel.server.migration.report.Report;
 import io.cartwheel.server.migration.report.Status;
 import io.cartwheel.server.migration.sink.KeptKeys;
@@ -18,7 +24,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,14 +40,11 @@ public final class RedisExport {
   /**
    * What to export, and where to.
    *
-   * @param keptKeys gives the listener for the keys that one master keeps
+   * @param reportsConflicts whether a kept key that differs from the cluster's is a problem
    * @param isForced whether the first scan deletes extra keys even if the cluster is empty
    */
   public record Options(
-      LiveCopy.Options copy,
-      ServerUrl redis,
-      Function<ServerUrl, KeptKeys> keptKeys,
-      boolean isForced) {}
+      LiveCopy.Options copy, ServerUrl redis, boolean reportsConflicts, boolean isForced) {}
 
   private final Options options;
   private final Report report;
@@ -51,6 +53,10 @@ public final class RedisExport {
   private final SourceNodes nodes;
   private final TargetServers target;
   private final ExportPolicy policy;
+
+  /** Null unless the export follows. */
+  private final @Nullable ForeignKeys foreign;
+
   private volatile @Nullable LiveCopy copy;
 
   // Both count the failures since the last complete scan.
@@ -70,6 +76,7 @@ public final class RedisExport {
     this.nodes = new SourceNodes(options.copy.source(), report);
     this.target = new TargetServers(options.redis);
     this.policy = new ExportPolicy(options.copy, nodes, target, options.isForced, report);
+    this.foreign = options.copy.follows() ? new ForeignKeys(new CopiedKeys(true), report) : null;
   }
 
   /** Whether it follows, and has copied all keys once. From any thread, like {@link #describe}. */
@@ -129,8 +136,13 @@ public final class RedisExport {
           new LiveCopy(
                   options.copy.between(nodes.current(), target.firstMaster()), report, isFinishing)
               .withPolicy(policy);
+      if (foreign != null) {
+        started.withGuards(
+            foreign,
+            SampleCheck.ofExport(target.firstMaster(), options.copy.reading(), foreign, report));
+      }
       copy = started;
-      started.run(() -> ExportSink.open(nodes.current(), target, options.keptKeys, report));
+      started.run(() -> ExportSink.open(nodes, target, this::keptKeysOf, report));
       return true;
     } catch (IOException e) {
       if (policy.scansEnded() > scansBefore) {
@@ -139,6 +151,25 @@ public final class RedisExport {
       }
       onFailure(e);
       return false;
+    }
+  }
+
+  private KeptKeys keptKeysOf(ServerUrl master) {
+    return options.reportsConflicts || foreign != null
+        ? new KeptKeyCheck(master, report, this::onConflict)
+        : KeptKeys.IGNORED;
+  }
+
+  private void onConflict(Problem conflict) {
+    byte[] key = conflict.key();
+    if (foreign != null && key != null) {
+      foreign.onConflict(KeyName.of(conflict.database(), key));
+    }
+    if (options.reportsConflicts) {
+      report.add(conflict);
+    } else if (key != null) {
+      report.warn(
+          "some kept keys differ from the cluster's, so their changes are not copied either");
     }
   }
 

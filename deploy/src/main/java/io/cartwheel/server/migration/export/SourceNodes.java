@@ -6,6 +6,7 @@ import io.cartwheel.server.client.Replies;
 import io.cartwheel.server.client.Retries;
 import io.cartwheel.server.client.ServerInfo;
 import io.cartwheel.server.client.ServerUrl;
+import io.cartwheel.server.migration.live.ChangesLostException;
 import io.cartwheel.server.migration.report.Report;
 import io.cartwheel.server.support.Address;
 import java.io.IOException;
@@ -29,6 +30,9 @@ final class SourceNodes {
   private final List<ServerUrl> known = new ArrayList<>();
 
   private @Nullable String clusterId;
+
+  /** The node that last listed itself among the members. */
+  private @Nullable ServerUrl member;
 
   SourceNodes(ServerUrl named, Report report) {
     this.named = named;
@@ -83,8 +87,10 @@ final class SourceNodes {
   void learnMembers() throws IOException {
     Set<ServerUrl> members = new LinkedHashSet<>(List.of(current(), named));
     try (RedisConnection node = RedisConnection.open(current())) {
-      for (Map<String, String> member : Replies.pairs(Replies.text(node.call("RING", "NODES")))) {
-        Address address = Address.parse(member.getOrDefault("resp", ""));
+      List<Map<String, String>> lines = membersAt(node);
+      member = listsItself(lines) ? current() : member;
+      for (Map<String, String> line : lines) {
+        Address address = Address.parse(line.getOrDefault("resp", ""));
         if (address != null) {
           members.add(named.at(address.host(), address.port()));
         }
@@ -101,5 +107,22 @@ final class SourceNodes {
     }
     known.clear();
     known.addAll(members);
+  }
+
+  /** Fails once if the current node has left the ring, since it may no longer hear of changes. */
+  void requireStillMember(RedisConnection node) throws IOException {
+    if (current().equals(member) && !listsItself(membersAt(node))) {
+      member = null;
+      preferAnother();
+      throw new ChangesLostException(node.url() + " has left the ring");
+    }
+  }
+
+  private static List<Map<String, String>> membersAt(RedisConnection node) throws IOException {
+    return Replies.pairs(Replies.text(node.call("RING", "NODES")));
+  }
+
+  private static boolean listsItself(List<Map<String, String>> members) {
+    return members.stream().anyMatch(line -> "yes".equals(line.get("self")));
   }
 }

@@ -1,6 +1,5 @@
 package io.cartwheel.server.migration.live;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -24,15 +23,11 @@ final class Backlog {
    */
   record Batch(SortedMap<Integer, List<byte[]>> namesByDatabase, long sinceNanos) {}
 
-  /** The name is in ISO-8859-1, because arrays have no equality. */
-  private record Key(int database, String name) {}
-
-  private final Map<Key, Long> sinceNanos = new LinkedHashMap<>();
+  private final Map<KeyName, Long> sinceNanos = new LinkedHashMap<>();
   private long bytes;
 
   void add(int database, byte[] name, long changedNanos) {
-    if (sinceNanos.putIfAbsent(new Key(database, new String(name, ISO_8859_1)), changedNanos)
-        == null) {
+    if (sinceNanos.putIfAbsent(KeyName.of(database, name), changedNanos) == null) {
       bytes += name.length + NAME_OVERHEAD_BYTES;
     }
   }
@@ -40,15 +35,15 @@ final class Backlog {
   /** Removes up to so many of the oldest keys. */
   Batch take(int maxKeys) {
     Batch batch = new Batch(new TreeMap<>(), oldestOr(System.nanoTime()));
-    Iterator<Key> oldest = sinceNanos.keySet().iterator();
+    Iterator<KeyName> oldest = sinceNanos.keySet().iterator();
     for (int taken = 0; taken < maxKeys && oldest.hasNext(); taken++) {
-      Key key = oldest.next();
+      KeyName key = oldest.next();
       oldest.remove();
-      bytes -= key.name.length() + NAME_OVERHEAD_BYTES;
+      bytes -= key.name().length() + NAME_OVERHEAD_BYTES;
       batch
           .namesByDatabase
-          .computeIfAbsent(key.database, unused -> new ArrayList<>())
-          .add(key.name.getBytes(ISO_8859_1));
+          .computeIfAbsent(key.database(), unused -> new ArrayList<>())
+          .add(key.bytes());
     }
     return batch;
   }

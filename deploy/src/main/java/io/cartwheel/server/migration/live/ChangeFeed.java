@@ -2,6 +2,7 @@ package io.cartwheel.server.migration.live;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.cartwheel.resp.command.type.DataType;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.Replies;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * instead: that needs no setting, and says so when it may have missed a change.
  */
 final class ChangeFeed implements Closeable {
-  /** In place of the database, which an invalidation does not name. */
+  /** In place of the database, which nodes up to 1.3.0 do not name in an invalidation. */
   static final int ANY_DATABASE = -1;
 
   /** Pings keep a quiet connection from timing out, and reveal a dead one. */
@@ -35,10 +36,26 @@ final class ChangeFeed implements Closeable {
   private static final Pattern CHANNEL =
       Pattern.compile("__key(event|space)@(\\d{1,9})__:(.*)", Pattern.DOTALL);
 
+  /** How the server announces changes. */
+  private enum Mechanism {
+    /** A Redis notifies of all classes of events. */
+    ALL_NOTIFICATIONS,
+    /** A Redis may leave out the events of modules. */
+    CORE_NOTIFICATIONS,
+    /** A node names each changed key, and its database. */
+    INVALIDATIONS,
+    /** A node names only the key. */
+    BARE_INVALIDATIONS;
+
+    boolean isOfCartwheel() {
+      return this == INVALIDATIONS || this == BARE_INVALIDATIONS;
+    }
+  }
+
   private final RedisConnection connection;
   private final Selection selection;
   private final long maxBacklogBytes;
-  private final long announcementMillis;
+  private final Mechanism mechanism;
 
   /** Guarded by this, like what follows. */
   private final Backlog changed = new Backlog();
@@ -49,11 +66,8 @@ final class ChangeFeed implements Closeable {
   private @Nullable IOException failure;
 
   private ChangeFeed(
-      RedisConnection connection,
-      Selection selection,
-      long maxBacklogBytes,
-      long announcementMillis) {
-    this.announcementMillis = announcementMillis;
+      RedisConnection connection, Selection selection, long maxBacklogBytes, Mechanism mechanism) {
+    this.mechanism = mechanism;
     this.maxBacklogBytes = maxBacklogBytes;
     this.connection = connection;
     this.selection = selection;
@@ -74,28 +88,48 @@ final class ChangeFeed implements Closeable {
       Shard shard, @Nullable String flags, Selection selection, long maxBacklogBytes)
       throws IOException {
     RedisConnection connection = RedisConnection.open(shard.url());
+    Mechanism mechanism;
     try {
-      if (shard.traits().isCartwheel()) {
-        long id = Replies.number(connection.call("CLIENT", "ID"));
-        connection.call("CLIENT", "TRACKING", "ON", "REDIRECT", id, "BCAST");
-        connection.call("SUBSCRIBE", "__redis__:invalidate");
-      } else {
-        String kind = flags == null ? "*" : flags.contains("E") ? "event" : "space";
-        connection.call("PSUBSCRIBE", "__key" + kind + "@*__:*");
-      }
+      mechanism = shard.traits().isCartwheel() ? track(connection) : subscribe(connection, flags);
     } catch (IOException e) {
       connection.close();
       throw e;
     }
-    ChangeFeed feed =
-        new ChangeFeed(
-            connection,
-            selection,
-            maxBacklogBytes,
-            shard.traits().isCartwheel() ? ANNOUNCEMENT_MILLIS : 0);
+    ChangeFeed feed = new ChangeFeed(connection, selection, maxBacklogBytes, mechanism);
     startDaemon("migration-changes", feed::listen);
     startDaemon("migration-pings", feed::keepAlive);
     return feed;
+  }
+
+  private static Mechanism track(RedisConnection node) throws IOException {
+    long id = Replies.number(node.call("CLIENT", "ID"));
+    boolean namesDatabases =
+        node.ask("CLIENT", "TRACKING", "ON", "REDIRECT", id, "BCAST", "WITHDB").equals(Reply.OK);
+    if (!namesDatabases) {
+      node.call("CLIENT", "TRACKING", "ON", "REDIRECT", id, "BCAST");
+    }
+    node.call("SUBSCRIBE", "__redis__:invalidate");
+    return namesDatabases ? Mechanism.INVALIDATIONS : Mechanism.BARE_INVALIDATIONS;
+  }
+
+  private static Mechanism subscribe(RedisConnection redis, @Nullable String flags)
+      throws IOException {
+    String kind = flags == null ? "*" : flags.contains("E") ? "event" : "space";
+    redis.call("PSUBSCRIBE", "__key" + kind + "@*__:*");
+    return flags != null && flags.matches(".*[Ad].*")
+        ? Mechanism.ALL_NOTIFICATIONS
+        : Mechanism.CORE_NOTIFICATIONS;
+  }
+
+  boolean namesDatabases() {
+    return mechanism != Mechanism.BARE_INVALIDATIONS;
+  }
+
+  /** Whether every change of such a key reaches this feed. */
+  boolean announces(DataType type) {
+    return mechanism.isOfCartwheel()
+        || (type.isAnnouncedByRedis()
+            && (type.module() == null || mechanism == Mechanism.ALL_NOTIFICATIONS));
   }
 
   private static void startDaemon(String name, Runnable task) {
@@ -145,8 +179,11 @@ final class ChangeFeed implements Closeable {
     } else if (Replies.isNull(payload)) {
       gap = "a node came or went, or could not announce all changes";
     } else {
-      for (byte[] name : Replies.strings(payload)) {
-        add(ANY_DATABASE, name);
+      int first = namesDatabases() ? 1 : 0;
+      List<Reply> items = Replies.items(payload, first);
+      int database = namesDatabases() ? (int) Replies.number(items.get(0)) : ANY_DATABASE;
+      for (Reply name : items.subList(first, items.size())) {
+        add(database, Replies.bytes(name));
       }
     }
   }
@@ -197,6 +234,7 @@ final class ChangeFeed implements Closeable {
 
   /** Returns once the changes that the server has made so far are collected. */
   synchronized void catchUp() throws IOException {
+    long announcementMillis = mechanism.isOfCartwheel() ? ANNOUNCEMENT_MILLIS : 0;
     long dueNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(announcementMillis);
     while (System.nanoTime() - dueNanos < 0) {
       await(announcementMillis);

@@ -66,6 +66,24 @@ record Digest(
             key.expiryMillis());
   }
 
+  /** Stands in for a collection that would take too long to read. */
+  static Digest ofLength(RdbRecord.Key key, long elements) {
+    return new Digest(
+        key.kind().text(), elements + " elements", elements, 0, 0, 0, key.expiryMillis());
+  }
+
+  boolean exists() {
+    return !type.equals(NONE);
+  }
+
+  boolean isReadable() {
+    return !type.equals(UNREADABLE);
+  }
+
+  Digest withoutEncoding() {
+    return new Digest(type, size, valueHash, 0, fieldExpiryHash, groupHash, expiryMillis);
+  }
+
   private static Digest unreadable(String why) {
     return new Digest(UNREADABLE, why, 0, 0, 0, 0, Part.NO_EXPIRY);
   }

@@ -1,6 +1,7 @@
 package io.cartwheel.server.migration.live;
 
-import io.cartwheel.resp.rdb.ValueKind;
+import io.cartwheel.resp.command.type.DataType;
+import io.cartwheel.resp.command.type.DataTypes;
 import io.cartwheel.server.migration.report.Report;
 import java.io.IOException;
 import java.util.List;
@@ -95,7 +96,7 @@ final class Follower {
   }
 
   void findNewDatabases() throws IOException {
-    if (shard.traits().isCartwheel()) {
+    if (!feed.namesDatabases()) {
       for (Map.Entry<Integer, Long> count : shard.keyCounts().entrySet()) {
         if (count.getValue() > 0 || count.getKey() == 0) {
           onKeysIn(count.getKey());
@@ -105,7 +106,7 @@ final class Follower {
   }
 
   void onKeysIn(int database) {
-    if (shard.traits().isCartwheel() && databasesInUse.add(database)) {
+    if (!feed.namesDatabases() && databasesInUse.add(database)) {
       newDatabases.add(database);
     }
   }
@@ -117,25 +118,24 @@ final class Follower {
   void copyNewDatabases(Report report, BetweenPages between) throws IOException {
     for (int database : newDatabases) {
       shard.scan(
-          database,
-          null,
-          report,
-          between,
-          names -> shard.readPage(database, names, mirror, between));
+          database, report, between, names -> shard.readPage(database, names, mirror, between));
     }
     newDatabases.clear();
   }
 
-  /**
-   * A Redis announces no change of a consumer group's position or of its pending entries. Before
-   * version 6 it cannot scan by type, and that is left to the verification.
-   */
-  void copyUnannouncedChanges(Report report) throws IOException {
-    if (!shard.traits().isCartwheel() && !shard.info().field("redis_version").startsWith("5.")) {
-      for (int database : shard.keyCounts().keySet()) {
-        shard.scan(
-            database, ValueKind.STREAM, report, names -> shard.read(database, names, mirror));
+  /** Copies all keys of the types whose changes the feed can miss. */
+  void copyUnannouncedTypes(KeyVisitor visitor, Report report) throws IOException {
+    for (DataType type : DataTypes.ALL) {
+      if (!feed.announces(type)) {
+        for (int database : shard.keyCounts().keySet()) {
+          shard.scanType(
+              database, type.rdbKind(), report, names -> shard.read(database, names, visitor));
+        }
       }
     }
+  }
+
+  void requireSameServer() throws IOException {
+    shard.requireSameServer();
   }
 }

@@ -100,7 +100,7 @@ final class Followers {
     return hasCopied;
   }
 
-  /** Copies all that had changed before the call. */
+  /** Copies all that was announced before the call. */
   void drain() throws IOException {
     for (Follower follower : all) {
       follower.feed().catchUp();
@@ -110,8 +110,11 @@ final class Followers {
       reportLag();
     }
     copyNewDatabases(true);
+  }
+
+  void copyUnannouncedTypes(KeyVisitor visitor) throws IOException {
     for (Follower follower : all) {
-      follower.copyUnannouncedChanges(report);
+      follower.copyUnannouncedTypes(visitor, report);
     }
     transfer.flush();
   }
@@ -164,9 +167,13 @@ final class Followers {
     transfer.flush();
   }
 
+  /**
+   * @param recounts whether to ask the servers for what they do not announce
+   */
   private void copyNewDatabases(boolean recounts) throws IOException {
     for (Follower follower : all) {
       if (recounts) {
+        follower.requireSameServer();
         follower.findNewDatabases();
         countedNanos = System.nanoTime();
       }

@@ -16,9 +16,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Reports each kept key that differs from the source's as a problem. For one thread. */
+/** Finds the kept keys and libraries that differ from the source's. For one thread. */
 public final class KeptKeyCheck implements KeptKeys {
   private static final int BATCH_BYTES = 1 << 20;
   private static final int KEY_OVERHEAD_BYTES = 256;
@@ -28,6 +29,7 @@ public final class KeptKeyCheck implements KeptKeys {
 
   private final ServerUrl target;
   private final Report report;
+  private final Consumer<Problem> onConflict;
 
   /** The source's digests of the keys that wait to be compared, all of one database. */
   private final Map<byte[], Digest> expected = new TreeMap<>(Arrays::compare);
@@ -36,7 +38,13 @@ public final class KeptKeyCheck implements KeptKeys {
   private int database;
   private long bytes;
 
+  /** Reports each as a problem. */
   public KeptKeyCheck(ServerUrl target, Report report) {
+    this(target, report, report::add);
+  }
+
+  public KeptKeyCheck(ServerUrl target, Report report, Consumer<Problem> onConflict) {
+    this.onConflict = onConflict;
     this.target = target;
     this.report = report;
   }
@@ -56,7 +64,7 @@ public final class KeptKeyCheck implements KeptKeys {
     try (Shard shard = Shard.open(target, READING)) {
       if (shard.libraries(report).stream()
           .noneMatch(own -> Arrays.equals(own.code(), library.code()))) {
-        report.add(
+        onConflict.accept(
             Problem.general(
                 Problem.Reason.CONFLICT,
                 Transfer.nameOf(library) + " differs at the target" + ADVICE));
@@ -98,7 +106,7 @@ public final class KeptKeyCheck implements KeptKeys {
                 : Verification.INEXACT_EXPIRY_MILLIS);
     boolean hasExpired = !isPersistent && source.expiryMillis() <= targetMillis();
     if (difference != null && !(hasExpired && difference.equals("missing"))) {
-      report.add(
+      onConflict.accept(
           new Problem(
               Problem.Reason.CONFLICT,
               database,

@@ -40,6 +40,16 @@ final class KeyReader {
   /** A key whose copy breaks off more often than this in a row is reported. */
   private static final int MAX_TORN_COPIES = 3;
 
+  private static final Parts ABSENT = Parts.of(List.of());
+
+  /** The value of a key that cannot be read. */
+  private record Unreadable(IOException failure) implements Parts {
+    @Override
+    public Part next() throws IOException {
+      throw failure;
+    }
+  }
+
   /** What is known of one key of a batch. */
   private static final class Lookup {
     final byte[] name;
@@ -47,6 +57,7 @@ final class KeyReader {
     String type = "none";
     ValueKind kind = ValueKind.STRING;
     boolean isPaged;
+    long elements;
     long expiryMillis;
 
     /** The reply to GET if the key has siblings. */
@@ -158,7 +169,8 @@ final class KeyReader {
     }
     for (Lookup lookup : collections) {
       try {
-        lookup.isPaged = Replies.number(connection.receive()) > DUMPED_ELEMENTS;
+        lookup.elements = Replies.number(connection.receive());
+        lookup.isPaged = lookup.elements > DUMPED_ELEMENTS;
       } catch (ErrorReplyException e) {
         lookup.failure = e;
       }
@@ -193,7 +205,7 @@ final class KeyReader {
     try {
       long millis = receiveExpiry();
       lookup.expiryMillis = millis < 0 ? Part.NO_EXPIRY : millis;
-      return millis == ServerTraits.ABSENT ? Parts.of(List.of()) : value;
+      return millis == ServerTraits.ABSENT ? ABSENT : value;
     } catch (ErrorReplyException e) {
       lookup.failure = e;
       return null;
@@ -206,8 +218,7 @@ final class KeyReader {
       lookup.siblings = Replies.strings(reply);
       return null;
     }
-    return Parts.of(
-        Replies.isNull(reply) ? List.of() : List.of(new Part.Text(Replies.bytes(reply))));
+    return Replies.isNull(reply) ? ABSENT : Parts.of(List.of(new Part.Text(Replies.bytes(reply))));
   }
 
   /** Whatever is wrong with a dump, the key can still be read in pages. */
@@ -215,7 +226,7 @@ final class KeyReader {
     try {
       Reply reply = connection.receive(DUMPED_BYTES);
       if (Replies.isNull(reply)) {
-        return Parts.of(List.of());
+        return ABSENT;
       }
       byte[] payload = Replies.bytes(reply);
       if (DumpPayload.isSealed(payload)) {
@@ -250,17 +261,18 @@ final class KeyReader {
     } else if (failure instanceof ErrorReplyException error && error.isRedirection()) {
       throw ChangesLostException.ofMovedSlots();
     } else if (failure != null) {
-      visit(lookup, failing(failure), visitor);
+      visit(lookup, new Unreadable(failure), visitor);
     } else if (lookup.siblings != null) {
       return readSiblings(lookup, lookup.siblings, visitor);
     } else if (lookup.isPaged) {
-      PagedValue value = new PagedValue(connection, traits, lookup.name, lookup.kind);
+      PagedValue value =
+          new PagedValue(connection, traits, lookup.name, lookup.kind, lookup.elements);
       visit(lookup, value, visitor);
       value.discardRest();
     } else if (lookup.kind == ValueKind.OTHER) {
       visit(lookup, Parts.of(List.of(new Part.Unsupported("the type " + lookup.type))), visitor);
     } else {
-      visit(lookup, Parts.of(List.of()), visitor);
+      visit(lookup, ABSENT, visitor);
     }
     return true;
   }
@@ -270,7 +282,7 @@ final class KeyReader {
     lookup.failure =
         new SkippedKeyException(Problem.Reason.SIBLINGS, read.size() - 1 + " concurrent values");
     if (!takesNewestSibling) {
-      visit(lookup, failing(lookup.failure), visitor);
+      visit(lookup, new Unreadable(lookup.failure), visitor);
       return true;
     }
     byte[] newest = Siblings.newest(connection, lookup.name, read);
@@ -281,10 +293,13 @@ final class KeyReader {
     return newest != null;
   }
 
-  private static Parts failing(IOException failure) {
-    return () -> {
-      throw failure;
-    };
+  /** Whether the server had no such key. Like the next method, it leaves the value unread. */
+  static boolean isAbsent(RdbRecord.Key visited) {
+    return visited.value().equals(ABSENT);
+  }
+
+  static boolean isUnreadable(RdbRecord.Key visited) {
+    return visited.value() instanceof Unreadable;
   }
 
   private void visit(Lookup lookup, Parts value, KeyVisitor visitor) throws IOException {
@@ -299,7 +314,8 @@ final class KeyReader {
       } else {
         visitor.visit(
             key.withValue(
-                failing(new SkippedKeyException(e.reason(), e.getMessage() + ", repeatedly"))));
+                new Unreadable(
+                    new SkippedKeyException(e.reason(), e.getMessage() + ", repeatedly"))));
       }
     }
   }

@@ -68,8 +68,10 @@ public final class LiveCopy {
   private ScanPolicy policy = ScanPolicy.NONE;
   private volatile LongSupplier backlog = () -> 0;
 
-  /** Set during a scan that cannot tell copied keys from the target's own. */
-  private @Nullable EarlyCopies earlyCopies;
+  /** Null in a copy that does not follow, which writes each key once. */
+  private @Nullable ForeignKeys foreign;
+
+  private @Nullable SampleCheck check;
 
   private long scannedKeys;
 
@@ -91,6 +93,13 @@ public final class LiveCopy {
     return this;
   }
 
+  /** Gives a copy that follows what its predecessors have learned, and its final check. */
+  public LiveCopy withGuards(ForeignKeys known, SampleCheck last) {
+    foreign = known;
+    check = last;
+    return this;
+  }
+
   /** Sets how many bytes the names of waiting keys may take before another scan is needed. */
   public LiveCopy withBacklogLimit(long bytes) {
     maxBacklogBytes = bytes;
@@ -107,6 +116,9 @@ public final class LiveCopy {
    * left to the caller to find the servers again and to start a new copy.
    */
   public void run(KeySink.Opener target) throws IOException {
+    if (options.follows && foreign == null) {
+      foreign = new ForeignKeys(new CopiedKeys(true), report);
+    }
     try (Resources resources = new Resources()) {
       KeySink sink = resources.add(target.open());
       Transfer transfer = new Transfer(sink, report);
@@ -117,9 +129,12 @@ public final class LiveCopy {
               subscribe(resources, shards, visitor(transfer, OnConflict.MIRROR)), transfer, report);
       backlog = followers::backlog;
       scan(shards, sink, followers);
-      while (!followers.isEmpty() && !follow(shards.get(0), transfer, followers)) {
+      while (!followers.isEmpty() && !follow(shards.get(0), sink, followers)) {
         report.warn("changes were missed (" + followers.gap() + "), so all keys are copied again");
         scan(shards, sink, followers);
+      }
+      for (Shard shard : shards) {
+        shard.requireSameServer();
       }
       sink.finish();
     }
@@ -173,15 +188,19 @@ public final class LiveCopy {
     Transfer transfer = new Transfer(sink, report);
     long startNanos = System.nanoTime();
     followers.onScanBegun();
-    boolean keepsUnmarked = options.onConflict == OnConflict.KEEP && !sink.marksKeys();
-    earlyCopies = keepsUnmarked ? new EarlyCopies(report) : null;
+    if (foreign != null) {
+      foreign.onScanBegun(
+          options.onConflict == OnConflict.KEEP && !sink.marksKeys(), options.deletesExtra != null);
+    }
     OnConflict onConflict = policy.beforeScan(options.onConflict, followers::copyBetweenPages);
     copiedLibraries.clear();
     copyNewLibraries(shards.get(0), transfer, onConflict);
     sink.beginFullCopy();
     copyKeys(shards, visitor(transfer, onConflict), followers);
     sink.endFullCopy();
-    earlyCopies = null;
+    if (foreign != null) {
+      foreign.onScanEnded();
+    }
     if (options.deletesExtra != null) {
       policy.beforeDeleting(scannedKeys, followers::copyBetweenPages);
       deleteExtra(options.deletesExtra, shards, transfer, followers);
@@ -208,7 +227,6 @@ public final class LiveCopy {
       for (int database : emptyOnesFirst(shard.keyCounts())) {
         shard.scan(
             database,
-            null,
             report,
             followers::copyBetweenPages,
             names -> {
@@ -243,7 +261,6 @@ public final class LiveCopy {
         for (int database : master.keyCounts().keySet()) {
           master.scan(
               database,
-              null,
               report,
               names -> {
                 deleteAbsent(shards, database, names, transfer);
@@ -268,7 +285,8 @@ public final class LiveCopy {
   }
 
   /** Returns true once the copy is finished, and false as soon as changes were missed. */
-  private boolean follow(Shard first, Transfer transfer, Followers followers) throws IOException {
+  private boolean follow(Shard first, KeySink sink, Followers followers) throws IOException {
+    Transfer transfer = new Transfer(sink, report);
     if (followers.gap() == null) {
       report.beginStage("following", 0);
     }
@@ -283,19 +301,27 @@ public final class LiveCopy {
       copyNewLibraries(first, transfer, OnConflict.REPLACE); // Their changes are not announced.
     }
     followers.drain();
-    return followers.gap() == null;
+    // Most of these keys are unchanged, which is no reason to overwrite what a client has written.
+    followers.copyUnannouncedTypes(
+        visitor(transfer, sink.marksKeys() ? options.onConflict : OnConflict.MIRROR));
+    SampleCheck.CatchUp catchUp =
+        () -> {
+          followers.drain();
+          sink.requireIntact();
+          return followers.gap() == null;
+        };
+    return followers.gap() == null && (check == null || check.run(options.source, catchUp));
   }
 
   private KeyVisitor visitor(Transfer transfer, OnConflict onConflict) {
     return new KeyVisitor() {
       @Override
       public void visit(RdbRecord.Key key) throws IOException {
-        EarlyCopies early = earlyCopies;
-        if (early != null && onConflict == OnConflict.MIRROR) {
-          early.add(key);
+        if (foreign != null) {
+          foreign.copy(key, onConflict, transfer);
+        } else {
+          transfer.copy(key, onConflict);
         }
-        boolean isOwnCopy = early != null && onConflict == OnConflict.KEEP && early.contains(key);
-        transfer.copy(key, isOwnCopy ? OnConflict.REPLACE : onConflict);
       }
 
       @Override

@@ -39,6 +39,7 @@ final class PagedValue implements Parts {
   private final ServerTraits traits;
   private final byte[] key;
   private final ValueKind kind;
+  private final long length;
   private final PageFormat format;
   private final Pager pager;
   private final PageReader pages;
@@ -52,11 +53,13 @@ final class PagedValue implements Parts {
   /** Of the current LRANGE, whose reply is read item by item. */
   private long unreadItems;
 
-  PagedValue(RedisConnection connection, ServerTraits traits, byte[] key, ValueKind kind) {
+  PagedValue(
+      RedisConnection connection, ServerTraits traits, byte[] key, ValueKind kind, long length) {
     this.connection = connection;
     this.traits = traits;
     this.key = key;
     this.kind = kind;
+    this.length = length;
     this.pager = new Pager(connection, traits.maxValueBytes());
     this.format = DataTypes.collection(kind).pageFormat();
     this.pages =
@@ -66,6 +69,11 @@ final class PagedValue implements Parts {
           case ENTRY_ID -> new StreamPages(connection, pager, format.command(), key)::readPage;
           case CHUNKS -> new FilterPages(connection, format.command(), key)::readPage;
         };
+  }
+
+  /** How many elements the server counted before the first page. */
+  long length() {
+    return length;
   }
 
   @Override

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** One connection to a server whose keys are read: the source, or one master of a Redis Cluster. */
@@ -112,35 +113,27 @@ public final class Shard implements Closeable {
   /** Reads the selected keys of all selected databases, and advances the report's progress. */
   public void readAll(Report report, KeyVisitor visitor) throws IOException {
     for (int database : keyCounts().keySet()) {
-      scan(database, null, report, names -> read(database, names, visitor));
+      scan(database, report, names -> read(database, names, visitor));
     }
   }
 
   /**
-   * Lists the selected keys of a database, of one type or of all. The pattern is applied here and
-   * not by the server, so that progress can be told against the number of all keys.
+   * Lists the selected keys of a database. The pattern is applied here and not by the server, so
+   * that progress can be told against the number of all keys.
    */
-  void scan(int database, @Nullable ValueKind only, Report report, PageVisitor visitor)
-      throws IOException {
-    scan(database, only, report, BetweenPages.NOTHING, visitor);
+  void scan(int database, Report report, PageVisitor visitor) throws IOException {
+    scan(database, report, BetweenPages.NOTHING, visitor);
   }
 
   /**
    * @param whileRefused runs between the attempts at a page. A keyspace without spare copies holds
    *     up every scan while one node is down, though the other keys can be read.
    */
-  void scan(
-      int database,
-      @Nullable ValueKind only,
-      Report report,
-      BetweenPages whileRefused,
-      PageVisitor visitor)
+  void scan(int database, Report report, BetweenPages whileRefused, PageVisitor visitor)
       throws IOException {
     String cursor = "0";
     do {
-      List<Object> words =
-          new ArrayList<>(List.of("SCAN", cursor, "COUNT", throttle.batchKeys(BATCH_KEYS)));
-      words.addAll(only == null ? List.of() : List.of("TYPE", only.text()));
+      List<Object> words = List.of("SCAN", cursor, "COUNT", throttle.batchKeys(BATCH_KEYS));
       List<Reply> page = askForPage(database, words, report, whileRefused);
       List<byte[]> listed = Replies.strings(page.get(1));
       List<byte[]> names = listed.stream().filter(selection::includesName).toList();
@@ -149,6 +142,71 @@ public final class Shard implements Closeable {
       report.advance(names.size(), listed.size());
       cursor = Replies.text(page.get(0));
     } while (!cursor.equals("0"));
+  }
+
+  /** Lists the selected keys of one type. A cut-over waits for it, so it ignores the rate. */
+  void scanType(int database, ValueKind kind, Report report, PageVisitor visitor)
+      throws IOException {
+    boolean hasTypeOption = !info.field("redis_version").startsWith("5.");
+    String cursor = "0";
+    do {
+      Retries.checkCancelled();
+      List<Object> words = new ArrayList<>(List.of("SCAN", cursor, "COUNT", LISTED_KEYS));
+      words.addAll(hasTypeOption ? List.of("TYPE", kind.text()) : List.of());
+      List<Reply> page;
+      try {
+        page = askForPage(database, words, report, BetweenPages.NOTHING);
+      } catch (ErrorReplyException e) {
+        if (e.text().startsWith("ERR unknown type name")) {
+          return; // Valkey says this of a module that it lacks.
+        }
+        throw e;
+      }
+      List<byte[]> names = selectedOf(page);
+      visitor.visit(hasTypeOption ? names : ofKind(names, kind));
+      cursor = Replies.text(page.get(0));
+    } while (!cursor.equals("0"));
+  }
+
+  private List<byte[]> ofKind(List<byte[]> names, ValueKind kind) throws IOException {
+    List<ValueKind> kinds = kindsOf(names);
+    return IntStream.range(0, names.size())
+        .filter(i -> kinds.get(i) == kind)
+        .mapToObj(names::get)
+        .toList();
+  }
+
+  /** The types of keys in the database that was listed last; {@link ValueKind#OTHER} if unknown. */
+  List<ValueKind> kindsOf(List<byte[]> names) throws IOException {
+    for (byte[] name : names) {
+      connection.send("TYPE", name);
+    }
+    List<ValueKind> kinds = new ArrayList<>();
+    while (kinds.size() < names.size()) {
+      kinds.add(
+          connection.receive() instanceof Reply.Simple type
+              ? ValueKind.named(type.text())
+              : ValueKind.OTHER);
+    }
+    return kinds;
+  }
+
+  /** The selected keys in the first pages of a scan. It retries nothing. */
+  List<byte[]> listFirst(int database, int pages, int keysPerPage) throws IOException {
+    connection.select(database);
+    List<byte[]> names = new ArrayList<>();
+    String cursor = "0";
+    int pagesLeft = pages;
+    do {
+      List<Reply> page = Replies.items(connection.call("SCAN", cursor, "COUNT", keysPerPage), 2);
+      names.addAll(selectedOf(page));
+      cursor = Replies.text(page.get(0));
+    } while (!cursor.equals("0") && --pagesLeft > 0);
+    return names;
+  }
+
+  private List<byte[]> selectedOf(List<Reply> page) throws IOException {
+    return Replies.strings(page.get(1)).stream().filter(selection::includesName).toList();
   }
 
   private List<Reply> askForPage(
@@ -178,7 +236,7 @@ public final class Shard implements Closeable {
     String cursor = "0";
     do {
       List<Reply> page = listMatching(database, cursor, selection.match());
-      keys += Replies.strings(page.get(1)).stream().filter(selection::includesName).count();
+      keys += selectedOf(page).size();
       cursor = Replies.text(page.get(0));
       between.run();
     } while (!cursor.equals("0") && keys < enough);
@@ -238,6 +296,19 @@ public final class Shard implements Closeable {
     for (int from = 0; from < names.size(); from += BATCH_KEYS) {
       reader.read(
           database, names.subList(from, Math.min(names.size(), from + BATCH_KEYS)), visitor, large);
+    }
+  }
+
+  /** Sends a command that may be repeated. */
+  Reply call(int database, Object... words) throws IOException {
+    connection.select(database);
+    return Retries.call(connection, words);
+  }
+
+  /** Fails if another Redis answers on this connection than at its start. */
+  void requireSameServer() throws IOException {
+    if (!traits.isCartwheel() && new ServerInfo(connection).hasReplaced(info)) {
+      throw ChangesLostException.ofReplaced(url());
     }
   }
 

@@ -105,7 +105,6 @@ public final class Verification {
         for (int database : shard.keyCounts().keySet()) {
           shard.scan(
               database,
-              null,
               report,
               names -> {
                 check(new Place(shard, database), target, names);
@@ -116,7 +115,6 @@ public final class Verification {
       for (int database : target.keyCounts().keySet()) {
         target.scan(
             database,
-            null,
             report,
             names -> {
               for (Shard shard : shards) {

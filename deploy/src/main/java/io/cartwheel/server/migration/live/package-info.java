@@ -4,7 +4,10 @@
  * io.cartwheel.server.migration.live.LiveCopy} and {@link
  * io.cartwheel.server.migration.live.Verification}.
  *
- * <p>May import {@code client}, {@code report}, {@code sink}, {@code resp.protocol} and {@code
- * resp.rdb}.
+ * <p>May import {@code client}, {@code report}, {@code sink}, the types' descriptors, {@code
+ * resp.transfer}, {@code resp.protocol} and {@code resp.rdb}.
  */
+@NullMarked
 package io.cartwheel.server.migration.live;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,11 +1,13 @@
 package io.cartwheel.server.migration.replica;
 
 import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.rdb.ValueKind;
 import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.LoggedCommand;
 import io.cartwheel.server.client.RespInput;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.migration.dialect.Dialect;
+import io.cartwheel.server.migration.live.KeyName;
 import io.cartwheel.server.migration.report.Problem;
 import io.cartwheel.server.migration.report.Report;
 import io.cartwheel.server.migration.report.Status;
@@ -50,6 +52,7 @@ final class CommandApplier implements Closeable {
   private final Report report;
   private final RelativeExpiries expiries;
   private final StaleKeys stale;
+  private final ReplayedKeys replayed;
 
   private List<Step> steps = new ArrayList<>();
   private final List<List<?>> messages = new ArrayList<>();
@@ -83,6 +86,7 @@ final class CommandApplier implements Closeable {
     this.report = master.report();
     this.expiries = new RelativeExpiries(master.url(), report);
     this.stale = new StaleKeys(report);
+    this.replayed = new ReplayedKeys(master.options().copied());
     this.readOffset = feed.firstOffset;
     this.appliedOffset = feed.firstOffset;
   }
@@ -183,6 +187,11 @@ final class CommandApplier implements Closeable {
     }
     int selected = database;
     long startOffset = readOffset;
+    Step probe =
+        replayed.onWrite(original, translator.keysOf(selected, command), positionAt(startOffset));
+    if (probe != null) {
+      steps.add(probe);
+    }
     expiries.onWrite(selected, command);
     steps.add(
         new Step(
@@ -215,6 +224,7 @@ final class CommandApplier implements Closeable {
 
   private void skip(Problem cause, long endOffset) {
     KeyName key = KeyName.of(cause.database(), Objects.requireNonNull(cause.key()));
+    master.options().copied().onCopied(key, ValueKind.OTHER);
     long startOffset = readOffset;
     isResumable = false;
     steps.add(
@@ -317,6 +327,7 @@ final class CommandApplier implements Closeable {
       steps = new ArrayList<>();
       batch.add(Step.moveTo(positionAt(readOffset)));
       writer.apply(batch);
+      replayed.onCommitted();
       appliedOffset = readOffset;
     }
     if (isResumable != stale.isEmpty()) {

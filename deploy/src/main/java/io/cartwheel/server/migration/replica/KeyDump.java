@@ -8,6 +8,7 @@ import io.cartwheel.resp.rdb.RdbRecord;
 import io.cartwheel.resp.rdb.ValueReader;
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.Replies;
+import io.cartwheel.server.migration.live.KeyName;
 import io.cartwheel.server.migration.report.FailureText;
 import io.cartwheel.server.migration.report.Problem;
 import io.cartwheel.server.migration.report.Report;

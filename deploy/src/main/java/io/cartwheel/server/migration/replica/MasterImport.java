@@ -9,6 +9,7 @@ import io.cartwheel.server.client.LinkException;
 import io.cartwheel.server.client.Retries;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.client.SlotOwner;
+import io.cartwheel.server.migration.live.KeyName;
 import io.cartwheel.server.migration.live.Throttle;
 import io.cartwheel.server.migration.report.Problem;
 import io.cartwheel.server.migration.report.Report;
@@ -220,6 +221,7 @@ final class MasterImport {
     boolean isImported = translator.imports(key.database(), key.name());
     if (isImported) {
       transfer.copy(key, options.onConflict());
+      options.copied().onCopied(KeyName.of(key.database(), key.name()), key.kind());
     }
     int imported = isImported ? 1 : 0;
     report.advance(imported, 1);

@@ -8,6 +8,7 @@ import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.Replies;
 import io.cartwheel.server.client.ServerInfo;
 import io.cartwheel.server.client.ServerUrl;
+import io.cartwheel.server.migration.live.KeyName;
 import io.cartwheel.server.migration.report.Report;
 import java.io.Closeable;
 import java.io.IOException;

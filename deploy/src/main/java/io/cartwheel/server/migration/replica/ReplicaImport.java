@@ -10,6 +10,7 @@ import io.cartwheel.server.client.SlotMoves;
 import io.cartwheel.server.client.SlotOwner;
 import io.cartwheel.server.client.SlotsUncoveredException;
 import io.cartwheel.server.migration.live.LiveCopy;
+import io.cartwheel.server.migration.live.SampleCheck;
 import io.cartwheel.server.migration.report.FailureText;
 import io.cartwheel.server.migration.report.Report;
 import io.cartwheel.server.migration.sink.BatchSink;
@@ -79,8 +80,12 @@ public final class ReplicaImport {
     return imports.stream().mapToLong(MasterImport::spooledBytes).sum();
   }
 
-  /** Runs on the caller's thread; an interrupt cancels it. */
-  public void run(Source source) throws IOException {
+  /**
+   * Runs on the caller's thread; an interrupt cancels it.
+   *
+   * @param check null for an import that ends without a cut-over
+   */
+  public void run(Source source, @Nullable SampleCheck check) throws IOException {
     while (true) {
       List<SlotOwner> masters = source.masters();
       if (!source.hasLayoutOf(masters)) {
@@ -93,7 +98,7 @@ public final class ReplicaImport {
         resetStreams(source.streams(), masters);
         source.storeLayoutOf(masters);
       }
-      if (importAll(source, masters)) {
+      if (importAll(source, masters, check)) {
         return;
       }
     }
@@ -138,7 +143,8 @@ public final class ReplicaImport {
   }
 
   /** Returns true when a cut-over is complete, and false if slots have moved. */
-  private boolean importAll(Source source, List<SlotOwner> masters) throws IOException {
+  private boolean importAll(Source source, List<SlotOwner> masters, @Nullable SampleCheck check)
+      throws IOException {
     ReplicaOptions share = options.dividedAmong(masters.size());
     List<MasterImport> all = new ArrayList<>();
     for (SlotOwner master : masters) {
@@ -148,11 +154,14 @@ public final class ReplicaImport {
           new MasterImport(target, Integer.toString(all.size()), master.url(), translator, share));
     }
     imports = all;
-    goals.clear();
     showCopying(masters);
     try (Workers workers = new Workers()) {
       all.forEach(one -> workers.start(one::run));
-      return supervise(source, workers);
+      SampleCheck.CatchUp catchUp = () -> supervise(source, workers);
+      // The streams go on during the check, and must not be left in the middle of a snapshot.
+      return catchUp.run()
+          && (check == null
+              || (check.run(source.masters().get(0).url(), catchUp) && catchUp.run()));
     } finally {
       isFollowing = false;
       report.resumes(this);
@@ -160,6 +169,7 @@ public final class ReplicaImport {
   }
 
   private boolean supervise(Source source, Workers workers) throws IOException {
+    goals.clear();
     OffsetHistory history = new OffsetHistory();
     boolean wasFinishing = false;
     long dueNanos = System.nanoTime();

@@ -1,6 +1,7 @@
 package io.cartwheel.server.migration.replica;
 
 import io.cartwheel.server.client.TargetLimits;
+import io.cartwheel.server.migration.live.CopiedKeys;
 import io.cartwheel.server.migration.sink.KeptKeys;
 import io.cartwheel.server.migration.sink.OnConflict;
 import io.cartwheel.server.migration.sink.Selection;
@@ -23,7 +24,8 @@ public record ReplicaOptions(
     SpoolSpace spool,
     TargetLimits limits,
     LossGuard guard,
-    ImportedLibraries libraries) {
+    ImportedLibraries libraries,
+    CopiedKeys copied) {
   /** Large keys are sorted beside the spool. */
   SortSpace sortSpace() {
     return new SortSpace(spool.directory(), spool.hasDiskSpace());
@@ -35,6 +37,6 @@ public record ReplicaOptions(
         new SpoolSpace(spool.directory(), spool.maxBytes() / masters, spool.hasDiskSpace());
     long rate = keysPerSecond == 0 ? 0 : Math.max(1, keysPerSecond / masters);
     return new ReplicaOptions(
-        selection, onConflict, kept, rate, psyncCommand, share, limits, guard, libraries);
+        selection, onConflict, kept, rate, psyncCommand, share, limits, guard, libraries, copied);
   }
 }

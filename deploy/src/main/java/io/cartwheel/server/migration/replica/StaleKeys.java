@@ -7,6 +7,7 @@ import io.cartwheel.server.client.LoggedCommand;
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.Retries;
 import io.cartwheel.server.client.ServerUrl;
+import io.cartwheel.server.migration.live.KeyName;
 import io.cartwheel.server.migration.report.FailureText;
 import io.cartwheel.server.migration.report.Problem;
 import io.cartwheel.server.migration.report.Report;

@@ -8,6 +8,7 @@ import io.cartwheel.resp.command.CommandTable;
 import io.cartwheel.server.client.LoggedCommand;
 import io.cartwheel.server.client.TargetLimits;
 import io.cartwheel.server.migration.dialect.Dialect;
+import io.cartwheel.server.migration.live.KeyName;
 import io.cartwheel.server.migration.report.Problem;
 import io.cartwheel.server.migration.sink.Selection;
 import java.util.ArrayList;

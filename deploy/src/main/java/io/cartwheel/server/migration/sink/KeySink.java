@@ -38,6 +38,9 @@ public interface KeySink extends Closeable {
   /** Returns once everything written so far is stored. */
   default void flush() throws IOException {}
 
+  /** Fails if the target may have lost what was written, so that all keys must be copied again. */
+  default void requireIntact() throws IOException {}
+
   /** Called after the last key, if the migration has not failed. */
   default void finish() throws IOException {
     flush();

@@ -89,7 +89,7 @@ class ShardTest {
     List<String> obstacles = new ArrayList<>();
     try (FakeRedis server = new FakeRedis(words -> words.contains("SCAN") ? pages.next() : "+");
         Shard shard = Shard.open(server.url(), OPTIONS)) {
-      shard.scan(0, null, report, () -> obstacles.add(report.obstacle()), names -> {});
+      shard.scan(0, report, () -> obstacles.add(report.obstacle()), names -> {});
     }
 
     assertEquals(List.of("SCAN answers: NOQUORUM too few"), obstacles);

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * key may have been evicted, and an HSET would then make a hash of one field, which readers take
  * for the whole. The importer copies the key again.
  */
-record CacheUpdate(CommandUpdate update) implements TransactionStep.Wrapper {
+public record CacheUpdate(CommandUpdate update) implements TransactionStep.Wrapper {
   private static final Reply EVICTED = new Reply.Error("EVICTED a cache lacks the key");
 
   /** These write whole values, or create nothing. */
@@ -37,7 +37,10 @@ record CacheUpdate(CommandUpdate update) implements TransactionStep.Wrapper {
           "pexpireat",
           "persist");
 
-  static boolean buildsOnItsKeys(String name, byte[][] argv) {
+  /**
+   * @param name of the command, in lower case
+   */
+  public static boolean buildsOnItsKeys(String name, byte[][] argv) {
     return !INDEPENDENT.contains(name)
         || Stream.of(argv).skip(3).anyMatch(word -> Args.is(word, "KEEPTTL"));
   }

@@ -2,6 +2,7 @@ package io.cartwheel.resp.command.importer;
 
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.WorkingSet;
+import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.Handler;
 import io.cartwheel.resp.command.plan.Plan;
@@ -31,6 +32,14 @@ public final class ImportBatch {
   static final String ADVANCE = "importer|advance";
 
   private static final int MAX_NOTE_CHARS = 200;
+
+  /** IMPORTER MARKED within a batch, which answers only by notes. */
+  private static final TransactionStep NOTE_IF_UNMARKED =
+      keys ->
+          new UpdateResult.Done(
+              keys.original(0).importMark() == Sibling.NOT_IMPORTED
+                  ? new Reply.Error("UNMARKED")
+                  : Reply.OK);
 
   private final Advance advance;
   private final TransactionBuilder transaction;
@@ -114,6 +123,9 @@ public final class ImportBatch {
       if (((Plan.Local) plan).reply() instanceof Reply.Error error) {
         throw new ReplyException(error);
       }
+    } else if (command.name().equals("importer|marked")) {
+      Supplier<Reply> unusedReply =
+          transaction.add(new Plan.Write(command.keys().get(0), NOTE_IF_UNMARKED));
     } else if (plan instanceof Plan.Script) {
       scriptEndings.add(transaction.addCommand(plan, command.keys()));
     } else if (command.keys().isEmpty()) {

@@ -41,7 +41,11 @@ public final class ImporterCommands {
                         call -> Plan.answering(ONLY_IN_MULTI)),
                 sweep("prune", -6, "job stream version cursor [FLUSH <index | ALL> | COUNT]")
                     .build("Deletes imported keys that the source no longer has.", Prune::plan),
-                alone("marked", 3, "key")
+                CommandSpec.subcommand("importer", "marked", 3)
+                    .flags("admin", "noscript")
+                    .keys(2, 2, 1, "RO")
+                    .group("ring")
+                    .arguments("key")
                     .build(
                         "Tells whether only imports have written a key.", ImporterCommands::marked),
                 alone("close", 3, "job").build("Ends an import.", ImporterCommands::close),
@@ -118,8 +122,10 @@ public final class ImporterCommands {
 
   private static Plan marked(Call call) {
     return new Plan.Read(
-        call.keyNamed(call.arg(2)),
-        (key, reading) -> reading.importMark() == Sibling.NOT_IMPORTED ? Reply.ZERO : Reply.ONE);
+        call.key(),
+        (Plan.MetadataView)
+            (key, reading) ->
+                reading.importMark() == Sibling.NOT_IMPORTED ? Reply.ZERO : Reply.ONE);
   }
 
   private static Plan close(Call call) throws ReplyException {

@@ -1,0 +1,297 @@
+package io.cartwheel.server.migration.live;
+
+import io.cartwheel.cluster.ring.KeyspaceOptions;
+import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.rdb.Part;
+import io.cartwheel.resp.rdb.ValueKind;
+import io.cartwheel.server.client.ErrorReplyException;
+import io.cartwheel.server.client.Replies;
+import io.cartwheel.server.client.Retries;
+import io.cartwheel.server.client.ServerUrl;
+import io.cartwheel.server.migration.report.JsonLine;
+import io.cartwheel.server.migration.report.Problem;
+import io.cartwheel.server.migration.report.Report;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.stream.Stream;
+
+/**
+ * Compares a sample of each type before a migration reports success. That no change waits to be
+ * copied proves little, because a source can fail to announce changes, and a target can lose
+ * writes. The check itself only reads.
+ *
+ * <p>Half of the sample is of the keys that were copied. The other half is listed at the source, to
+ * find keys that were never announced. Writers may still be running, so a difference counts only if
+ * neither side's key changes while the migration catches up several times.
+ */
+public final class SampleCheck {
+  private static final int BATCH_KEYS = 16;
+
+  /** No further batch of a type is begun once so much of it has been read from the source. */
+  private static final long BYTES_PER_TYPE = 2 << 20;
+
+  private static final int RECHECKS = 3;
+  private static final long RECHECK_MILLIS = 300;
+
+  /** What expires within this time may be gone at one side before the other is read. */
+  private static final long EXPIRY_MARGIN_MILLIS = 5_000;
+
+  /** As in {@link KeptKeyCheck}, whose equal keys count as copies. */
+  private static final long TOLERANCE_MILLIS = Verification.INEXACT_EXPIRY_MILLIS;
+
+  private static final int SHOWN_KEY_BYTES = 256;
+
+  /** Lets the migration copy all that the source has announced. */
+  @FunctionalInterface
+  public interface CatchUp {
+    /** Returns false if that needs a new copy of all keys. */
+    boolean run() throws IOException;
+  }
+
+  private record Difference(String kind, Digest source, Digest target) {}
+
+  private final boolean isImport;
+  private final ServerUrl targetUrl;
+  private final Shard.Options reading;
+  private final ForeignKeys foreign;
+  private final CopiedKeys copied;
+  private final Report report;
+
+  private SampleCheck(
+      boolean isImport,
+      ServerUrl target,
+      Shard.Options reading,
+      ForeignKeys foreign,
+      Report report) {
+    this.isImport = isImport;
+    this.targetUrl = target;
+    this.reading = reading;
+    this.foreign = foreign;
+    this.copied = foreign.copied();
+    this.report = report;
+  }
+
+  /**
+   * The check of a cut-over. Clients may write to the cluster, whose marks tell which keys they
+   * have.
+   */
+  public static SampleCheck ofImport(
+      ServerUrl cluster, Shard.Options reading, CopiedKeys copied, Report report) {
+    return new SampleCheck(true, cluster, reading, new ForeignKeys(copied, report), report);
+  }
+
+  public static SampleCheck ofExport(
+      ServerUrl redis, Shard.Options reading, ForeignKeys foreign, Report report) {
+    return new SampleCheck(false, redis, reading, foreign, report);
+  }
+
+  /**
+   * Reports each lasting difference as a problem. A migration that has a problem already reports no
+   * success, and is not checked.
+   *
+   * @return false if the migration must copy all keys again first
+   */
+  public boolean run(ServerUrl source, CatchUp catchUp) throws IOException {
+    if (report.problemCount() > 0) {
+      return true;
+    }
+    try (Resources resources = new Resources()) {
+      Comparison comparison;
+      try {
+        comparison =
+            new Comparison(
+                SampledServers.open(source, reading, resources),
+                SampledServers.open(targetUrl, reading, resources));
+        comparison.compareSample();
+      } catch (ErrorReplyException refusal) {
+        warnOf(refusal);
+        return true;
+      }
+      return comparison.settle(catchUp);
+    }
+  }
+
+  private void warnOf(ErrorReplyException refusal) {
+    report.warn(
+        "the final check of a sample is incomplete ("
+            + refusal.withoutArguments()
+            + "); run cartwheel import verify");
+  }
+
+  /** One run of the check, with its connections. */
+  private final class Comparison {
+    private final SampledServers source;
+    private final SampledServers target;
+
+    private final Map<KeyName, Difference> suspects = new LinkedHashMap<>();
+
+    /** The keys that cannot be judged, by the reason. */
+    private final Map<String, List<KeyName>> doubts = new LinkedHashMap<>();
+
+    Comparison(SampledServers source, SampledServers target) {
+      this.source = source;
+      this.target = target;
+    }
+
+    void compareSample() throws IOException {
+      Map<ValueKind, List<KeyName>> listed = Map.of();
+      try {
+        listed = source.listSome();
+      } catch (ErrorReplyException refusal) {
+        warnOf(refusal);
+      }
+      for (ValueKind kind : ValueKind.values()) {
+        List<KeyName> keys = sampleOf(kind, listed.getOrDefault(kind, List.of()));
+        long limit = source.readBytes() + BYTES_PER_TYPE;
+        for (int from = 0; from < keys.size() && source.readBytes() < limit; from += BATCH_KEYS) {
+          suspects.putAll(compare(keys.subList(from, Math.min(keys.size(), from + BATCH_KEYS))));
+        }
+      }
+    }
+
+    /** Of the listed keys, those that were never copied come first. */
+    private List<KeyName> sampleOf(ValueKind kind, List<KeyName> listed) {
+      List<KeyName> shuffled = new ArrayList<>(listed);
+      Collections.shuffle(shuffled);
+      Stream<KeyName> chosen =
+          Stream.concat(shuffled.stream().filter(key -> !copied.mayContain(key)), shuffled.stream())
+              .distinct()
+              .limit(CopiedKeys.SAMPLED_PER_TYPE);
+      return Stream.concat(chosen, copied.sampleOf(kind).stream()).distinct().toList();
+    }
+
+    /** Returns the differences that nothing explains. */
+    private Map<KeyName, Difference> compare(Collection<KeyName> keys) throws IOException {
+      long horizonMillis =
+          Math.max(source.first().clock().nowMillis(), target.first().clock().nowMillis())
+              + EXPIRY_MARGIN_MILLIS;
+      Map<KeyName, Digest> originals = source.digests(keys, horizonMillis);
+      Map<KeyName, Digest> copies = target.digests(keys, horizonMillis);
+      Map<KeyName, Difference> differences = new LinkedHashMap<>();
+      for (KeyName key : keys) {
+        Digest original = originals.getOrDefault(key, Digest.ABSENT);
+        Digest copy = copies.getOrDefault(key, Digest.ABSENT);
+        String kind = original.differenceTo(copy, TOLERANCE_MILLIS);
+        Difference difference = kind == null ? null : new Difference(kind, original, copy);
+        if (difference != null && !isExplained(key, difference)) {
+          differences.put(key, difference);
+        }
+      }
+      return differences;
+    }
+
+    private boolean isExplained(KeyName key, Difference difference) throws IOException {
+      if (foreign.isConflict(key)
+          || (isImport
+              && difference.target.exists()
+              && askTarget(key, "IMPORTER", "MARKED").equals(Reply.ZERO))) {
+        return true;
+      }
+      boolean isGone = !difference.target.exists() && copied.mayContain(key);
+      boolean mayHaveDefaultTtl =
+          difference.source.expiryMillis() == Part.NO_EXPIRY
+              && (isGone || difference.kind.equals("expiry"));
+      if (!target.first().traits().isCartwheel() || !(isGone || mayHaveDefaultTtl)) {
+        return false;
+      }
+      Map<String, String> policy =
+          Replies.pairs(Replies.text(askTarget(key, "RING", "POLICY"))).get(0);
+      return (isGone && isSet(policy, KeyspaceOptions.MAX_SIZE))
+          || (mayHaveDefaultTtl && isSet(policy, "default-ttl"));
+    }
+
+    private static boolean isSet(Map<String, String> policy, String name) {
+      return !policy.getOrDefault(name, "0").startsWith("0");
+    }
+
+    private Reply askTarget(KeyName key, String command, String subcommand) throws IOException {
+      return target.first().call(key.database(), command, subcommand, key.bytes());
+    }
+
+    /**
+     * Compares the suspects again, and reports those that are left. Returns as {@link
+     * SampleCheck#run}.
+     */
+    boolean settle(CatchUp catchUp) throws IOException {
+      doubt(
+          "a server does not let them be read",
+          (key, found) -> !found.source.isReadable() || !found.target.isReadable());
+      copied.watch(suspects.keySet());
+      Set<KeyName> changing = new HashSet<>();
+      for (int round = 0; round < RECHECKS && !suspects.isEmpty(); round++) {
+        Retries.sleep(RECHECK_MILLIS);
+        if (!catchUp.run()) {
+          return false;
+        } else if (report.problemCount() > 0) {
+          return true;
+        }
+        recheck(changing);
+      }
+      doubt("they keep changing", (key, found) -> changing.contains(key) || copied.hasChanged(key));
+      // A deletion leaves no mark, and its tombstone is soon purged.
+      doubt(
+          "they are missing, but a client may have deleted them",
+          (key, found) -> isImport && !found.target.exists() && copied.mayContain(key));
+      doubt(
+          "they differ, but the source's commands may have met a client's changes",
+          (key, found) -> copied.mayBeTainted(key));
+      doubts.forEach(this::warnOfDoubt);
+      suspects.forEach(this::reportDifference);
+      return true;
+    }
+
+    private void recheck(Set<KeyName> changing) throws IOException {
+      Map<KeyName, Difference> latest = compare(suspects.keySet());
+      suspects.keySet().retainAll(latest.keySet());
+      latest.forEach(
+          (key, found) -> {
+            Difference first = Objects.requireNonNull(suspects.get(key));
+            if (first.source.differenceTo(found.source, TOLERANCE_MILLIS) != null
+                || first.target.differenceTo(found.target, TOLERANCE_MILLIS) != null) {
+              changing.add(key);
+            }
+          });
+    }
+
+    private void doubt(String why, BiPredicate<KeyName, Difference> applies) {
+      List<KeyName> keys =
+          suspects.entrySet().stream()
+              .filter(one -> applies.test(one.getKey(), one.getValue()))
+              .map(Map.Entry::getKey)
+              .toList();
+      if (!keys.isEmpty()) {
+        doubts.put(why, keys);
+        keys.forEach(suspects::remove);
+      }
+    }
+
+    private void warnOfDoubt(String why, List<KeyName> keys) {
+      byte[] name = keys.get(0).bytes();
+      JsonLine example =
+          new JsonLine()
+              .addKey(
+                  keys.get(0).database(),
+                  Arrays.copyOf(name, Math.min(name.length, SHOWN_KEY_BYTES)));
+      report.warn(
+          "the final check cannot judge %d of its keys, such as %s: %s; run cartwheel import verify"
+              .formatted(keys.size(), example, why));
+    }
+
+    private void reportDifference(KeyName key, Difference found) {
+      String detail =
+          "the copy differs (%s); source: %s; target: %s; cartwheel import verify compares all keys"
+              .formatted(found.kind, found.source, found.target);
+      report.add(new Problem(Problem.Reason.INCOMPLETE, key.database(), key.bytes(), detail));
+    }
+  }
+}
