@@ -1,0 +1,400 @@
+package io.cartwheel.conformance.migration;
+
+import static io.cartwheel.conformance.migration.MigrationKit.ask;
+import static io.cartwheel.conformance.migration.MigrationKit.url;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cartwheel.cluster.kit.Tier;
+import io.cartwheel.conformance.faults.KillTest;
+import io.cartwheel.conformance.injection.FaultyCluster;
+import io.cartwheel.conformance.kit.RealRedis;
+import io.cartwheel.conformance.kit.TestCluster;
+import io.cartwheel.conformance.kit.TestNode;
+import io.cartwheel.conformance.migration.InProcessTools.FollowingExport;
+import io.cartwheel.conformance.migration.InProcessTools.Options;
+import io.cartwheel.conformance.migration.RandomKeys.Key;
+import io.cartwheel.server.migration.sink.OnConflict;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.FutureTask;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Moves random keys in each mode to a target that has keys of its own, while both sides fail. Exit
+ * code 0 must mean that the selected keys are equal. Whatever the exit code, the target's own keys
+ * change only as the options allow. A seed repeats the data and the faults, but not their timing.
+ */
+@Tag("long")
+@Tag("migration")
+@Timeout(300)
+@NullMarked
+class RandomMigrationTest {
+  private enum Mode {
+    EXPORT_FOLLOW,
+    IMPORT_SCAN,
+    IMPORT_PSYNC,
+    EXPORT_ONCE,
+    IMPORT_SCAN_ONCE,
+    IMPORT_PSYNC_ONCE,
+    EXPORT_FILE,
+    IMPORT_FILE,
+    IMPORT_LOG;
+
+    boolean isExport() {
+      return name().startsWith("EXPORT");
+    }
+
+    boolean follows() {
+      return compareTo(IMPORT_PSYNC) <= 0;
+    }
+
+    boolean canDeleteExtra() {
+      return Set.of(EXPORT_FOLLOW, EXPORT_ONCE, IMPORT_SCAN, IMPORT_SCAN_ONCE).contains(this);
+    }
+  }
+
+  private enum Fault {
+    REDIS_DISCONNECTS,
+    REDIS_LOSES_WRITES,
+    NODE_DISCONNECTS,
+    NODE_PAUSES,
+    NODE_DIES
+  }
+
+  /** Seeds take these in turn. The modes that follow their source come three times. */
+  private static final List<Mode> MODES =
+      Stream.of(Mode.values())
+          .flatMap(mode -> Collections.nCopies(mode.follows() ? 3 : 1, mode).stream())
+          .toList();
+
+  private static TestCluster cluster;
+
+  @TempDir private Path directory;
+  private final List<Fault> faults = new ArrayList<>();
+  private Random random;
+  private Mode mode;
+  private Options options;
+  private RealRedis redis;
+  private RedisProxy proxy;
+  private RandomKeys writer;
+  private Map<Key, String> foreign;
+  private boolean hasMissedChanges;
+
+  @BeforeAll
+  static void startCluster() {
+    cluster = TestCluster.prepare(3, KillTest.PATIENT);
+    cluster
+        .nodes()
+        .forEach(
+            node ->
+                node.with("cluster.partitions=16", "keyspaces.default.conflicts=newest").start());
+    FaultyCluster.awaitWhole(cluster);
+  }
+
+  @AfterAll
+  static void stopCluster() {
+    cluster.close();
+  }
+
+  @BeforeEach
+  void startRedis() throws IOException {
+    redis =
+        RealRedis.reference(
+            directory, "--notify-keyspace-events", "EA", "--repl-diskless-sync-delay", "0");
+    proxy = new RedisProxy(redis);
+    ask(steadyNode().port(), "FLUSHALL");
+  }
+
+  @AfterEach
+  void stopRedis() throws IOException {
+    if (redis != null) {
+      proxy.close();
+      redis.close();
+    }
+    new ImportControl(steadyNode()).stopIfRunning();
+  }
+
+  /** The tools start at this node. */
+  private static TestNode toolNode() {
+    return cluster.node(0);
+  }
+
+  /** The writer and the oracle use this node, which no fault hits. */
+  private static TestNode steadyNode() {
+    return cluster.node(2);
+  }
+
+  static IntStream seeds() {
+    return IntStream.iterate(Tier.firstSeed(0), seed -> seed + 1)
+        .limit(Integer.getInteger("migration.seeds", Tier.size(50, 300)));
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void exitCodeZero_meansEqualKeys_andForeignKeysStay(int seed) throws Exception {
+    prepare(seed);
+    String run = "-Dcartwheel.seed=" + seed + " -Dmigration.seeds=1: " + mode + options;
+    System.out.println(run);
+
+    int exitCode = migrate();
+
+    String outcome = run + ", " + faults + ", exit code " + exitCode;
+    System.out.println(outcome);
+    assertEquals(List.of(), violations(exitCode == 0), outcome);
+    assertTrue(exitCode == 0 || (exitCode == 1 && mayFail()), outcome);
+  }
+
+  private void prepare(int seed) throws IOException {
+    random = new Random(new SplittableRandom(seed).nextLong());
+    mode = MODES.get(Math.floorMod(seed, MODES.size()));
+    options = drawOptions();
+    if (mode != Mode.EXPORT_FILE) {
+      new RandomKeys(random).fill(targetPort(), 20);
+    }
+    foreign = RandomKeys.readAll(targetPort());
+    if (mode == Mode.IMPORT_LOG) {
+      ask(redis.port(), "CONFIG SET appendonly yes appendfsync always");
+      SourceFixture.awaitReply(redis, "INFO persistence", "aof_rewrite_in_progress:0");
+    }
+    writer = new RandomKeys(random);
+    // Without a choice of the user, conflicts end with exit code 1, which proves less.
+    boolean hasConflicts = options.onConflict() != null || random.nextInt(3) == 0;
+    writer.spare(hasConflicts ? Set.of() : foreign.keySet());
+    writer.fill(sourcePort(), 100);
+    if (random.nextInt(3) == 0) {
+      writer.addLargeKey(sourcePort());
+    }
+    write(150);
+    if (!mode.isExport()) {
+      // migration.md: "The source's later commands apply to it like another client's", and "A
+      // changed key is copied whole, over what clients have written".
+      writer.spare(foreign.keySet());
+    }
+  }
+
+  private Options drawOptions() {
+    String prefix = random.nextInt(3) == 0 ? "a:" : "";
+    List<Integer> databases = random.nextInt(3) == 0 ? List.of(0, 9) : List.of();
+    if (mode == Mode.EXPORT_FILE) {
+      return new Options(prefix, databases, null, false);
+    } else if (mode == Mode.EXPORT_FOLLOW && random.nextBoolean()) {
+      return new Options(prefix, databases, OnConflict.REPLACE, true);
+    }
+    OnConflict onConflict =
+        Arrays.asList(null, OnConflict.KEEP, OnConflict.REPLACE).get(random.nextInt(3));
+    return new Options(
+        prefix, databases, onConflict, mode.canDeleteExtra() && random.nextInt(3) == 0);
+  }
+
+  private int sourcePort() {
+    return mode.isExport() ? steadyNode().port() : redis.port();
+  }
+
+  private int targetPort() {
+    return mode.isExport() ? redis.port() : steadyNode().port();
+  }
+
+  private void write(int commands) throws IOException {
+    writer.change(sourcePort(), commands);
+  }
+
+  private int migrate() throws Exception {
+    Path file = directory.resolve("moved.rdb");
+    Path saved = directory.resolve("dump.rdb");
+    return switch (mode) {
+      case EXPORT_FOLLOW -> exportWhileWriting();
+      case IMPORT_SCAN -> importWhileWriting("--mode scan " + proxy.url());
+      case IMPORT_PSYNC -> importWhileWriting(url(redis));
+      case EXPORT_ONCE -> runOnce("export --rate 200 " + proxy.url());
+      case IMPORT_SCAN_ONCE -> runOnce("import --once --rate 200 --mode scan " + proxy.url());
+      case IMPORT_PSYNC_ONCE -> runOnce("import --once --rate 200 " + url(redis));
+      case EXPORT_FILE -> {
+        int exitCode = runOnce("export --rate 200 " + file);
+        if (exitCode == 0) {
+          Files.move(file, saved, StandardCopyOption.REPLACE_EXISTING);
+          proxy.failOver();
+        }
+        yield exitCode;
+      }
+      case IMPORT_FILE -> {
+        ask(redis.port(), "SAVE");
+        yield runOnce("import " + Files.copy(saved, file));
+      }
+      // It starts a temporary node, and so needs a process of its own.
+      case IMPORT_LOG ->
+          MigrationKit.cartwheel(toolNode(), directory, "import appendonlydir" + options)
+              .exitCode();
+    };
+  }
+
+  private int runOnce(String command) throws Exception {
+    FutureTask<Integer> exitCode =
+        new FutureTask<>(() -> InProcessTools.run(toolNode(), command + options));
+    ask(redis.port(), "SAVE");
+    Fault fault = random.nextBoolean() ? drawFault() : null;
+    // Writes that a Redis loses after the tool's end are not the tool's fault, so this fault comes
+    // with a write.
+    if (fault == Fault.REDIS_LOSES_WRITES && mode == Mode.EXPORT_ONCE) {
+      faults.add(fault);
+      proxy.failOverAfter("RESTORE", 1 + random.nextInt(10));
+      fault = null;
+    }
+    new Thread(exitCode, "tool").start();
+    if (fault != null) {
+      Thread.sleep(random.nextInt(500));
+      inject(fault);
+    }
+    int result = exitCode.get();
+    new ImportControl(steadyNode()).awaitEnd();
+    return result;
+  }
+
+  private int exportWhileWriting() throws Exception {
+    try (FollowingExport export = new FollowingExport(toolNode(), proxy.url(), options)) {
+      write(40);
+      export.awaitFirstScan();
+      writeUnderFaults();
+      int exitCode = export.finish();
+      System.out.println(export.output());
+      hasMissedChanges = export.output().contains("changes were missed");
+      return exitCode;
+    }
+  }
+
+  private int importWhileWriting(String source) throws Exception {
+    assertEquals(0, InProcessTools.run(toolNode(), "import --detach " + source + options));
+    write(40);
+    if (random.nextInt(4) > 0) {
+      new ImportControl(toolNode()).awaitFollowing();
+    }
+    writeUnderFaults();
+    return InProcessTools.run(steadyNode(), "import stop --wait");
+  }
+
+  private void writeUnderFaults() throws Exception {
+    for (int left = random.nextInt(3); left > 0; left--) {
+      ask(redis.port(), "SAVE");
+      write(30);
+      inject(drawFault());
+    }
+    write(60);
+  }
+
+  /** A death takes seconds, so it is drawn half as often as the others. */
+  private Fault drawFault() {
+    List<Fault> all = List.of(Fault.values());
+    return all.get(random.nextInt(2 * all.size() - 1) / 2);
+  }
+
+  private void inject(Fault fault) throws Exception {
+    faults.add(fault);
+    TestNode victim = cluster.node(random.nextInt(2));
+    switch (fault) {
+      case REDIS_DISCONNECTS -> {
+        proxy.disconnectClients();
+        ask(redis.port(), "CLIENT KILL TYPE replica");
+      }
+      case REDIS_LOSES_WRITES -> proxy.failOver();
+      case NODE_DISCONNECTS ->
+          ask(toolNode().port(), "CLIENT KILL TYPE pubsub", "CLIENT KILL TYPE normal");
+      case NODE_PAUSES -> {
+        victim.pause();
+        try {
+          Thread.sleep(random.nextInt(1_500));
+        } finally {
+          victim.resume();
+        }
+      }
+      case NODE_DIES -> {
+        victim.kill();
+        victim.start();
+        write(mode.follows() ? 20 : 0);
+        FaultyCluster.awaitWhole(cluster);
+      }
+    }
+  }
+
+  /**
+   * Without one of the manual's reasons a migration must succeed, or failing would pass this test.
+   */
+  private boolean mayFail() {
+    // migration.md: a kept key "is reported as a problem if it differs from the source's".
+    boolean hasConflict =
+        options.onConflict() == null
+            && writer.written().stream()
+                .anyMatch(key -> isSelected(key) && foreign.containsKey(key));
+    // export.md: "A second scan needs both options above."
+    boolean cannotScanAgain =
+        hasMissedChanges && !(options.onConflict() == OnConflict.REPLACE && options.deletesExtra());
+    // migration.md: "a lost connection ends the import, or an export without --follow".
+    return hasConflict || cannotScanAgain || (!mode.follows() && !faults.isEmpty());
+  }
+
+  private boolean isSelected(Key key) {
+    return key.name().startsWith(options.prefix())
+        && (options.databases().isEmpty() || options.databases().contains(key.database()));
+  }
+
+  private List<String> violations(boolean hasSucceeded) throws IOException {
+    Map<Key, String> source = RandomKeys.readAll(sourcePort());
+    Map<Key, String> target = RandomKeys.readAll(targetPort());
+    assertTrue(source.keySet().stream().anyMatch(this::isSelected));
+    return Stream.of(source, target, foreign)
+        .flatMap(keys -> keys.keySet().stream())
+        .distinct()
+        .filter(key -> !isAllowed(key, source.get(key), target.get(key), hasSucceeded))
+        .map(
+            key ->
+                "%n%s: source %.300s, target %.300s, before %s"
+                    .formatted(key, source.get(key), target.get(key), foreign.get(key)))
+        .toList();
+  }
+
+  private boolean isAllowed(
+      Key key, @Nullable String atSource, @Nullable String atTarget, boolean hasSucceeded) {
+    boolean isUntouched = Objects.equals(atTarget, foreign.get(key));
+    boolean isEqualOrReported = Objects.equals(atTarget, atSource) || !hasSucceeded;
+    if (key.name().startsWith("cartwheel:")) {
+      return !hasSucceeded; // A failure can leave a temporary key or a marker.
+    } else if (!isSelected(key)) {
+      return isUntouched;
+    } else if (!foreign.containsKey(key) || (atSource == null && options.deletesExtra())) {
+      return isEqualOrReported;
+    }
+    // While an export follows, the source's key of this name can come and go.
+    boolean mayHaveChanged = mode == Mode.EXPORT_FOLLOW && writer.written().contains(key);
+    if (options.onConflict() == OnConflict.REPLACE) {
+      return atSource != null
+          ? isEqualOrReported
+          : isUntouched || (mayHaveChanged && isEqualOrReported);
+    }
+    boolean hidesConflict = atSource != null && options.onConflict() == null && hasSucceeded;
+    return isUntouched
+        ? !hidesConflict
+        : mayHaveChanged && options.deletesExtra() && isEqualOrReported;
+  }
+}
