@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.TestUpdates;
+import io.cartwheel.cluster.kit.VirtualNetwork;
+import io.cartwheel.cluster.message.ForwardMessages.Write.Kind;
 import io.cartwheel.cluster.message.TransactionMessages.Verdict;
 import io.cartwheel.cluster.node.SimulatedCluster.Machine;
 import io.cartwheel.cluster.request.Result;
@@ -12,6 +14,7 @@ import io.cartwheel.cluster.request.TransactionRun;
 import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
+import io.cartwheel.cluster.version.VersionVector;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -188,6 +191,24 @@ class StalledOwnersTest extends TransactionCluster {
     valueOf(beginWrite(at(3), push("a", "next")));
 
     assertEquals("job next", list(at(3), "a"));
+  }
+
+  @Test
+  void deleteOfAMissingKey_waitsForOwnersBehindSlowLinks() {
+    start(5, Consistency.EVENTUAL);
+    nodes.get(0).kill();
+    cluster.time.advanceMillis(1_000);
+    List<String> slow = List.of(nodes.get(1).address(), nodes.get(2).address());
+    cluster.network.setWeather(
+        (from, to, message, nanos) ->
+            new VirtualNetwork.Passage(
+                List.of(slow.contains(from) && slow.contains(to) ? 90_000_000 : nanos), false));
+
+    var deleted =
+        cluster.write(at(1), "{a}missing", Kind.PLAIN, TestUpdates.delete(), VersionVector.EMPTY);
+
+    assertNull(deleted.failure());
+    assertEquals("0", TestUpdates.text(deleted.value()));
   }
 
   @Test

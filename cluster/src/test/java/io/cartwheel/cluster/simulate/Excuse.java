@@ -75,6 +75,9 @@ enum Excuse {
 
   /** Fallbacks could have answered, and a silent owner had not failed yet. */
   SLOW_OWNERS("The wait for a slow owner does not count toward `request-timeout`."),
+  /** The node had just started, and held the request until its peers told it the time. */
+  AWAITED_TIME(
+      "A command's timeout starts when the node begins to work on it, not when it arrives."),
   /** A hint has become too old for its holder. */
   HINT_GIVEN_UP(
       "A hint older than `hints.max-age` is dropped, and anti-entropy delivers its data"

@@ -141,7 +141,8 @@ final class ObservedRing {
   private boolean hasSettled(Machine machine) {
     List<MemberState> seats = machine.node.ring().admin().seats();
     Ownership ownership = machine.node.ring().ownership();
-    return seats.stream().noneMatch(state -> state.status() == MemberState.Status.LEAVING)
+    return ownership != null
+        && seats.stream().noneMatch(state -> state.status() == MemberState.Status.LEAVING)
         && hasFinalKeyspaces(machine)
         && Shares.areFair(ownership, seats, machine.node.ring().admin().copies())
         && ownership

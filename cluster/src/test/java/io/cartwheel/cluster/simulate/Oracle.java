@@ -77,6 +77,8 @@ final class Oracle {
 
   /** A client's request begins. */
   void onBegun(Request request) {
+    // Records the owners, whose faults can touch the request even if it stores nothing.
+    request.keys.forEach(disks::ownersOf);
     sight.onBegun(request);
     history.begin(request);
   }

@@ -84,6 +84,9 @@ final class Request {
   /** The time of day at the node asked, by which expiry goes. */
   final long begunMillis;
 
+  /** Whether the node asked had yet to learn the time from its peers. */
+  boolean awaitsTime;
+
   /** Hybrid time there. */
   long begunHybridMillis;
 

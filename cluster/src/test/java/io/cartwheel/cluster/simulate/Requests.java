@@ -12,6 +12,7 @@ import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.PartitionSet;
+import io.cartwheel.cluster.version.ExpiryClock;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Sibling;
 import java.util.ArrayList;
@@ -108,6 +109,7 @@ final class Requests {
             at.heldNanos(),
             at.nowMillis(),
             calm.isNow());
+    request.awaitsTime = !((ExpiryClock) at.node.clusterClock()).source().isShared();
     request.begunHybridMillis = at.hasTime() ? NodeProbe.hybridMillis(at.node) : at.nowMillis();
     checkExpiryClock(at);
     for (String key : keys) {
@@ -282,6 +284,9 @@ final class Requests {
 
   /** Why a request may outlast its timeout at a node that was running; null if it may not. */
   private Excuse causeOfDelay(Machine at, Request request) {
+    if (request.awaitsTime) {
+      return Excuse.AWAITED_TIME;
+    }
     if (suspicions.hasReachedAllSince(at, request.begunNanos)) {
       return Excuse.BUSY;
     }

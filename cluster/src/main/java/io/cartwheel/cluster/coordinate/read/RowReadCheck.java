@@ -54,6 +54,7 @@ public final class RowReadCheck extends ReadCheck {
   private boolean hasNews;
   private boolean hasMissedWrite;
   private boolean hasMoved;
+  private boolean hasSkippedSlowOwners;
   private boolean isLocked;
 
   public RowReadCheck(RequestShard shard, List<KeyReplicas> keys, Plan plan, Listener listener) {
@@ -61,6 +62,11 @@ public final class RowReadCheck extends ReadCheck {
     this.plan = plan;
     this.learned = new Learned[keys.size()];
     this.told = new Row[keys.size()];
+  }
+
+  /** Whether a blind write has made do with fallbacks where a read would have waited. */
+  public boolean hasSkippedSlowOwners() {
+    return hasSkippedSlowOwners;
   }
 
   public Learned learned(int key) {
@@ -130,6 +136,7 @@ public final class RowReadCheck extends ReadCheck {
     KeyReplicas key = keys.get(k);
     boolean isRead =
         quorumRead.tracker.hasMet(key.policy().read(), FallbackRule.forRead(shard, key));
+    hasSkippedSlowOwners |= end == QuorumRead.End.ENOUGH && !isRead;
     ReadResolver answers = quorumRead.answers();
     Row merged = answers.merged();
     onLearned(

@@ -248,7 +248,7 @@ final class RowExecutor {
       defer(() -> operation.startAgain(write));
     } else if (why.outcome() == Outcome.UNREAD
         && !write.needsRead()
-        && (readCheck == null || !readCheck.hasAsked())) {
+        && (readCheck == null || !readCheck.hasAsked() || readCheck.hasSkippedSlowOwners())) {
       write.onOnlyReads();
       defer(() -> operation.startAgain(write));
     } else {
