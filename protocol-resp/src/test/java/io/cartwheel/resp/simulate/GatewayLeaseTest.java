@@ -49,6 +49,11 @@ class GatewayLeaseTest extends GatewayFixture {
     assertTrue(client.reply().startsWith(NO_LEASE));
     assertTrue(cache.reply().startsWith(">2 $10 invalidate _"));
     client.expect("PUBLISH c m", NO_LEASE).expect("PING", "+PONG");
+    client.expect("EVAL \"return redis.call('GET', 'k')\" 0", NO_LEASE);
+    client
+        .expect("MULTI", "+OK")
+        .expect("EVAL \"return redis.call('INCR', KEYS[1])\" 1 k", "+QUEUED")
+        .expect("EXEC", NO_LEASE);
     simulation.network.heal();
     assertTrue(simulation.time.runUntil(() -> !ringOf(gateway).lacksLease(), 5_000));
     client.expect("AUTH shop pw", "-WRONGPASS").expect("SET k v", "+OK");

@@ -40,9 +40,6 @@ final class GatewayRules {
           "acl|setuser",
           "cluster|forget",
           "cluster|meet",
-          "eval",
-          "evalsha",
-          "fcall",
           "function|delete",
           "function|flush",
           "function|load",
@@ -64,10 +61,11 @@ final class GatewayRules {
       return new Reply.Error(
           "ERR this is a gateway; send '" + spec.name() + "' to a member" + exampleOfMember(node));
     }
-    // The lease may be back by the time of EXEC, which checks again.
+    // EXEC must not run a transaction without one of its commands. The coordinator refuses it
+    // whole.
     boolean isRefused =
         ring.lacksLease()
-            && stage != Authorization.Stage.QUEUEING
+            && stage != Authorization.Stage.EXECUTING
             && (NEED_LEASE.contains(spec.name()) || needsMember(spec.name(), argv));
     return isRefused ? Failures.notReady(ring.state().reason(Condition.NO_LEASE)) : null;
   }
