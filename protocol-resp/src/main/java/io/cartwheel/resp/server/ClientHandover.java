@@ -15,7 +15,7 @@ final class ClientHandover {
   private static final long DRAIN_MILLIS = 700;
 
   /** For clients that follow {@code +switch-master}, and would report a close as an error. */
-  private static final long NOTICE_MILLIS = 250;
+  private static final long NOTICE_MILLIS = 200;
 
   /** Until then, counted from the beginning, a cluster client's next command gets a redirect. */
   private static final long TOTAL_MILLIS = 1_500;

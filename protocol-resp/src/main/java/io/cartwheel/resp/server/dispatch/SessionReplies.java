@@ -218,6 +218,11 @@ public final class SessionReplies {
     return off;
   }
 
+  /** How many commands have ever had a place. */
+  long entered() {
+    return entered;
+  }
+
   public int count() {
     return pending.size();
   }

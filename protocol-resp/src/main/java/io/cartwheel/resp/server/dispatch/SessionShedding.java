@@ -2,6 +2,7 @@ package io.cartwheel.resp.server.dispatch;
 
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.CommandSpec.Order;
+import io.cartwheel.resp.command.ServerMode;
 import io.cartwheel.resp.command.cluster.Redirect;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.server.control.NodeServices;
@@ -20,6 +21,11 @@ import org.jspecify.annotations.Nullable;
 public final class SessionShedding {
   private static final Reply NOT_RUN =
       new Reply.Error("NOQUORUM this node is cut off from the others, and has not run the command");
+
+  /** A stop waits for a gap this long between a client's commands, but only a few times. */
+  private static final long QUIET_MILLIS = 20;
+
+  private static final int QUIET_LOOKS = 8;
 
   /** What becomes of the call that is next to begin. */
   public enum Verdict {
@@ -51,6 +57,8 @@ public final class SessionShedding {
     this.replies = replies;
     this.services = connection.services();
     this.node = services.shedding();
+    // The channels of a Sentinel are its own, and need no other node.
+    this.isExempt = services.mode() == ServerMode.SENTINEL;
   }
 
   /** For a client within this process, which has no other node. */
@@ -168,8 +176,23 @@ public final class SessionShedding {
     if (moved != null) {
       wasRedirected |= client.blocking().unblockWith(moved);
     } else if (usesData() && !services.clusterFace()) {
-      dismiss();
+      dismissWhenQuiet(QUIET_LOOKS);
     }
+  }
+
+  /** A command that crosses the close fails in libraries that do not resend it. */
+  private void dismissWhenQuiet(int looksLeft) {
+    long entered = replies.entered();
+    boolean wasBusy = replies.isExecuting();
+    Runnable look =
+        () -> {
+          if (looksLeft > 1 && (wasBusy || replies.entered() != entered)) {
+            dismissWhenQuiet(looksLeft - 1);
+          } else {
+            dismiss();
+          }
+        };
+    connection.loop().schedule(QUIET_MILLIS, look);
   }
 
   /** Cancels a blocked command, and closes the connection after the replies that are owed. */
