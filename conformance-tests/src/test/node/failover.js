@@ -2,11 +2,12 @@
 // The class Applications of ClientFailoverTest describes the arguments and the output.
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
+import { createSecureContext } from "node:tls";
 import Redis from "ioredis";
 import { createClient, createCluster, createSentinel } from "redis";
 
-const PACE_MILLIS = 250;
-const tls = process.env.CA_FILE && { ca: readFileSync(process.env.CA_FILE) };
+const PACE_MILLIS = Number(process.env.PACE_MILLIS);
+const tls = process.env.CA_FILE && { secureContext: createSecureContext({ ca: readFileSync(process.env.CA_FILE) }) };
 const ignore = () => undefined;
 
 function ioredis(mode, isTuned, nodes) {
@@ -21,7 +22,7 @@ function ioredis(mode, isTuned, nodes) {
         ...(isTuned && { failoverDetector: true, sentinelCommandTimeout: 1000 }),
         ...(tls && { sentinelTLS: tls, enableTLSForSentinelMode: true }),
       }),
-    cluster: () => new Redis.Cluster(nodes, { redisOptions: timeouts, ...(isTuned && { slotsRefreshInterval: 2000 }) }),
+    cluster: () => new Redis.Cluster(nodes, { redisOptions: timeouts, ...(isTuned && { slotsRefreshInterval: 5000 }) }),
   }[mode]();
   client.on("error", ignore);
   return {
@@ -31,6 +32,8 @@ function ioredis(mode, isTuned, nodes) {
       await client.subscribe(process.env.CHANNEL);
       client.on("message", (_, text) => inbox(text));
     },
+    subscriberPort: () => client.subscriber.getInstance().options.port,
+    close: () => client.disconnect(),
   };
 }
 
@@ -61,6 +64,8 @@ async function nodeRedis(mode, isTuned, nodes) {
     client,
     pop: async (key) => (await client.brPop(key, 1))?.element,
     listen: (inbox) => client.subscribe(process.env.CHANNEL, inbox),
+    subscriberPort: () => client.pubSubNode.address.split(":")[1],
+    close: () => client.destroy(),
   };
 }
 
@@ -74,7 +79,14 @@ async function run(role, [prefix, name, mode, tuned, ports]) {
       library ??= await (name === "ioredis" ? ioredis : nodeRedis)(mode, tuned === "true", nodes);
       if (role === "SUBSCRIBER") {
         await library.listen((text) => report(Date.now(), text));
-        return;
+        // A cluster client subscribes at a random node, but it is the first one that will fail.
+        // With TLS, drawing again and again would cost too many handshakes.
+        if (mode !== "cluster" || tls || Number(library.subscriberPort()) === nodes[0].port) {
+          return;
+        }
+        library.close();
+        library = undefined;
+        continue;
       }
       if (role === "WORKER") {
         const job = await library.pop(`${prefix}:jobs`);
@@ -96,6 +108,5 @@ async function run(role, [prefix, name, mode, tuned, ports]) {
 // The clients share this process, so one library's stray rejection must not end the others.
 process.on("unhandledRejection", (error) => process.stderr.write(`unhandled rejection: ${error?.stack}\n`));
 process.stdin.resume();
-await Promise.all(
-  process.argv.slice(2).flatMap((client) => ["WRITER", "WORKER", "SUBSCRIBER"].map((role) => run(role, client.split(" ")))),
-);
+const clients = process.argv.slice(2).map((client) => client.split(" "));
+await Promise.all(["WRITER", "WORKER", "SUBSCRIBER"].flatMap((role) => clients.map((client) => run(role, client))));

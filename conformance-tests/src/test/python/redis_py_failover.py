@@ -3,6 +3,7 @@
 The class Applications of ClientFailoverTest describes the arguments and the output.
 """
 import os
+import ssl
 import sys
 import threading
 import time
@@ -13,9 +14,11 @@ from redis.cluster import ClusterNode
 from redis.retry import Retry
 
 HOST = "127.0.0.1"
-PACE_SECONDS = 0.25
+PACE_SECONDS = int(os.environ["PACE_MILLIS"]) / 1000
 TLS = dict(ssl=True, ssl_ca_certs=os.environ["CA_FILE"]) if "CA_FILE" in os.environ else {}
 stopped = threading.Event()
+# The tests' certificates lack the key identifiers that the default context of Python 3.13 requires.
+ssl.create_default_context = lambda: ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
 
 
 def connect(mode, is_tuned, ports):

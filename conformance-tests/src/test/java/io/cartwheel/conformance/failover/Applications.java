@@ -131,6 +131,7 @@ final class Applications implements AutoCloseable {
   private void launch(List<String> command) throws IOException {
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.environment().put("CHANNEL", channel());
+    builder.environment().put("PACE_MILLIS", String.valueOf(rig.paceMillis));
     if (rig.authority != null) {
       builder.environment().put("CA_FILE", rig.authority.authority().toString());
     }

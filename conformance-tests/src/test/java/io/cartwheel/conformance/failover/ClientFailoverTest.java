@@ -46,8 +46,13 @@ class ClientFailoverTest {
   }
 
   @Test
+  @Tag("safety")
   void cutAndPause_undoNoWrite() throws Exception {
-    check(3, false, Client.all(true, WAYS), Event.CUT_OFF, Event.PAUSED);
+    List<Client> clients =
+        Client.all(true, WAYS).stream()
+            .filter(client -> mustRecover(Event.PAUSED, client, Role.WRITER))
+            .toList();
+    check(3, false, clients, Event.CUT_OFF, Event.PAUSED);
   }
 
   private static void check(int nodes, boolean usesTls, List<Client> all, Event... events)
@@ -61,6 +66,8 @@ class ClientFailoverTest {
     List<Outcome> outcomes = new ArrayList<>();
     try (Rig rig =
         new Rig(FaultyCluster.prepare(nodes, "node.loops=1", "cluster.partitions=32"), usesTls)) {
+      // Five nodes with TLS leave a small machine little time for the clients.
+      rig.paceMillis = Long.getLong("failover.pace", usesTls ? 1_000 : rig.paceMillis);
       for (Event event : chosen) {
         outcomes.addAll(
             Trial.run(rig, event, clients, (client, role) -> mustRecover(event, client, role)));

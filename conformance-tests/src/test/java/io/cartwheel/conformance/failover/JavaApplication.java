@@ -22,6 +22,8 @@ import org.slf4j.LoggerFactory;
 final class JavaApplication {
   static final String HOST = "127.0.0.1";
 
+  private static final long PACE_MILLIS = Long.parseLong(System.getenv("PACE_MILLIS"));
+
   private static volatile boolean isWriting = true;
 
   /** One library's connection, for one role. */
@@ -130,7 +132,7 @@ final class JavaApplication {
 
   private static void pace() {
     new CompletableFuture<Boolean>()
-        .completeOnTimeout(true, Trial.PACE_MILLIS, TimeUnit.MILLISECONDS)
+        .completeOnTimeout(true, PACE_MILLIS, TimeUnit.MILLISECONDS)
         .join();
   }
 }

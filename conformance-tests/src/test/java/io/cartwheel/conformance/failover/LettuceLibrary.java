@@ -18,7 +18,9 @@ import io.lettuce.core.pubsub.RedisPubSubAdapter;
 import io.lettuce.core.pubsub.StatefulRedisPubSubConnection;
 import io.lettuce.core.resource.ClientResources;
 import io.lettuce.core.resource.Delay;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -38,6 +40,9 @@ final class LettuceLibrary implements JavaApplication.Library {
               TcpUserTimeoutOptions.builder().enable().tcpUserTimeout(ofSeconds(3)).build())
           .build();
 
+  /** The roles share a client, as in an application, and so its refreshes of the topology. */
+  private static final Map<JavaApplication.Options, RedisClusterClient> CLUSTERS = new HashMap<>();
+
   private final RedisClusterCommands<String, String> commands;
   private final @Nullable StatefulRedisPubSubConnection<String, String> subscriber;
 
@@ -48,10 +53,11 @@ final class LettuceLibrary implements JavaApplication.Library {
             .toList();
     ClientResources resources = options.isTuned() ? TUNED : DEFAULT;
     if (options.mode().equals("cluster")) {
-      RedisClusterClient client = RedisClusterClient.create(resources, nodes);
+      RedisClusterClient client =
+          CLUSTERS.computeIfAbsent(options, unused -> RedisClusterClient.create(resources, nodes));
       if (options.isTuned()) {
         var refresh =
-            ClusterTopologyRefreshOptions.builder().enablePeriodicRefresh(ofSeconds(2)).build();
+            ClusterTopologyRefreshOptions.builder().enablePeriodicRefresh(ofSeconds(5)).build();
         client.setOptions(
             ClusterClientOptions.builder()
                 .socketOptions(SOCKET)

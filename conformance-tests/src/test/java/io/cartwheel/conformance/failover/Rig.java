@@ -34,6 +34,9 @@ final class Rig implements AutoCloseable {
   /** Where clients of {@link Client.Way#DIRECT} connect; the test provides that server. */
   int directPort;
 
+  /** Between two writes, jobs or messages of a client. */
+  long paceMillis = 250;
+
   private boolean dropsPackets;
 
   /** Starts the members of a cluster that has been prepared. */

@@ -1,5 +1,7 @@
 package io.cartwheel.conformance.failover;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.cartwheel.conformance.failover.Applications.Step;
 import io.cartwheel.conformance.failover.Client.Role;
 import io.cartwheel.conformance.injection.FaultyCluster;
@@ -21,9 +23,7 @@ import java.util.function.BiPredicate;
  * address.
  */
 final class Trial {
-  /** Between two writes, jobs or messages of a client; the scripts have the same. */
-  static final long PACE_MILLIS = 250;
-
+  private static final long START_MILLIS = 180_000;
   private static final long RECOVERY_MILLIS = Long.getLong("failover.seconds", 90) * 1_000;
 
   /** How long a fault lasts for the sake of clients that need not recover. */
@@ -70,12 +70,13 @@ final class Trial {
     try (applications) {
       applications.start(clients, nodes);
       LinkProxy.start("feeder", this::feed);
-      FaultyCluster.awaitNone("not yet working", () -> stalled((client, role) -> true));
+      awaitWorking((client, role) -> true, System.currentTimeMillis() + START_MILLIS);
+      assertEquals(List.of(), stalled((client, role) -> true), "before the event");
       beganMillis = System.currentTimeMillis();
       inject();
       failedMillis = System.currentTimeMillis();
-      awaitRecovery(mustRecover, RECOVERY_MILLIS);
-      awaitRecovery((client, role) -> true, WATCH_MILLIS);
+      awaitWorking(mustRecover, failedMillis + RECOVERY_MILLIS);
+      awaitWorking((client, role) -> true, failedMillis + WATCH_MILLIS);
       endedMillis = System.currentTimeMillis();
       stalled(mustRecover).forEach(System.out::println);
       isOver = true;
@@ -123,7 +124,7 @@ final class Trial {
           feeder.send("LPUSH", applications.prefixOf(client) + ":jobs", String.valueOf(number));
         }
         feeder.send("PUBLISH", applications.channel(), String.valueOf(number));
-        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(PACE_MILLIS));
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(rig.paceMillis));
         for (int i = 0; i <= clients.size(); i++) {
           feeder.read();
         }
@@ -133,9 +134,9 @@ final class Trial {
     }
   }
 
-  private void awaitRecovery(BiPredicate<Client, Role> awaited, long maxMillis) {
-    while (!stalled(awaited).isEmpty() && System.currentTimeMillis() - failedMillis < maxMillis) {
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(PACE_MILLIS));
+  private void awaitWorking(BiPredicate<Client, Role> awaited, long deadlineMillis) {
+    while (!stalled(awaited).isEmpty() && System.currentTimeMillis() < deadlineMillis) {
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(rig.paceMillis));
     }
   }
 
@@ -178,7 +179,7 @@ final class Trial {
         long dueMillis = beganMillis;
         for (Step step : successes) {
           gaps.merge(role, step.endMillis() - dueMillis, Math::max);
-          dueMillis = step.endMillis() + PACE_MILLIS;
+          dueMillis = step.endMillis() + rig.paceMillis;
         }
       }
     }
