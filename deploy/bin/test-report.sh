@@ -2,7 +2,7 @@
 # Sourced by deploy/bin/test: times its stages, and sums up Surefire's reports. Runs in the root of the checkout.
 
 # In files, which all lanes append to. "classes" has a line for each test class: seconds, passed, failed, skipped, name.
-results="$(mktemp -d)"
+results="$(mktemp -d)" || die 3 "no temporary directory could be made; set TMPDIR to a writable directory"
 touch "$results"/{stages,classes,skips}
 
 run_stage() { # name, command...
