@@ -23,6 +23,7 @@ run_named() { # module, CLASS or CLASS#METHOD; options of Maven...
   local modules selection phase=test options=(-B -ntp -Dsurefire.failIfNoSpecifiedTests=false -Dmaven.test.failure.ignore)
   select_tests "$1"
   need_maven
+  use_downloaded_node
   # Conformance tests start nodes from the jars.
   [[ $modules != *conformance-tests* ]] || phase=package
   # Despite its name, this makes Maven compile single files instead of whole modules.

@@ -150,9 +150,11 @@ need_node20() {
     [ -x "$tools/node/node_modules/.bin/node" ] ||
       npm install --loglevel=error --no-audit --no-fund --prefix "$tools/node" node@20.20.2 ||
       die 3 "npm could not install Node 20; install it, or a later one"
-    export PATH="$tools/node/node_modules/.bin:$PATH"
+    use_downloaded_node
   fi
 }
+
+use_downloaded_node() { export PATH="$tools/node/node_modules/.bin:$PATH"; }
 
 npm_install() { # directory, what it holds
   if ! [ "$home/$1/node_modules/.package-lock.json" -nt "$home/$1/package-lock.json" ]; then

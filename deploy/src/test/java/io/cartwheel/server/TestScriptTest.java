@@ -93,6 +93,15 @@ class TestScriptTest {
         call.contains(" -Dtest=" + tests + " ") && call.endsWith("-Dk=v -pl " + build), call);
   }
 
+  @Test
+  void name_usesTheNodeThatAStageHasInstalled() throws Exception {
+    system.program("bin/node", "echo v18");
+    system.program(".cartwheel/tools/node/node_modules/.bin/node", "echo v20");
+    system.program("bin/mvn", "node --version\n" + MAVEN);
+
+    expect(0, "deploy/bin/test KillTest", "v20");
+  }
+
   @ParameterizedTest
   @CsvSource({
     "1, FAILURES=1 deploy/bin/test, FAILED: a.DrainTest",
