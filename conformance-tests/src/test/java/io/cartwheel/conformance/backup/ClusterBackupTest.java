@@ -200,7 +200,9 @@ class ClusterBackupTest {
           refused.text());
       assertTrue(client.call("SNAPSHOT", "DEFINITIONS").startsWith("*3"), "half of the members");
       source.node(1).kill();
-      assertTrue(client.call("SNAPSHOT", "DEFINITIONS").startsWith("-TRYAGAIN"), "may be stale");
+      // The last node closes the connections that have used keys, so this takes a new one.
+      assertTrue(
+          source.node(0).ask("SNAPSHOT", "DEFINITIONS").startsWith("-TRYAGAIN"), "may be stale");
     }
 
     Map<String, String> inOneNode;
