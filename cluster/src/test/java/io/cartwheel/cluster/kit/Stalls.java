@@ -43,12 +43,13 @@ public final class Stalls<H extends LastingFault.Host> {
     this.onStall = onStall;
   }
 
-  /** Stalls one node at once, and about half of the others at once or a moment later. */
-  public void strike(H first, List<H> all, List<Long> lengthsMillis) {
+  /** Stalls some nodes at once, and none, a quarter or half of the others at about that time. */
+  public void strike(List<H> first, List<H> all, List<Long> lengthsMillis) {
+    int quarters = random.nextInt(3);
     for (H host : all) {
-      if ((host == first || random.nextBoolean()) && struck.add(host)) {
+      if ((first.contains(host) || random.nextInt(4) < quarters) && struck.add(host)) {
         long offsetMillis =
-            host == first || random.nextBoolean() ? 0 : random.nextLong(MAX_OFFSET_MILLIS);
+            first.contains(host) || random.nextBoolean() ? 0 : random.nextLong(MAX_OFFSET_MILLIS);
         long endMillis = offsetMillis + lengthsMillis.get(random.nextInt(lengthsMillis.size()));
         onStall.accept(host, endMillis);
         time.afterMillis(offsetMillis, () -> host.setPaused(true));

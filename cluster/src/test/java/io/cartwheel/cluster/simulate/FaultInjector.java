@@ -5,6 +5,7 @@ import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.kit.Stalls;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.membership.StartRefusedException;
+import io.cartwheel.cluster.message.BulkMessages;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.StreamMessages;
 import io.cartwheel.cluster.message.TransactionMessages;
@@ -64,6 +65,7 @@ final class FaultInjector {
 
   private static final int COMMITS_ONE_IN = 6;
   private static final int REQUESTS_ONE_IN = 40;
+
   private static final int SUMMARIES_ONE_IN = 6;
   private static final int PAGES_ONE_IN = 6;
   private static final int MAX_STREAMS_HIT = 2;
@@ -79,7 +81,7 @@ final class FaultInjector {
   private final Watcher watcher;
   private final Weather weather;
   private final LinkFaults links;
-  private final Stalls<Machine> stalls;
+  private final StallFaults stalls;
   private final Administrator administrator;
 
   /** Faults that last and can be drawn. */
@@ -88,6 +90,7 @@ final class FaultInjector {
   private @Nullable ClockFaults clocks;
   private boolean storm;
   private int aimed;
+
   private int streamsHit;
   private long summaryNanos;
   private boolean ended;
@@ -122,13 +125,8 @@ final class FaultInjector {
     this.weather = new Weather(plan, random.split(), calm, counts);
     this.links = new LinkFaults(random, network, machines, weather, calm, watcher);
     this.stalls =
-        new Stalls<>(
-            time,
-            random,
-            (machine, millis) -> {
-              log.accept(machine + " stalls, and wakes in " + millis + " ms");
-              calm.disturb(machine, millis * MILLI + feltNanos(Fault.BRIEF_STALLS));
-            });
+        new StallFaults(
+            plan, random, machines, new Stalls<>(time, random, this::onStall), this::failSoon);
     this.administrator = new Administrator(plan, time, machines, counts, this::start, log);
     for (Fault fault : plan.faults()) {
       boolean isWeather =
@@ -207,6 +205,7 @@ final class FaultInjector {
     season++;
     storm = true;
     aimed = 0;
+    stalls.onStorm();
     streamsHit = 0;
     network.setWeather(weather);
     int present = season;
@@ -306,6 +305,9 @@ final class FaultInjector {
   boolean mayStrikeAt(Message message, Machine from, Machine to) {
     List<Message> all =
         message instanceof Message.Batch batch ? batch.messages() : List.of(message);
+    if (plan.stalls() && all.stream().anyMatch(BulkMessages.LockedAll.class::isInstance)) {
+      return storm && stalls.mayStrikeHolders(from, to);
+    }
     boolean isCommit = all.stream().anyMatch(TransactionMessages.StoreRecord.class::isInstance);
     if (!storm
         || lasting.isEmpty()
@@ -314,17 +316,12 @@ final class FaultInjector {
       return false;
     }
     Machine target = random.nextInt(3) == 0 ? to : from;
-    if (!(mayFail(target) || plan.stalls())
-        || random.nextInt(isCommit ? COMMITS_ONE_IN : REQUESTS_ONE_IN) > 0) {
+    if (!mayFail(target) || random.nextInt(isCommit ? COMMITS_ONE_IN : REQUESTS_ONE_IN) > 0) {
       return false;
     }
     aimed++;
     int present = season;
-    Fault drawn = lasting.get(random.nextInt(lasting.size()));
-    Fault fault =
-        mayFail(target)
-            ? drawn
-            : plan.has(Fault.LONG_STALLS) ? Fault.LONG_STALLS : Fault.BRIEF_STALLS;
+    Fault fault = lasting.get(random.nextInt(lasting.size()));
     time.after(
         random.nextLong(random.nextBoolean() ? 1 : 3 * MILLI),
         () -> ifIn(present, () -> strike(fault, target, present)));
@@ -394,7 +391,7 @@ final class FaultInjector {
       case SPLIT -> links.split();
       case CUT -> links.cutOff(machine);
       case ONE_WAY -> links.mute(fault, machine, other);
-      case BRIEF_STALLS, LONG_STALLS -> stall(fault, machine, ofSeason);
+      case BRIEF_STALLS, LONG_STALLS -> stalls.strike(machine);
       case SLOW_LINK -> links.slowDown(machine, other);
       case UNMERGED -> links.unmerge(machine, other);
       case SILENCED -> links.silence(machine);
@@ -485,17 +482,15 @@ final class FaultInjector {
     }
   }
 
-  /**
-   * Quorums are at their weakest just when a node fails, so half of the stalls coincide with that.
-   */
-  private void stall(Fault fault, Machine first, int ofSeason) {
-    stalls.strike(
-        first, machines, fault == Fault.LONG_STALLS ? Stalls.LONG_MILLIS : Stalls.BRIEF_MILLIS);
-    for (Fault failure : StallPlans.FAILURES) {
-      if (plan.has(failure) && random.nextBoolean()) {
-        strike(failure, ofSeason);
-      }
-    }
+  private void onStall(Machine machine, long millis) {
+    log.accept(machine + " stalls, and wakes in " + millis + " ms");
+    calm.disturb(machine, millis * MILLI + feltNanos(Fault.BRIEF_STALLS));
+  }
+
+  /** Within moments, so that what the victim has just sent may still arrive. */
+  private void failSoon(Fault failure) {
+    int present = season;
+    after(random.nextLong(10), () -> ifIn(present, () -> strike(failure, present)));
   }
 
   private boolean isAnyPaused() {

@@ -94,7 +94,9 @@ final class TransactionWorkload implements Update.Decoder {
   private void ask(Machine at, Runnable next) {
     int die = random.nextInt(10);
     List<String> logs = new ArrayList<>();
-    for (int count = die < 6 ? 2 + random.nextInt(2) : 1; logs.size() < count; ) {
+    // With many keys, nearly every transaction would wait for some stalled coordinator.
+    int fewest = run.plan().stalls() ? 1 : 2;
+    for (int count = die < 6 ? fewest + random.nextInt(2) : 1; logs.size() < count; ) {
       String log = any(LOGS);
       if (!logs.contains(log)) {
         logs.add(log);

@@ -211,7 +211,7 @@ final class FaultInjector {
    * Quorums are at their weakest just when a node fails, so half of the stalls coincide with that.
    */
   private Runnable stall(SimulatedNode first, List<Long> lengthsMillis) {
-    stalls.strike(first, nodes, lengthsMillis);
+    stalls.strike(List.of(first), nodes, lengthsMillis);
     if (simulation.setup.hasAny(Fault.KILL) && random.nextBoolean()) {
       begin(Fault.KILL);
     }
