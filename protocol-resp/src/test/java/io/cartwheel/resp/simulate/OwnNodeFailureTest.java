@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.collection.BlockingQueues;
 import io.cartwheel.cluster.ring.Consistency;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -78,9 +80,15 @@ class OwnNodeFailureTest {
     Connection worker = after("PING");
     Call pop = send(worker, "BRPOP", "jobs", 0);
     Call behindPop = send(worker, "SET", "weak:never", 1);
+    Connection cache = after("CLIENT", "TRACKING", "ON", "BCAST");
+    cache.onInvalidation = keys -> {};
     List<Connection> closed =
         List.of(
-            worker, after("GET", "a"), after("SUBSCRIBE", "news"), after("PUBLISH", "other", 1));
+            worker,
+            after("GET", "a"),
+            after("SUBSCRIBE", "news"),
+            after("PUBLISH", "other", 1),
+            cache);
     Connection operator = after("RING", "EXPLAIN", "a");
     Connection weak = after("SET", "weak:a", 1);
     Connection explicit = after("GET", "a", "R", 1);
@@ -94,6 +102,23 @@ class OwnNodeFailureTest {
     assertTrue(ask(operator, "RING", "NODES").isAcknowledged());
     assertEquals(List.of("0"), ask(weak, "EXISTS", "weak:never").texts());
     assertTrue(ask(explicit, "SET", "a", 1, "W", 1).isAcknowledged());
+  }
+
+  @Test
+  void cut_cancelsBlockedCommands_wheneverTheyRenewTheirPlaces() {
+    List<Call> pops = new ArrayList<>();
+    List<Connection> workers = new ArrayList<>();
+    for (int i = 0; i < 50; i++) {
+      workers.add(after("PING"));
+      pops.add(send(workers.get(i), "BRPOP", "jobs" + i, 0));
+      pass(BlockingQueues.RENEWAL_MILLIS / 50);
+    }
+
+    cutOff();
+    pass(4_000);
+
+    pops.forEach(pop -> assertNull(pop.reply));
+    workers.forEach(worker -> assertFalse(worker.isOpen()));
   }
 
   @Test

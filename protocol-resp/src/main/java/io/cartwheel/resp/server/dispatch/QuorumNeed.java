@@ -22,6 +22,8 @@ final class QuorumNeed {
     } else if (call.keys().isEmpty()) {
       return switch (call.name()) {
         case "publish", "spublish", "subscribe", "psubscribe", "ssubscribe" -> ALL_NODES;
+        case "client|tracking" ->
+            call.argv().length > 2 && Args.is(call.argv()[2], "ON") ? ALL_NODES : 0;
         case "scan", "keys", "flushdb", "flushall" -> ofKey(call, call.keyNamed(new byte[0]));
         default -> call.isScript() ? 1 : 0;
       };

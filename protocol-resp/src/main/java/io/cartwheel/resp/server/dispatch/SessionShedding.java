@@ -154,12 +154,26 @@ public final class SessionShedding {
 
   /** A script or a read-modify-write can need more nodes than its words have shown. */
   void onReply(PendingCall call, Reply reply) {
-    if (Refusals.isNoQuorum(reply)
+    if (call.silent && call.number + 1 == firstCancelled) {
+      dismiss();
+    } else if (Refusals.isNoQuorum(reply)
         && !isExempt
         && node.phase() == Phase.SHEDDING
         && QuorumNeed.of(call) > 0) {
       dismiss();
     }
+  }
+
+  /**
+   * A blocked command renews its place in the queue, which can fail before the cut is confirmed.
+   */
+  private boolean hasLostItsWait(PendingCall call, Reply reply) {
+    return Refusals.isNoQuorum(reply)
+        && call.mayBlock()
+        && !call.isInBatch
+        && !isExempt
+        && (node.phase() == Phase.CONFIRMING || node.phase() == Phase.SHEDDING)
+        && !replies.owesReplyAfter(call);
   }
 
   /** The node has begun shedding. */
@@ -215,6 +229,10 @@ public final class SessionShedding {
    * instead of seeing a timeout or an error. An element that was popped meanwhile is delivered.
    */
   boolean suppresses(PendingCall call, Reply reply) {
+    if (hasLostItsWait(call, reply)) {
+      cancelFrom(call.number + 1);
+      return true;
+    }
     return call.number + 1 == firstCancelled
         && client.blocking().isClosed()
         && (reply.equals(Reply.NULL_ARRAY) || Refusals.isNoQuorum(reply));
