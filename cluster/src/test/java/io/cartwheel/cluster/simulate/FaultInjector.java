@@ -5,7 +5,6 @@ import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.kit.Stalls;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.membership.StartRefusedException;
-import io.cartwheel.cluster.message.BulkMessages;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.StreamMessages;
 import io.cartwheel.cluster.message.TransactionMessages;
@@ -305,8 +304,8 @@ final class FaultInjector {
   boolean mayStrikeAt(Message message, Machine from, Machine to) {
     List<Message> all =
         message instanceof Message.Batch batch ? batch.messages() : List.of(message);
-    if (plan.stalls() && all.stream().anyMatch(BulkMessages.LockedAll.class::isInstance)) {
-      return storm && stalls.mayStrikeHolders(from, to);
+    if (plan.stalls()) {
+      return storm && stalls.mayStrikeAt(all, from, to);
     }
     boolean isCommit = all.stream().anyMatch(TransactionMessages.StoreRecord.class::isInstance);
     if (!storm

@@ -1,7 +1,12 @@
 package io.cartwheel.cluster.simulate;
 
 import io.cartwheel.cluster.kit.Stalls;
+import io.cartwheel.cluster.message.BulkMessages;
+import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.TransactionMessages;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
@@ -15,6 +20,10 @@ final class StallFaults {
   private final List<Machine> machines;
   private final Stalls<Machine> stalls;
   private final Consumer<Fault> failVictim;
+
+  /** For each executor, the owner that has last granted it a lock since its last commit. */
+  private final Map<Machine, Machine> grantors = new HashMap<>();
+
   private int aimed;
 
   StallFaults(
@@ -49,8 +58,20 @@ final class StallFaults {
     }
   }
 
-  /** Now and then strikes both nodes that have just locked a key, before the executor commits. */
-  boolean mayStrikeHolders(Machine owner, Machine executor) {
+  /** Now and then strikes both nodes that hold a lock, just as the executor sends its record. */
+  boolean mayStrikeAt(List<Message> sent, Machine from, Machine to) {
+    if (sent.stream().anyMatch(BulkMessages.LockedAll.class::isInstance)) {
+      grantors.merge(
+          to, from, (earlier, later) -> earlier.index == plan.victim() ? earlier : later);
+    }
+    Machine owner =
+        sent.stream().anyMatch(TransactionMessages.StoreRecord.class::isInstance)
+            ? grantors.remove(from)
+            : null;
+    return owner != null && mayStrikeHolders(owner, from);
+  }
+
+  private boolean mayStrikeHolders(Machine owner, Machine executor) {
     boolean fails =
         plan.victim() == owner.index && StallPlans.FAILURES.stream().anyMatch(plan::has);
     if (aimed == MAX_AIMED_PER_STORM
