@@ -1,6 +1,5 @@
 package io.cartwheel.server.migration.live;
 
-
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
