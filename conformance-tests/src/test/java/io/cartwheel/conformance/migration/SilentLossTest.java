@@ -13,6 +13,8 @@ import io.cartwheel.server.migration.report.Status;
 import io.cartwheel.server.migration.sink.OnConflict;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -30,6 +32,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @MigrationFixture.OneNode
 @NullMarked
 class SilentLossTest extends SourceFixture {
+  private static final Options KEEPING = new Options("", List.of(), OnConflict.KEEP, false);
+
   private RealRedis redis;
   private RedisProxy proxy;
 
@@ -205,11 +209,124 @@ class SilentLossTest extends SourceFixture {
   }
 
   @Test
+  void replacingExport_deletesOlderCopiesOfKeysDeletedDuringTheScan_andNoOtherKey()
+      throws Exception {
+    here("SET first new", "SELECT 1", "SET late new");
+    there("MSET settings theirs unknown theirs", "SELECT 1", "SET late old");
+    CompletableFuture<Boolean> scanning = new CompletableFuture<>();
+    CompletableFuture<Boolean> deleted = new CompletableFuture<>();
+    // The search for temporary keys comes after the subscription, and before any key is read.
+    proxy.route(
+        words -> {
+          if (words.contains("SCAN") && scanning.complete(true)) {
+            deleted.join();
+          }
+          return redis.port();
+        });
+    Options replacing = new Options("", List.of(), OnConflict.REPLACE, false);
+    try (FollowingExport export = new FollowingExport(cluster.node(0), proxy.url(), replacing)) {
+      scanning.get(MigrationKit.WAIT_MILLIS, TimeUnit.MILLISECONDS);
+      here("DEL unknown", "SELECT 1", "DEL late", "SET settings ours");
+      deleted.complete(true);
+
+      assertEquals(0, export.finish(), export::output);
+    }
+    assertEquals(":0", there("SELECT 1", "EXISTS late"));
+    assertEquals("*3 $3 new $6 theirs $6 theirs", there("MGET first settings unknown"));
+  }
+
+  @Test
+  void keepingExport_givesADeletedNameToTheSideThatWritesItNext() throws Exception {
+    there("SET freed theirs");
+    here("MSET freed 1 rewritten 1 taken 1 back 1");
+    try (FollowingExport export = export(url(redis), KEEPING)) {
+      here("DEL rewritten taken back");
+      awaitReply(redis, "EXISTS rewritten taken back", ":0");
+      there("DEL freed", "MSET rewritten theirs taken theirs");
+      here("MSET freed 2 rewritten 2 back 2");
+      awaitReply(redis, "EXISTS freed back", ":2");
+      here("MSET freed 3 rewritten 3 back 3");
+
+      assertEquals(0, export.finish(), export::output);
+    }
+    assertEquals("*4 $1 3 $1 3 $6 theirs $6 theirs", there("MGET freed back rewritten taken"));
+  }
+
+  @Test
+  void keepingExport_namesAKeptKeyThatIsGone() throws Exception {
+    there("SET gone theirs");
+    here("SET gone ours");
+    try (FollowingExport export = export(url(redis), KEEPING)) {
+      there("DEL gone");
+
+      assertEquals(1, export.finish(), export::output);
+      assertTrue(export.output().contains("differs (missing)"), export::output);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", " COMPARE"})
+  void cutOverByScan_overwritesAClientsWriteToAStream_onlyIfTheSourceChangedIt(String option)
+      throws Exception {
+    for (String stream : List.of("read", "idle")) {
+      there(
+          "XADD " + stream + " 1-1 f v",
+          "XGROUP CREATE " + stream + " g 0",
+          "XGROUP CREATECONSUMER " + stream + " g c");
+    }
+    follow(redis, " MODE SCAN" + option);
+    here("XADD read 2-1 f mine", "XADD idle 2-1 f mine");
+    there("XREADGROUP GROUP g c STREAMS read >");
+
+    control.cutOver(0);
+
+    assertEquals(":1", here("XACK read g 1-1"));
+    assertEquals(":2", here("XLEN idle"));
+  }
+
+  @Test
+  void cutOverByScan_keepsAForeignStream_andWarns() throws Exception {
+    there("XADD own 1-1 f v", "XGROUP CREATE own g 0", "XGROUP CREATECONSUMER own g c");
+    here("XADD own 5-1 f mine", "XADD own 6-1 f mine");
+    followByScan();
+    there("XREADGROUP GROUP g c STREAMS own >");
+
+    String warnings = texts(control.cutOver(0), "warning", "warning").toString();
+
+    assertTrue(warnings.contains("own keys of the type stream"), warnings);
+    assertEquals(":2", here("XLEN own"));
+  }
+
+  @Test
+  void replacingScan_takesNoMissedReadForADeletion() throws Exception {
+    there("CONFIG SET notify-keyspace-events EAm");
+    here("SET own mine");
+    follow(redis, " MODE SCAN REPLACE");
+    there("GET own");
+
+    control.cutOver(0);
+
+    assertEquals("$4 mine", here("GET own"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", " MODE SCAN"})
+  void cutOver_failsAfterAFlushOfTheCluster(String mode) throws Exception {
+    there("DEBUG POPULATE 50");
+    follow(redis, mode);
+    here("FLUSHALL");
+    there("SET later 1");
+
+    String details = texts(control.cutOver(1), "problem", "detail").toString();
+
+    assertTrue(details.contains("sampled keys are missing"), details);
+  }
+
+  @Test
   void export_leavesTheKeysOfOtherApplicationsAlone() throws Exception {
     here("MSET kept 1 equal 1", "SELECT 1", "SET unrelated 1");
     there("MSET settings theirs kept theirs later theirs equal 1");
-    try (FollowingExport export =
-        export(url(redis), new Options("", List.of(), OnConflict.KEEP, false))) {
+    try (FollowingExport export = export(url(redis), KEEPING)) {
       here("MSET kept 2 later 2 equal 2", "DEL settings", "SELECT 1", "SET settings ours");
 
       assertEquals(0, export.finish(), export::output);

@@ -20,6 +20,7 @@ import io.cartwheel.server.migration.live.LiveCopy;
 import io.cartwheel.server.migration.live.RedisProbe;
 import io.cartwheel.server.migration.live.SampleCheck;
 import io.cartwheel.server.migration.live.Shard;
+import io.cartwheel.server.migration.live.UnannouncedChanges;
 import io.cartwheel.server.migration.replica.ImportedLibraries;
 import io.cartwheel.server.migration.replica.LossGuard;
 import io.cartwheel.server.migration.replica.ReplicaImport;
@@ -167,12 +168,12 @@ final class SourceCopy {
       throws IOException {
     LiveCopy started = new LiveCopy(scanOptions(masters.get(0).url(), limits), report, isFinishing);
     started.withGuards(new ForeignKeys(copied, report), finalCheck(limits, copied));
+    KeptKeys kept = keptKeysOf(started);
     scan = started;
     SortSpace sortSpace = new SortSpace(host.directory(), host.hasDiskSpace());
     started.run(
         () ->
-            new BatchSink(target.stream(SCAN_STREAM), limits, sortSpace, report)
-                .reportingTo(keptKeys()));
+            new BatchSink(target.stream(SCAN_STREAM), limits, sortSpace, report).reportingTo(kept));
     Source.requireStableSlots(masters);
   }
 
@@ -215,6 +216,15 @@ final class SourceCopy {
         new Shard.Options(job.selection(), limits.maxValueBytes(), false, 0),
         copied,
         report);
+  }
+
+  private KeptKeys keptKeysOf(LiveCopy copy) {
+    if (job.has(ImportFlag.ONCE) || job.has(ImportFlag.REPLACE)) {
+      return keptKeys();
+    }
+    UnannouncedChanges changes = new UnannouncedChanges(keptKeys(), report);
+    copy.watching(changes);
+    return changes;
   }
 
   private KeptKeys keptKeys() {

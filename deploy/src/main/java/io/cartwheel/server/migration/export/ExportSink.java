@@ -180,6 +180,11 @@ final class ExportSink implements KeySink {
   }
 
   @Override
+  public boolean lacks(RdbRecord.Key key) throws IOException {
+    return checked().lacks(key);
+  }
+
+  @Override
   public void flush() throws IOException {
     checked().flush();
   }

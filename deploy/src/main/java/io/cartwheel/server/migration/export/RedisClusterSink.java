@@ -46,6 +46,11 @@ final class RedisClusterSink implements KeySink {
   }
 
   @Override
+  public boolean lacks(RdbRecord.Key key) throws IOException {
+    return sinksBySlot[Position.slotOf(key.name())].lacks(key);
+  }
+
+  @Override
   public void flush() throws IOException {
     for (KeySink sink : sinks) {
       sink.flush();

@@ -172,9 +172,12 @@ final class ChangeFeed implements Closeable {
           CHANNEL.matcher(new String(Replies.bytes(message.get(message.size() - 2)), ISO_8859_1));
       if (channel.matches()) {
         boolean isEvent = channel.group(1).equals("event");
-        add(
-            Integer.parseInt(channel.group(2)),
-            isEvent ? Replies.bytes(payload) : channel.group(3).getBytes(ISO_8859_1));
+        // A read of a missing key would otherwise pass for a deletion.
+        if (!(isEvent ? channel.group(3) : Replies.text(payload)).equals("keymiss")) {
+          add(
+              Integer.parseInt(channel.group(2)),
+              isEvent ? Replies.bytes(payload) : channel.group(3).getBytes(ISO_8859_1));
+        }
       }
     } else if (Replies.isNull(payload)) {
       gap = "a node came or went, or could not announce all changes";

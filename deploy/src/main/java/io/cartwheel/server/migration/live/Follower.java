@@ -19,6 +19,12 @@ final class Follower {
   /** Beyond this, large keys are copied without pacing, which bounds their queue. */
   private static final long MAX_LARGE_NAMES_BYTES = 8 << 20;
 
+  /** Copies the keys that one page of a shard's scan has listed. */
+  @FunctionalInterface
+  interface PageCopier {
+    void copy(Shard shard, int database, List<byte[]> names) throws IOException;
+  }
+
   private final Shard shard;
   private final ChangeFeed feed;
   private final KeyVisitor mirror;
@@ -124,12 +130,12 @@ final class Follower {
   }
 
   /** Copies all keys of the types whose changes the feed can miss. */
-  void copyUnannouncedTypes(KeyVisitor visitor, Report report) throws IOException {
+  void copyUnannouncedTypes(PageCopier copier, Report report) throws IOException {
     for (DataType type : DataTypes.ALL) {
       if (!feed.announces(type)) {
         for (int database : shard.keyCounts().keySet()) {
           shard.scanType(
-              database, type.rdbKind(), report, names -> shard.read(database, names, visitor));
+              database, type.rdbKind(), report, names -> copier.copy(shard, database, names));
         }
       }
     }

@@ -48,6 +48,10 @@ final class Followers {
     return all.isEmpty();
   }
 
+  boolean namesDatabases() {
+    return all.stream().allMatch(one -> one.feed().namesDatabases());
+  }
+
   /** From any thread. */
   long backlog() {
     return all.stream().mapToLong(Follower::backlog).sum();
@@ -112,9 +116,9 @@ final class Followers {
     copyNewDatabases(true);
   }
 
-  void copyUnannouncedTypes(KeyVisitor visitor) throws IOException {
+  void copyUnannouncedTypes(Follower.PageCopier copier) throws IOException {
     for (Follower follower : all) {
-      follower.copyUnannouncedTypes(visitor, report);
+      follower.copyUnannouncedTypes(copier, report);
     }
     transfer.flush();
   }

@@ -13,21 +13,28 @@ import org.jspecify.annotations.Nullable;
  * Keeps a copy that follows its source away from the target's own keys. It outlives the copy's
  * connections. For one thread.
  *
- * <p>A change deletes a key only if that was copied, since a source also announces keys that it
- * never had. A Redis has no import marks, so for {@link OnConflict#KEEP} this class stands in for
- * them: a key's first write must not overwrite anything. If it meets an equal key, that counts as
- * its copy. If it meets a different one, that is foreign, and later changes skip it.
+ * <p>A change deletes a key only if that is a copy, or the options let it be replaced. A Redis has
+ * no import marks, so for {@link OnConflict#KEEP} this class stands in for them: a key's first
+ * write must not overwrite anything. If it meets an equal key, that counts as its copy. If it meets
+ * a different one, that is foreign, and later changes skip it as long as it exists. After a
+ * deletion, the next write is a first write again.
  */
 public final class ForeignKeys {
   private final CopiedKeys copied;
   private final Report report;
   private final KeyHashes conflicts = new KeyHashes();
 
+  /** The keys that have left the target since their copy, which a Bloom filter cannot forget. */
+  private final KeyHashes released = new KeyHashes();
+
   /** The keys that were copied as changes during the current scan, if that keeps keys. */
   private @Nullable KeyHashes earlyCopies;
 
   private boolean keepsUnmarked;
   private boolean deletesExtra;
+  private boolean replaces;
+  private boolean hasMarks;
+  private boolean namesDatabases;
 
   public ForeignKeys(CopiedKeys copied, Report report) {
     this.copied = copied;
@@ -39,11 +46,15 @@ public final class ForeignKeys {
   }
 
   /**
-   * @param keepsUnmarked whether the target's keys are to be kept, and it has no marks to tell them
-   *     by
+   * @param hasMarks whether the target records which of its keys are copies
+   * @param namesDatabases whether the source announces the database of a changed key
    */
-  void onScanBegun(boolean keepsUnmarked, boolean deletesExtra) {
-    this.keepsUnmarked = keepsUnmarked;
+  void onScanBegun(
+      OnConflict onConflict, boolean deletesExtra, boolean hasMarks, boolean namesDatabases) {
+    this.replaces = onConflict != OnConflict.KEEP;
+    this.keepsUnmarked = !replaces && !hasMarks;
+    this.hasMarks = hasMarks;
+    this.namesDatabases = namesDatabases;
     this.deletesExtra = deletesExtra;
     earlyCopies = keepsUnmarked ? new KeyHashes() : null;
   }
@@ -63,15 +74,25 @@ public final class ForeignKeys {
     return conflicts.contains(key);
   }
 
+  /** Whether the key's copy was deleted, so that another application may have taken the name. */
+  boolean isReleased(KeyName key) {
+    return released.contains(key);
+  }
+
+  private boolean isCopy(KeyName key) {
+    return copied.mayContain(key) && !isReleased(key) && !isConflict(key);
+  }
+
   /** As {@link Transfer#copy}, unless that would change a foreign key. */
   void copy(RdbRecord.Key key, OnConflict requested, Transfer transfer) throws IOException {
     KeyName name = KeyName.of(key.database(), key.name());
     copied.onChanged(name);
+    if (isConflict(name) && transfer.targetLacks(key)) {
+      release(name);
+    }
     if (KeyReader.isAbsent(key)) {
-      if (requested == OnConflict.MIRROR
-          && (deletesExtra || (copied.mayContain(name) && !isConflict(name)))) {
-        conflicts.remove(name);
-        transfer.copy(key, requested);
+      if (requested == OnConflict.MIRROR) {
+        delete(key, name, transfer);
       }
     } else if (KeyReader.isUnreadable(key)) {
       transfer.copy(key, requested);
@@ -92,6 +113,33 @@ public final class ForeignKeys {
     }
   }
 
+  /** The source can delete a key before the scan has replaced the target's older copy. */
+  private void delete(RdbRecord.Key absent, KeyName name, Transfer transfer) throws IOException {
+    if (deletesExtra) {
+      conflicts.remove(name);
+      transfer.copy(absent, OnConflict.MIRROR);
+    } else if (isCopy(name) || (replaces && namesDatabases)) {
+      transfer.copy(absent, OnConflict.MIRROR);
+      if (!hasMarks) {
+        release(name);
+      }
+    } else if (replaces) {
+      report.warn(
+          "the source does not name the database of a change, so keys that it deleted during the"
+              + " scan may be left at the target; import verify lists them");
+    }
+  }
+
+  private void release(KeyName key) {
+    conflicts.remove(key);
+    if (earlyCopies != null) {
+      earlyCopies.remove(key);
+    }
+    if (copied.mayContain(key) && !released.tryAdd(key) && keepsUnmarked) {
+      warnOfTooManyKeys();
+    }
+  }
+
   private OnConflict keepingForeign(KeyName key, OnConflict requested) {
     if (requested == OnConflict.KEEP) {
       return earlyCopies != null && earlyCopies.contains(key) ? OnConflict.REPLACE : requested;
@@ -99,11 +147,12 @@ public final class ForeignKeys {
     if (copied.isOverfull()) {
       warnOfTooManyKeys();
     }
-    return copied.mayContain(key) ? requested : OnConflict.KEEP;
+    return isCopy(key) ? requested : OnConflict.KEEP;
   }
 
   private void onCopied(KeyName key, ValueKind kind, OnConflict requested) {
     copied.onCopied(key, kind);
+    released.remove(key);
     if (requested == OnConflict.MIRROR && earlyCopies != null && !earlyCopies.tryAdd(key)) {
       report.warn(
           "so many keys have changed during the scan that some may be taken for the target's own;"

@@ -72,6 +72,7 @@ public final class LiveCopy {
   private @Nullable ForeignKeys foreign;
 
   private @Nullable SampleCheck check;
+  private @Nullable UnannouncedChanges unannounced;
 
   private long scannedKeys;
 
@@ -97,6 +98,12 @@ public final class LiveCopy {
   public LiveCopy withGuards(ForeignKeys known, SampleCheck last) {
     foreign = known;
     check = last;
+    return this;
+  }
+
+  /** For an import that follows and keeps keys. Its sink must report to the same object. */
+  public LiveCopy watching(UnannouncedChanges changes) {
+    unannounced = changes;
     return this;
   }
 
@@ -137,6 +144,8 @@ public final class LiveCopy {
         shard.requireSameServer();
       }
       sink.finish();
+    } finally {
+      unannounced = null; // A node holds on to its last import for the status.
     }
   }
 
@@ -190,7 +199,10 @@ public final class LiveCopy {
     followers.onScanBegun();
     if (foreign != null) {
       foreign.onScanBegun(
-          options.onConflict == OnConflict.KEEP && !sink.marksKeys(), options.deletesExtra != null);
+          options.onConflict,
+          options.deletesExtra != null,
+          sink.marksKeys(),
+          followers.namesDatabases());
     }
     OnConflict onConflict = policy.beforeScan(options.onConflict, followers::copyBetweenPages);
     copiedLibraries.clear();
@@ -301,9 +313,8 @@ public final class LiveCopy {
       copyNewLibraries(first, transfer, OnConflict.REPLACE); // Their changes are not announced.
     }
     followers.drain();
-    // Most of these keys are unchanged, which is no reason to overwrite what a client has written.
     followers.copyUnannouncedTypes(
-        visitor(transfer, sink.marksKeys() ? options.onConflict : OnConflict.MIRROR));
+        (shard, database, names) -> copyAgain(shard, database, names, sink));
     SampleCheck.CatchUp catchUp =
         () -> {
           followers.drain();
@@ -313,12 +324,31 @@ public final class LiveCopy {
     return followers.gap() == null && (check == null || check.run(options.source, catchUp));
   }
 
+  /**
+   * Most of these keys are unchanged, which is no reason to overwrite what a client has written.
+   */
+  private void copyAgain(Shard shard, int database, List<byte[]> names, KeySink sink)
+      throws IOException {
+    Transfer transfer = new Transfer(sink, report);
+    KeyVisitor visitor =
+        visitor(transfer, sink.marksKeys() ? options.onConflict : OnConflict.MIRROR);
+    if (unannounced == null) {
+      shard.read(database, names, visitor);
+    } else if (!names.isEmpty()) {
+      unannounced.beginPage();
+      shard.read(database, names, visitor);
+      sink.flush();
+      shard.read(database, unannounced.endPage(), visitor(transfer, OnConflict.MIRROR));
+    }
+  }
+
   private KeyVisitor visitor(Transfer transfer, OnConflict onConflict) {
     return new KeyVisitor() {
       @Override
       public void visit(RdbRecord.Key key) throws IOException {
         if (foreign != null) {
-          foreign.copy(key, onConflict, transfer);
+          foreign.copy(
+              unannounced == null ? key : unannounced.recording(key), onConflict, transfer);
         } else {
           transfer.copy(key, onConflict);
         }

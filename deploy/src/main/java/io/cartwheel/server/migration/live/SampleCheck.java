@@ -1,6 +1,7 @@
 package io.cartwheel.server.migration.live;
 
 import io.cartwheel.cluster.ring.KeyspaceOptions;
+import io.cartwheel.resp.command.type.DataTypes;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.rdb.Part;
 import io.cartwheel.resp.rdb.ValueKind;
@@ -48,6 +49,12 @@ public final class SampleCheck {
 
   /** As in {@link KeptKeyCheck}, whose equal keys count as copies. */
   private static final long TOLERANCE_MILLIS = Verification.INEXACT_EXPIRY_MILLIS;
+
+  /** Fewer missing keys than this may be the work of clients, even if no other key is left. */
+  private static final int MIN_LOST_KEYS = 16;
+
+  /** Some keys return after a flush, since the source goes on writing. */
+  private static final int LOST_PER_PRESENT_KEY = 9;
 
   private static final int SHOWN_KEY_BYTES = 256;
 
@@ -138,6 +145,11 @@ public final class SampleCheck {
     /** The keys that cannot be judged, by the reason. */
     private final Map<String, List<KeyName>> doubts = new LinkedHashMap<>();
 
+    /**
+     * The sampled keys that the target has, without the types that a cut-over may just have copied.
+     */
+    private final Set<KeyName> present = new HashSet<>();
+
     Comparison(SampledServers source, SampledServers target) {
       this.source = source;
       this.target = target;
@@ -181,6 +193,10 @@ public final class SampleCheck {
       for (KeyName key : keys) {
         Digest original = originals.getOrDefault(key, Digest.ABSENT);
         Digest copy = copies.getOrDefault(key, Digest.ABSENT);
+        if (copy.exists()
+            && UnannouncedChanges.isAlwaysAnnounced(DataTypes.of(ValueKind.named(copy.type())))) {
+          present.add(key);
+        }
         String kind = original.differenceTo(copy, TOLERANCE_MILLIS);
         Difference difference = kind == null ? null : new Difference(kind, original, copy);
         if (difference != null && !isExplained(key, difference)) {
@@ -191,7 +207,7 @@ public final class SampleCheck {
     }
 
     private boolean isExplained(KeyName key, Difference difference) throws IOException {
-      if (foreign.isConflict(key)
+      if ((foreign.isConflict(key) && difference.target.exists())
           || (isImport
               && difference.target.exists()
               && askTarget(key, "IMPORTER", "MARKED").equals(Reply.ZERO))) {
@@ -238,6 +254,12 @@ public final class SampleCheck {
         recheck(changing);
       }
       doubt("they keep changing", (key, found) -> changing.contains(key) || copied.hasChanged(key));
+      if (isImport) {
+        reportLossOfSample();
+      }
+      doubt(
+          "their copies were deleted, but a client of the Redis may have created them again",
+          (key, found) -> !found.source.exists() && foreign.isReleased(key));
       // A deletion leaves no mark, and its tombstone is soon purged.
       doubt(
           "they are missing, but a client may have deleted them",
@@ -248,6 +270,23 @@ public final class SampleCheck {
       doubts.forEach(this::warnOfDoubt);
       suspects.forEach(this::reportDifference);
       return true;
+    }
+
+    /** Clients' deletions explain single missing keys, but not an empty cluster. */
+    private void reportLossOfSample() {
+      List<KeyName> lost =
+          suspects.entrySet().stream()
+              .filter(one -> !one.getValue().target.exists() && copied.mayContain(one.getKey()))
+              .map(Map.Entry::getKey)
+              .toList();
+      if (lost.size() >= Math.max(MIN_LOST_KEYS, LOST_PER_PRESENT_KEY * present.size())) {
+        String detail =
+            "this and %d other sampled keys are missing, as after a flush of the cluster; import again"
+                .formatted(lost.size() - 1);
+        KeyName first = lost.get(0);
+        report.add(new Problem(Problem.Reason.INCOMPLETE, first.database(), first.bytes(), detail));
+        lost.forEach(suspects::remove);
+      }
     }
 
     private void recheck(Set<KeyName> changing) throws IOException {

@@ -22,6 +22,11 @@ public interface KeySink extends Closeable {
     return false;
   }
 
+  /** Whether the target is known to have no key of this name. The value stays unread. */
+  default boolean lacks(RdbRecord.Key key) throws IOException {
+    return false;
+  }
+
   /** The time by which the target judges expiry. */
   default long nowMillis() throws IOException {
     return System.currentTimeMillis();

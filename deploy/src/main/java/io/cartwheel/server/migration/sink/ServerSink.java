@@ -205,6 +205,20 @@ public final class ServerSink implements KeySink {
   }
 
   @Override
+  public boolean lacks(RdbRecord.Key key) throws IOException {
+    flush();
+    connection.select(key.database());
+    try {
+      return Retries.call(connection, "EXISTS", key.name()).equals(Reply.ZERO);
+    } catch (ErrorReplyException e) {
+      if (!e.concernsOneKey()) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
+  @Override
   public void flush() throws IOException {
     settle(0);
     kept.flush();

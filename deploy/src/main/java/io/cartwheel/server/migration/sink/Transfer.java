@@ -59,6 +59,11 @@ public final class Transfer {
     sink.write(library, onConflict);
   }
 
+  /** As {@link KeySink#lacks}. */
+  public boolean targetLacks(RdbRecord.Key key) throws IOException {
+    return sink.lacks(key);
+  }
+
   public void flush() throws IOException {
     sink.flush();
   }
