@@ -8,7 +8,6 @@ import io.cartwheel.storage.Durability;
 import io.cartwheel.storage.Rollback;
 import io.cartwheel.storage.StorageEngine;
 import io.cartwheel.storage.WriteBatch;
-import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.LongSupplier;
@@ -37,9 +36,7 @@ final class RollbackRecovery {
     }
     log.warn(
         "the database has gone back to {}; only other nodes can have the later writes",
-        rollback.stateMillis() == 0
-            ? "an earlier state"
-            : Instant.ofEpochMilli(rollback.stateMillis()));
+        rollback.describeState());
     Restore.markAsRolledBack(NodeStore.peek(engine), rollback.stateMillis(), random.getAsLong());
     WriteBatch.Operation note = new SalvageNote(random.getAsLong(), DAMAGE, false, false).toWrite();
     try (WriteBatch batch = engine.newBatch()) {
