@@ -388,12 +388,24 @@ final class Simulation {
       boolean isAllowed =
           text.startsWith("-CONFLICT")
               || (text.startsWith("-MISCONF") && !call.healthy && setup.hasAny(Fault.LOW_DISK))
+              || awaitsHints(call, text)
               || (call.expectedError != null && text.startsWith(call.expectedError))
               || (mayFail && FAULT_ERRORS.stream().anyMatch(text::startsWith));
       if (text.matches("-[A-Z].*") && !isAllowed) {
         throw new AssertionError("unexpected error at " + node + ": " + call);
       }
     }
+  }
+
+  /**
+   * "While a fallback holds hints of a partition, a page counts only if it comes from a quorum of
+   * owners that are in sync" (internals/design.md). The importer waits for that by asking again.
+   */
+  private boolean awaitsHints(Call call, String reply) {
+    return reply.equals("-BUSY fallbacks have writes to deliver")
+        && call.words.get(0).equals("IMPORTER")
+        && !call.healthy
+        && setup.stalls();
   }
 
   void count(String name) {
