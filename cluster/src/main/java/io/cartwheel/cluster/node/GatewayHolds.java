@@ -89,7 +89,7 @@ final class GatewayHolds {
     return () -> request.isMet;
   }
 
-  /** From any thread. */
+  /** This method is thread-safe. */
   void release() {
     loop.execute(
         () -> {

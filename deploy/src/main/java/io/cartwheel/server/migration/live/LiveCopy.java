@@ -101,7 +101,7 @@ public final class LiveCopy {
     return this;
   }
 
-  /** For an import that follows and keeps keys. Its sink must report to the same object. */
+  /** Sets the change tracker of a following import that keeps keys. The sink must share it. */
   public LiveCopy watching(UnannouncedChanges changes) {
     unannounced = changes;
     return this;

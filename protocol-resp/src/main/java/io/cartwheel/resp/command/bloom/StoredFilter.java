@@ -60,7 +60,7 @@ final class StoredFilter {
   /** In the order of their names, which begin with their indexes. */
   private final List<Layer> stored = new ArrayList<>();
 
-  /** In the order of their capacities. The last layer takes the new items. */
+  /** The layers, ordered by capacity. The last layer takes the new items. */
   private final List<Layer> layers = new ArrayList<>();
 
   /** The blocks of the last layer that have been changed, by their numbers. */
