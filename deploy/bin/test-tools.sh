@@ -39,6 +39,7 @@ check_tools_for() { # stage
       { has chromium && has chromedriver; } || require "Chromium and its driver" chromium chromium-driver
       { has prometheus && has promtool; } || require Prometheus prometheus
       ;;
+    manual) has curl || require curl curl ;;
     bench) check_fonts; check_applications ;;
     apps)
       check_applications

@@ -1,89 +1,143 @@
 package io.cartwheel.conformance.manual;
 
+import static java.util.Comparator.comparing;
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toList;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.conformance.bench.server.FreePorts;
 import io.cartwheel.conformance.kit.Await;
 import io.cartwheel.conformance.kit.LocalCluster;
-import io.cartwheel.conformance.kit.TestCluster;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.Writer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Types every {@code console} block of the manual, command by command, and compares what is
- * printed. In an expected line {@code ...} stands for any text, and a line of nothing else for any
- * lines. All pages share one cluster, so each must use keys of its own.
+ * printed. A page gets the cluster that it tells its reader to start, or else a plain one. Pages
+ * with the same cluster share it, so each must use keys of its own, and leave three nodes running.
+ * {@code -Dcartwheel.pages=REGEX} selects pages.
  */
 @Tag("slow")
 class ManualExamplesTest {
-  private static final String END = "--end-of-output--";
+  private static final String START = "deploy/bin/cartwheel local";
+
+  /** The tour replaces nodes, so it is the last page on its cluster. */
   private static final String TOUR = "docs/getting-started.md";
 
-  /** They listen at 7001 and the ports after it. */
-  private static final int NODES = 5;
+  /** The commands on these pages need a container engine. */
+  private static final Set<String> WITHOUT_EXAMPLES =
+      Set.of("docs/operating/containers.md", "docs/operating/kubernetes.md");
+
+  private static final int FIRST_PORT = 7001;
+  private static final int PORTS = 13;
+
+  /** The ports 7001 to 7013, and their counterparts for cluster clients, HTTP and Sentinel. */
+  private static final Pattern PORT = Pattern.compile("\\b(7|8|9|27)0(0[1-9]|1[0-3])\\b");
+
+  private final int port = FreePorts.lowRow(PORTS).get(0);
+  private final List<String> failures = new ArrayList<>();
 
   @TempDir Path directory;
 
-  private record Step(ManualPage page, String command, List<String> expected) {}
+  static Stream<Arguments> pagesByCluster() throws IOException {
+    Pattern selected = Pattern.compile(System.getProperty("cartwheel.pages", ""));
+    return ManualPage.all().stream()
+        .filter(page -> selected.matcher(page.name()).find() && !Example.allOf(page).isEmpty())
+        .sorted(comparing(page -> page.name().equals(TOUR)))
+        .collect(groupingBy(ManualExamplesTest::startCommand, TreeMap::new, toList()))
+        .entrySet()
+        .stream()
+        .map(group -> Arguments.of(group.getKey(), group.getValue()));
+  }
 
-  @Test
+  private static String startCommand(ManualPage page) {
+    return page.codeLines("sh").stream()
+        .filter(line -> line.startsWith(START))
+        .map(line -> line.replaceAll(" *#.*", ""))
+        .findFirst()
+        .orElse(START);
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("pagesByCluster")
   @Tag("long")
   @Tag("manual")
-  @Timeout(300)
-  void examples_printWhatTheManualShows() throws IOException {
-    List<Step> tour = steps(ManualPage.read(TOUR));
-    assertFalse(tour.size() < 10, "a tour of " + tour.size() + " steps");
-    List<Step> steps = new ArrayList<>();
-    for (ManualPage page : ManualPage.all()) {
-      if (!page.name().equals(TOUR)) {
-        steps.addAll(steps(page));
-      }
-    }
-    // The tour comes last, because it kills and replaces nodes.
-    steps.addAll(tour);
-    int port = TestCluster.freePorts(NODES).get(0);
-    List<String> options =
-        List.of("--port", Integer.toString(port), "--dir", directory.resolve("local").toString());
-    try (LocalCluster local = new LocalCluster(options).awaitReady();
-        Shell shell = new Shell()) {
+  @Timeout(900)
+  void examples_printWhatTheManualShows(String start, List<ManualPage> pages) throws IOException {
+    String options =
+        start.replace(START, "--port 7001")
+            + (start.contains("--dir") ? "" : " --dir .cartwheel/local");
+    try (LocalCluster local =
+            new LocalCluster(Stream.of(options.split(" ")).map(this::relocate).toList());
+        Terminal terminal = new Terminal(directory.resolve("screen"))) {
       try {
-        awaitInSync(shell, port);
-        for (Step step : steps) {
-          String command = replaceNames(step.command, port);
-          List<String> printed = shell.run(command);
-          assertTrue(
-              matches(step.expected, printed),
-              () ->
-                  String.format(
-                      "%s%n$ %s%nexpected %s%nprinted  %s%n%s",
-                      step.page, command, step.expected, printed, local.output()));
+        local.awaitReady();
+        for (ManualPage page : pages) {
+          // A plain redis-cli cannot ask a TLS port.
+          if (!start.contains("--tls")) {
+            awaitCalm(terminal);
+          }
+          type(page, terminal);
         }
       } finally {
-        shell.run("kill $(jobs -p) 2> /dev/null; wait");
+        Terminal.killWithDescendants(local.process());
+      }
+      assertTrue(failures.isEmpty(), () -> String.join("\n", failures) + "\n" + local.output());
+    }
+  }
+
+  private void type(ManualPage page, Terminal terminal) throws IOException {
+    for (Example written : Example.allOf(page)) {
+      Example example = written.map(this::relocate);
+      Terminal.Result result = terminal.type(example.command());
+      if (result.exitCode() != 0 || !example.shows(result.lines())) {
+        failures.add(
+            "%s%n$ %s%nexpected %s%nprinted  %s, exit code %d"
+                .formatted(
+                    page, example.command(), example.output(), result.lines(), result.exitCode()));
       }
     }
   }
 
-  /** New nodes first compare their partitions, and the doctor's examples would report that. */
-  private static void awaitInSync(Shell shell, int firstPort) {
-    for (int port = firstPort; port < firstPort + 3; port++) {
-      String info = "redis-cli -p " + port + " INFO ring";
-      Await.until(
-          "the new node is in sync",
-          120_000,
-          () -> shell.run(info).toString().contains("ring_partitions_not_current:0"));
+  /** Waits until the nodes have caught up with their start, or with the previous page's changes. */
+  private void awaitCalm(Terminal terminal) {
+    for (int node = port; node < port + 3; node++) {
+      String ask = "redis-cli -p " + node + " RING OKTOSTOP";
+      Await.quietly(ask, 120_000, () -> terminal.type(ask).lines().equals(List.of("OK")));
+    }
+  }
+
+  /** Replaces the manual's ports and directory with those of this test. */
+  private String relocate(String text) {
+    return PORT.matcher(text)
+        .replaceAll(found -> Integer.toString(Integer.parseInt(found.group()) - FIRST_PORT + port))
+        .replace(".cartwheel/", directory + "/");
+  }
+
+  @Test
+  void pagesForUsersAndOperators_haveAnExampleNearTheirTop() throws IOException {
+    for (ManualPage page : ManualPage.all()) {
+      if (page.name().matches(TOUR + "|docs/(using|operating)/.*")
+          && !WITHOUT_EXAMPLES.contains(page.name())) {
+        assertTrue(
+            Stream.of(page.text().split("\n## ")).limit(2).anyMatch(s -> s.contains("```console")),
+            page + " has no tested example in its introduction or its first section");
+      }
     }
   }
 
@@ -91,92 +145,19 @@ class ManualExamplesTest {
   void prompts_appearOnlyInBlocksThatAreTyped() throws IOException {
     for (ManualPage page : ManualPage.all()) {
       long prompts = page.text().lines().filter(line -> line.strip().startsWith("$ ")).count();
-      assertEquals(prompts, steps(page).size(), page + " has a prompt outside a console block");
+      assertEquals(
+          prompts, Example.allOf(page).size(), page + " has a prompt outside a console block");
     }
   }
 
-  private String replaceNames(String command, int port) {
-    return Pattern.compile("\\b700([1-" + NODES + "])\\b")
-        .matcher(command)
-        .replaceAll(node -> Integer.toString(port + Integer.parseInt(node.group(1)) - 1))
-        .replace(".cartwheel/local", directory.resolve("local").toString());
-  }
+  @Test
+  void dots_standForAnyTextOrLines_andAllElseMustBeEqual() {
+    Example example = new Example("count", List.of("...", "1 of ...", "2"));
 
-  private static List<Step> steps(ManualPage page) {
-    List<Step> steps = new ArrayList<>();
-    for (String line : page.codeLines("console")) {
-      if (line.startsWith("$ ")) {
-        steps.add(new Step(page, line.substring(2), new ArrayList<>()));
-      } else {
-        assertFalse(steps.isEmpty(), page + " has a console block without a prompt");
-        steps.get(steps.size() - 1).expected.add(line);
-      }
-    }
-    return steps;
-  }
-
-  private static boolean matches(List<String> expected, List<String> printed) {
-    if (expected.isEmpty() || printed.isEmpty()) {
-      return printed.isEmpty() && expected.stream().allMatch("..."::equals);
-    }
-    String first = expected.get(0);
-    List<String> rest = expected.subList(1, expected.size());
-    if (first.equals("...")) {
-      for (int skip = 0; skip <= printed.size(); skip++) {
-        if (matches(rest, printed.subList(skip, printed.size()))) {
-          return true;
-        }
-      }
-      return false;
-    }
-    StringBuilder pattern = new StringBuilder();
-    for (String part : first.split(Pattern.quote("..."), -1)) {
-      pattern.append(pattern.length() == 0 ? "" : ".*").append(Pattern.quote(part));
-    }
-    return printed.get(0).matches(pattern.toString())
-        && matches(rest, printed.subList(1, printed.size()));
-  }
-
-  /**
-   * One bash in which variables and jobs live on; redis-cli prints as on a terminal unless its
-   * output is piped.
-   */
-  private static final class Shell implements AutoCloseable {
-    private final Process process;
-    private final Writer in;
-    private final BufferedReader out;
-
-    Shell() throws IOException {
-      process =
-          new ProcessBuilder("bash")
-              .directory(LocalCluster.CHECKOUT.toFile())
-              .redirectErrorStream(true)
-              .start();
-      in = process.outputWriter(StandardCharsets.UTF_8);
-      out =
-          new BufferedReader(
-              new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
-    }
-
-    List<String> run(String command) throws IOException {
-      boolean piped = command.contains("|");
-      in.write(
-          (piped ? "unset FAKETTY" : "export FAKETTY=1") + "\n" + command + "\necho " + END + "\n");
-      in.flush();
-      List<String> lines = new ArrayList<>();
-      for (String line = out.readLine(); !END.equals(line); line = out.readLine()) {
-        if (line == null) {
-          throw new IOException("bash has ended after " + lines);
-        }
-        lines.add(line);
-      }
-      return lines;
-    }
-
-    @Override
-    public void close() throws IOException {
-      in.close();
-      process.destroy();
-    }
+    assertTrue(example.shows(List.of("1 of 2", "2")));
+    assertTrue(example.shows(List.of("a", "b", "1 of 2", "2")));
+    assertFalse(example.shows(List.of("1 of 2")));
+    assertFalse(example.shows(List.of("1 of 2", "3")));
+    assertFalse(example.shows(List.of("1 of 2", "2", "2")));
   }
 }
