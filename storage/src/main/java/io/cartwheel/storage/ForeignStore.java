@@ -163,6 +163,11 @@ class ForeignStore implements BackingStore {
     }
 
     @Override
+    public boolean trySeek(byte[] target) {
+      return call(() -> entries.trySeek(target));
+    }
+
+    @Override
     public byte[] key() {
       return required(call(entries::key), "key");
     }

@@ -276,6 +276,11 @@ public final class GuardedStore implements BackingStore {
     }
 
     @Override
+    public synchronized boolean trySeek(byte[] target) {
+      return read(() -> current().trySeek(target));
+    }
+
+    @Override
     public synchronized byte[] key() {
       return read(() -> current().key().clone());
     }

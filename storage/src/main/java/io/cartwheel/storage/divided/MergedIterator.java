@@ -50,6 +50,19 @@ final class MergedIterator implements StorageIterator {
   }
 
   @Override
+  public boolean trySeek(byte[] target) {
+    for (int i = 0; i < keys.length; i++) {
+      if (keys[i] != null && Arrays.compareUnsigned(keys[i], target) < 0) {
+        if (!walks.get(i).trySeek(target)) {
+          return false;
+        }
+        due[i] = true;
+      }
+    }
+    return true;
+  }
+
+  @Override
   public byte[] key() {
     return current().key();
   }

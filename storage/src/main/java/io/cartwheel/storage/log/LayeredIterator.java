@@ -19,6 +19,9 @@ final class LayeredIterator implements StorageIterator {
   /** The layer that has the present entry; null where there is none. */
   private @Nullable Layer present;
 
+  /** The target of a pending seek: the layers before it have yet to advance. */
+  private byte @Nullable [] seekTarget;
+
   private boolean started;
   private boolean closed;
 
@@ -31,6 +34,13 @@ final class LayeredIterator implements StorageIterator {
     byte[] present() {
       return key;
     }
+
+    boolean isBefore(byte[] target) {
+      return key != null && Arrays.compareUnsigned(key, target) < 0;
+    }
+
+    /** As {@link StorageIterator#trySeek}; {@link #advance} must follow. */
+    abstract boolean trySeek(byte[] target);
 
     /** Moves on; {@link #key} follows. */
     abstract void advance();
@@ -70,12 +80,36 @@ final class LayeredIterator implements StorageIterator {
       if (!started) {
         moveOn(null);
         started = true;
+      } else if (seekTarget != null) {
+        completeSeek(seekTarget);
+        seekTarget = null;
       } else if (present != null) {
         moveOn(present.present());
       }
       present = least();
     } while (present != null && present.isDeleted());
     return present != null;
+  }
+
+  @Override
+  public boolean trySeek(byte[] target) {
+    requireUsable();
+    // The engine goes first, because it alone may refuse.
+    for (int i = layers.length - 1; i >= 0; i--) {
+      if (layers[i].isBefore(target) && !layers[i].trySeek(target)) {
+        return false;
+      }
+    }
+    seekTarget = target;
+    return true;
+  }
+
+  private void completeSeek(byte[] target) {
+    for (Layer layer : layers) {
+      while (layer.isBefore(target)) {
+        layer.advance();
+      }
+    }
   }
 
   /**
@@ -145,6 +179,12 @@ final class LayeredIterator implements StorageIterator {
     }
 
     @Override
+    boolean trySeek(byte[] target) {
+      walk.seek(target);
+      return true;
+    }
+
+    @Override
     void advance() {
       key = walk.next() ? walk.key() : null;
     }
@@ -165,6 +205,11 @@ final class LayeredIterator implements StorageIterator {
 
     EngineLayer(StorageIterator entries) {
       this.entries = entries;
+    }
+
+    @Override
+    boolean trySeek(byte[] target) {
+      return entries.trySeek(target);
     }
 
     @Override

@@ -32,7 +32,7 @@ final class TableBuffer {
   private static final int LEAST_SLOTS = 1 << 10;
 
   /** A shorter chain is sorted anew for each walk. */
-  private static final int LONG_CHAIN = 256;
+  private static final int LONG_CHAIN = 32;
 
   /** Drawn anew by each process, so that no client can choose keys that share a chain. */
   private static final long SEED = new SplittableRandom().nextLong();
@@ -276,7 +276,7 @@ final class TableBuffer {
     /** Their fronts: rows with higher places are later than the snapshot. */
     private final int[] chains;
 
-    private final byte @Nullable [] from;
+    private byte @Nullable [] from;
     private final byte @Nullable [] to;
     private int chain = -1;
     private SortedChain sorted = SortedChain.EMPTY;
@@ -306,6 +306,18 @@ final class TableBuffer {
         }
       }
       return false;
+    }
+
+    /** Skips the rows before a key beyond the current one. The chains in between stay unsorted. */
+    void seek(byte[] target) {
+      from = target;
+      int targetChain = prefix(target, 0, target.length) - firstChain;
+      if (targetChain == chain) {
+        at = Math.min(end, sorted.rank(target, at, records));
+      } else {
+        chain = targetChain - 1;
+        at = end;
+      }
     }
 
     private boolean nextChain() {

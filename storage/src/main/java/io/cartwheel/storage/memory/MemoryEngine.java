@@ -206,6 +206,13 @@ final class MemoryEngine implements StorageEngine {
     }
 
     @Override
+    public boolean trySeek(byte[] target) {
+      requireUsable();
+      walk.seek(target);
+      return true;
+    }
+
+    @Override
     public byte[] key() {
       return entry().key.clone();
     }

@@ -171,10 +171,18 @@ final class Treap {
   /** An in-order walk; its stack holds the nodes whose left side is done or out of range. */
   static final class Walk {
     private final Deque<Node> pending = new ArrayDeque<>();
+    private final @Nullable Node root;
     private final byte @Nullable [] to;
 
     private Walk(@Nullable Node root, byte @Nullable [] from, byte @Nullable [] to) {
+      this.root = root;
       this.to = to;
+      seek(from);
+    }
+
+    /** Continues at the first entry from this key on; null for the first of all. */
+    void seek(byte @Nullable [] from) {
+      pending.clear();
       Node node = root;
       while (node != null) {
         if (from == null || Arrays.compareUnsigned(node.key, from) >= 0) {

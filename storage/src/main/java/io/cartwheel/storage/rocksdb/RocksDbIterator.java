@@ -20,6 +20,10 @@ final class RocksDbIterator implements StorageIterator {
   private final ReadOptions options;
   private final @Nullable Slice upperBound;
   private final RocksIterator entries;
+
+  /** Where the next move goes, if a seek is pending. */
+  private byte @Nullable [] seekTarget;
+
   private boolean started;
   private boolean present;
   private boolean closed;
@@ -57,6 +61,9 @@ final class RocksDbIterator implements StorageIterator {
         } else {
           entries.seek(from);
         }
+      } else if (seekTarget != null) {
+        entries.seek(seekTarget);
+        seekTarget = null;
       } else if (present) {
         entries.next();
       }
@@ -70,6 +77,13 @@ final class RocksDbIterator implements StorageIterator {
     } finally {
       engine.gate().leave();
     }
+  }
+
+  @Override
+  public synchronized boolean trySeek(byte[] target) {
+    requirePresent();
+    seekTarget = target;
+    return true;
   }
 
   @Override

@@ -299,6 +299,55 @@ public abstract class TableContract extends EngineUnderTest {
   }
 
   @Test
+  void aSeekSkipsOnlyTheEntriesBeforeItsTarget() {
+    StorageEngine engine = open();
+    Random random = new Random(7);
+    TreeMap<byte[], byte[]> model = new TreeMap<>(Arrays::compareUnsigned);
+    for (int round = 0; round < 40; round++) {
+      if (round == 20) {
+        // From here on, buffered writes and deletions lie over entries in files.
+        engine.flush();
+      }
+      byte[] to = round % 2 == 0 ? null : randomKey(random);
+      TreeMap<byte[], byte[]> snapshot = new TreeMap<>(to == null ? model : model.headMap(to));
+      try (StorageIterator entries = engine.iterate(ROWS, null, to);
+          WriteBatch batch = engine.newBatch()) {
+        for (int i = 0; i < 20; i++) {
+          byte[] key = randomKey(random);
+          if (i % 3 == 0) {
+            batch.delete(ROWS, key);
+            model.remove(key);
+          } else {
+            batch.put(ROWS, key, bytes("v" + round));
+            model.put(key, bytes("v" + round));
+          }
+        }
+        engine.write(batch, Durability.BUFFERED);
+        assertSeeksAgree(snapshot, entries, random);
+      }
+    }
+  }
+
+  private static void assertSeeksAgree(
+      TreeMap<byte[], byte[]> snapshot, StorageIterator entries, Random random) {
+    byte[] expected = snapshot.ceilingKey(new byte[0]);
+    boolean isPresent = entries.next();
+    while (expected != null) {
+      assertTrue(isPresent);
+      assertArrayEquals(expected, entries.key());
+      assertArrayEquals(snapshot.get(expected), entries.value());
+      byte[] target = randomKey(random);
+      boolean seeks = Arrays.compareUnsigned(target, expected) > 0;
+      boolean mustStep = seeks && !entries.trySeek(target);
+      do {
+        isPresent = entries.next();
+      } while (mustStep && isPresent && Arrays.compareUnsigned(entries.key(), target) < 0);
+      expected = seeks ? snapshot.ceilingKey(target) : snapshot.higherKey(expected);
+    }
+    assertFalse(isPresent);
+  }
+
+  @Test
   void approximateSizeFollowsTheData() {
     StorageEngine engine = open();
     assertTrue(engine.approximateSizeBytes(META, null, null) < 100_000);
