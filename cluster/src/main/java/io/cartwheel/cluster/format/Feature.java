@@ -125,6 +125,9 @@ public enum Feature {
   /** Nodes without data that hold a lease from the members. */
   GATEWAYS(5),
 
+  /** A scan whose replicas leave out the keys without a prefix. */
+  SCAN_PREFIX(5),
+
   /** A witness stores the fences of all attempts, most of them only for seconds. */
   BRIEF_FENCES(5),
 

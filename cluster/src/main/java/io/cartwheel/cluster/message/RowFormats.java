@@ -22,9 +22,11 @@ import io.cartwheel.cluster.message.ReadMessages.ReadRow;
 import io.cartwheel.cluster.message.ReadMessages.RowChecked;
 import io.cartwheel.cluster.message.ReadMessages.RowRead;
 import io.cartwheel.cluster.message.ScanMessages.NoLiveKeys;
+import io.cartwheel.cluster.message.ScanMessages.PrefixScanned;
 import io.cartwheel.cluster.message.ScanMessages.Scan;
 import io.cartwheel.cluster.message.ScanMessages.ScanIfLive;
 import io.cartwheel.cluster.message.ScanMessages.ScanLive;
+import io.cartwheel.cluster.message.ScanMessages.ScanPrefix;
 import io.cartwheel.cluster.message.ScanMessages.Scanned;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
@@ -197,16 +199,36 @@ final class RowFormats {
                   in -> new ScanLive(readScan(in), in.readLong()))
               .since(Feature.SCAN_LIVE),
           new Format<>(
-              8,
-              Scanned.class,
-              (out, m) -> {
-                out.writeLong(m.id()).writeBoolean(m.current());
-                rows(out, m.rows());
-                place(out, m.until());
-              },
-              in -> new Scanned(in.readLong(), in.readBoolean(), rows(in), place(in))));
+                  168,
+                  ScanPrefix.class,
+                  (out, m) -> {
+                    scan(out, m.scan());
+                    out.writeLong(m.nowMillis()).writeBytes(m.prefix());
+                  },
+                  in -> new ScanPrefix(readScan(in), in.readLong(), in.readBytes()))
+              .since(Feature.SCAN_PREFIX),
+          new Format<>(
+                  169,
+                  PrefixScanned.class,
+                  (out, m) -> {
+                    scanned(out, m.page());
+                    out.writeVarint(m.mismatches());
+                  },
+                  in -> new PrefixScanned(readScanned(in), in.readVarint(Integer.MAX_VALUE)))
+              .since(Feature.SCAN_PREFIX),
+          new Format<>(8, Scanned.class, RowFormats::scanned, RowFormats::readScanned));
 
   private RowFormats() {}
+
+  private static void scanned(ByteWriter out, Scanned m) {
+    out.writeLong(m.id()).writeBoolean(m.current());
+    rows(out, m.rows());
+    place(out, m.until());
+  }
+
+  private static Scanned readScanned(ByteReader in) {
+    return new Scanned(in.readLong(), in.readBoolean(), rows(in), place(in));
+  }
 
   private static void scan(ByteWriter out, Scan m) {
     request(out, m);

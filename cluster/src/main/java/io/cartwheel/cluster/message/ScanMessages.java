@@ -20,7 +20,12 @@ public final class ScanMessages {
    */
   public record Scan(
       long id, int partition, long epoch, int database, StorageKey from, StorageKey to, int limit)
-      implements Request {}
+      implements Request {
+    @Override
+    public long batchedBytes() {
+      return (long) HEADER_BYTES + from.bytes().length + to.bytes().length;
+    }
+  }
 
   /**
    * A page of keys in their order.
@@ -28,7 +33,16 @@ public final class ScanMessages {
    * @param until the page is complete up to here: the end that was asked for, or an earlier place
    */
   public record Scanned(long id, boolean current, List<KeyedRow> rows, StorageKey until)
-      implements Reply {}
+      implements Reply {
+    @Override
+    public long batchedBytes() {
+      long bytes = (long) HEADER_BYTES + until.bytes().length;
+      for (KeyedRow row : rows) {
+        bytes += row.sizeBytes();
+      }
+      return bytes;
+    }
+  }
 
   /**
    * A {@link Scan} that the receiver may answer with {@link NoLiveKeys} instead of its tombstones.
@@ -71,6 +85,51 @@ public final class ScanMessages {
     @Override
     public long epoch() {
       return scan.epoch();
+    }
+
+    @Override
+    public long batchedBytes() {
+      return scan.batchedBytes();
+    }
+  }
+
+  /**
+   * A {@link ScanLive} whose page also leaves out the keys without a prefix. They count towards the
+   * limit. The reply is a {@link PrefixScanned} if there were any.
+   */
+  @SuppressWarnings("ArrayRecordComponent")
+  public record ScanPrefix(Scan scan, long nowMillis, byte[] prefix) implements Request {
+    @Override
+    public long id() {
+      return scan.id();
+    }
+
+    @Override
+    public int partition() {
+      return scan.partition();
+    }
+
+    @Override
+    public long epoch() {
+      return scan.epoch();
+    }
+
+    @Override
+    public long batchedBytes() {
+      return scan.batchedBytes() + prefix.length;
+    }
+  }
+
+  /** A page, and how many keys it leaves out because they lack the prefix. */
+  public record PrefixScanned(Scanned page, int mismatches) implements Reply {
+    @Override
+    public long id() {
+      return page.id();
+    }
+
+    @Override
+    public long batchedBytes() {
+      return page.batchedBytes();
     }
   }
 

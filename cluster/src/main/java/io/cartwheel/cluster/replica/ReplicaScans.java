@@ -1,40 +1,57 @@
 package io.cartwheel.cluster.replica;
 
+import io.cartwheel.cluster.environment.EventLoop.Phase;
 import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.Message.Overloaded;
 import io.cartwheel.cluster.message.ScanMessages.NoLiveKeys;
+import io.cartwheel.cluster.message.ScanMessages.PrefixScanned;
 import io.cartwheel.cluster.message.ScanMessages.Scan;
 import io.cartwheel.cluster.message.ScanMessages.ScanIfLive;
 import io.cartwheel.cluster.message.ScanMessages.ScanLive;
+import io.cartwheel.cluster.message.ScanMessages.ScanPrefix;
 import io.cartwheel.cluster.message.ScanMessages.Scanned;
 import io.cartwheel.cluster.replica.count.LiveCounts;
+import io.cartwheel.cluster.replica.count.StoredKeys;
+import io.cartwheel.cluster.replica.hashtree.DatabaseLeaves;
 import io.cartwheel.cluster.replica.hashtree.HashTrees;
 import io.cartwheel.cluster.replica.hashtree.OccupiedLeaves;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
-import io.cartwheel.cluster.replica.rows.disk.KeyIterator;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.shard.InSyncState;
 import io.cartwheel.cluster.shard.Shard;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
-/** Answers coordinators' requests for pages of one shard's keys. On the shard's loop only. */
+/**
+ * Answers coordinators' requests for pages of one shard's keys. The requests of one turn are read
+ * in {@linkplain ScanBundle bundles}, but each has its own reply. On the shard's loop only.
+ */
 final class ReplicaScans {
-  /** The most pages at once; more would only wait for each other on the I/O threads. */
-  static final int MAX_SCANS = 64;
+  /** The most bundles at once; more would only wait for each other on the I/O threads. */
+  static final int MAX_BUNDLES = 64;
+
+  /** Fewer tombstones in a partition cost less to read than the leaves of its hash trees. */
+  private static final int MANY_TOMBSTONES = 32;
+
+  /** With at least this many live keys for each tombstone, tombstones may pass for mismatches. */
+  private static final int LIVE_KEYS_PER_TOMBSTONE = 4;
 
   /** What is known of the rows without reading them. */
-  record Known(LiveCounts counts, HashTrees trees, InSyncState inSync) {}
+  record Known(LiveCounts counts, HashTrees trees, DatabaseLeaves databases, InSyncState inSync) {}
 
   private final Shard shard;
   private final Disk disk;
   private final RowStore rows;
   private final Known known;
-  private int scans;
+
+  /** The bundles of this turn, which can take more parts. */
+  private final List<ScanBundle> filling = new ArrayList<>();
+
+  private int unansweredBundles;
 
   ReplicaScans(Shard shard, Disk disk, RowStore rows, Known known) {
     this.shard = shard;
@@ -44,7 +61,7 @@ final class ReplicaScans {
   }
 
   void onScan(NodeName from, Scan asked) {
-    read(from, asked, null);
+    read(from, asked, ScanFilter.NONE);
   }
 
   /** Answers from the counts if the partition has only dead rows, so that none is read. */
@@ -60,11 +77,36 @@ final class ReplicaScans {
   }
 
   void onScanLive(NodeName from, ScanLive asked) {
-    if (hasNoLiveKeys(asked.scan(), asked.nowMillis())) {
-      sendWhenCommitted(from, empty(asked.scan()));
+    readLive(from, asked.scan(), asked.nowMillis(), ScanFilter.NONE.prefix());
+  }
+
+  void onScanPrefix(NodeName from, ScanPrefix asked) {
+    readLive(from, asked.scan(), asked.nowMillis(), asked.prefix());
+  }
+
+  private void readLive(NodeName from, Scan asked, long nowMillis, byte[] prefix) {
+    if (hasNoLiveKeys(asked, nowMillis)) {
+      sendWhenCommitted(from, empty(asked));
     } else {
-      read(from, asked.scan(), known.trees.occupiedLeaves(asked.partition()));
+      read(from, asked, liveFilter(asked.database(), asked.partition(), prefix));
     }
+  }
+
+  /** Uses the hash trees and the database's bitmap only where the counts say that they help. */
+  private ScanFilter liveFilter(int database, int partition, byte[] prefix) {
+    StoredKeys stored = known.counts.storedKeys(database, partition);
+    if (stored == null) {
+      return new ScanFilter(true, prefix, true, known.trees.occupiedLeaves(partition), null);
+    }
+    DatabaseLeaves.Visit visit =
+        stored.foreign() > 0 ? known.databases.visit(database, partition) : null;
+    OccupiedLeaves occupied = visit == null ? null : visit.occupied();
+    if (stored.dead() >= Math.max(MANY_TOMBSTONES, stored.live())) {
+      OccupiedLeaves withValues = known.trees.occupiedLeaves(partition);
+      occupied = occupied == null ? withValues : occupied.and(withValues);
+    }
+    boolean decodesMismatches = stored.dead() * LIVE_KEYS_PER_TOMBSTONE > stored.live();
+    return new ScanFilter(true, prefix, decodesMismatches, occupied, visit);
   }
 
   private boolean hasNoLiveKeys(Scan asked, long nowMillis) {
@@ -76,15 +118,7 @@ final class ReplicaScans {
     rows.atBoundary(() -> rows.whenAllCommitted(() -> shard.send(to, reply)));
   }
 
-  /**
-   * @param occupied null if dead rows are wanted too
-   */
-  private void read(NodeName from, Scan asked, @Nullable OccupiedLeaves occupied) {
-    if (scans >= MAX_SCANS) {
-      disk.metrics().overloads.inc();
-      shard.send(from, new Overloaded(asked.id()));
-      return;
-    }
+  private void read(NodeName from, Scan asked, ScanFilter filter) {
     int partitions = shard.ring().requireTable().partitions();
     StorageKey first = StorageKey.startOf(asked.partition(), partitions);
     StorageKey begin = asked.from().compareTo(first) > 0 ? asked.from() : first;
@@ -94,36 +128,65 @@ final class ReplicaScans {
       shard.send(from, empty(asked));
       return;
     }
+    OccupiedLeaves occupied = filter.occupied();
     StorageKey readFrom = occupied == null ? begin : occupied.from(begin);
     StorageKey readTo = occupied == null ? end : StorageKey.earlier(end, occupied.end());
     if (readFrom.compareTo(readTo) >= 0) {
       sendWhenCommitted(from, empty(asked));
       return;
     }
-    scans++;
-    Disk.DiskWork<RowPage> work =
-        () -> {
-          try (KeyIterator keys = new KeyIterator(disk, readFrom, readTo)) {
-            return RowPage.read(keys, asked, occupied);
-          }
-        };
-    Consumer<RowPage> onPage =
-        page ->
-            rows.whenAllCommitted(
-                () -> {
-                  scans--;
-                  shard.send(from, scanned(asked, page));
-                });
-    // The walk must see what this turn has staged, so it begins after the commit.
-    rows.atBoundary(() -> disk.onIo(work, shard.loop(), onPage));
+    addToBundle(from, new ScanBundle.Part(asked, readFrom, readTo, filter));
   }
 
-  private Scanned empty(Scan asked) {
-    return scanned(asked, new RowPage(List.of(), asked.to()));
+  private void addToBundle(NodeName from, ScanBundle.Part part) {
+    for (int i = filling.size() - 1; i >= 0; i--) {
+      if (filling.get(i).tryAdd(from, part)) {
+        return;
+      }
+    }
+    if (unansweredBundles >= MAX_BUNDLES) {
+      disk.metrics().overloads.inc();
+      shard.send(from, new Overloaded(part.asked().id()));
+      return;
+    }
+    if (filling.isEmpty()) {
+      shard.loop().atTurnEnd(Phase.RELEASE, this::readBundles);
+    }
+    filling.add(new ScanBundle(from, part));
+    unansweredBundles++;
   }
 
-  private Scanned scanned(Scan asked, RowPage page) {
-    return new Scanned(
-        asked.id(), known.inSync.isCurrent(asked.partition()), page.rows(), page.until());
+  private void readBundles() {
+    for (ScanBundle bundle : filling) {
+      Consumer<List<RowPage>> onPages = pages -> rows.whenAllCommitted(() -> answer(bundle, pages));
+      // The walk must see what this turn has staged, so it begins after the commit.
+      rows.atBoundary(() -> disk.onIo(() -> bundle.read(disk), shard.loop(), onPages));
+    }
+    filling.clear();
+  }
+
+  private void answer(ScanBundle bundle, List<RowPage> pages) {
+    unansweredBundles--;
+    for (int i = 0; i < pages.size(); i++) {
+      ScanBundle.Part part = bundle.parts().get(i);
+      RowPage page = pages.get(i);
+      DatabaseLeaves.Visit visit = part.filter().visit();
+      if (visit != null) {
+        visit.complete(part.from(), page.until());
+      }
+      // A partition that has moved away during the read may have lost rows already.
+      Message refusal = shard.ring().refusal(bundle.coordinator(), part.asked());
+      shard.send(bundle.coordinator(), refusal != null ? refusal : reply(part.asked(), page));
+    }
+  }
+
+  private Message empty(Scan asked) {
+    return reply(asked, new RowPage(List.of(), asked.to(), 0));
+  }
+
+  private Message reply(Scan asked, RowPage page) {
+    boolean isCurrent = known.inSync.isCurrent(asked.partition());
+    Scanned scanned = new Scanned(asked.id(), isCurrent, page.rows(), page.until());
+    return page.mismatches() == 0 ? scanned : new PrefixScanned(scanned, page.mismatches());
   }
 }

@@ -11,6 +11,7 @@ import io.cartwheel.cluster.replica.count.LiveKeys;
 import io.cartwheel.cluster.replica.elements.ElementPorts;
 import io.cartwheel.cluster.replica.elements.ElementShard;
 import io.cartwheel.cluster.replica.expiry.ExpiryIndex;
+import io.cartwheel.cluster.replica.hashtree.DatabaseLeaves;
 import io.cartwheel.cluster.replica.hashtree.HashRoots;
 import io.cartwheel.cluster.replica.hashtree.HashTrees;
 import io.cartwheel.cluster.replica.hints.HintBudget;
@@ -182,8 +183,11 @@ public final class ReplicaService {
       ExpiryIndex expiries = new ExpiryIndex(shard, settings.partitions(), disk, rows, survey);
       ShardSummaries derived = new ShardSummaries(shard, rows, survey);
       List.of(counts, ids, shortRows, trees, expiries, conflicts, indexes).forEach(derived::add);
+      DatabaseLeaves databases = new DatabaseLeaves(shard.share(), settings.partitions());
+      rows.listen(databases);
       ReplicaScans scans =
-          new ReplicaScans(shard, disk, rows, new ReplicaScans.Known(counts, trees, inSync));
+          new ReplicaScans(
+              shard, disk, rows, new ReplicaScans.Known(counts, trees, databases, inSync));
       shards.add(
           new ShardRows(
               loop,

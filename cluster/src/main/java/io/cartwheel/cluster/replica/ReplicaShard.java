@@ -15,6 +15,7 @@ import io.cartwheel.cluster.message.ReadMessages.RowRead;
 import io.cartwheel.cluster.message.ScanMessages.Scan;
 import io.cartwheel.cluster.message.ScanMessages.ScanIfLive;
 import io.cartwheel.cluster.message.ScanMessages.ScanLive;
+import io.cartwheel.cluster.message.ScanMessages.ScanPrefix;
 import io.cartwheel.cluster.replica.hints.Hints;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
@@ -218,6 +219,8 @@ public final class ReplicaShard implements ShardService, LocalRows {
       serve(from, asked, scans::onScanIfLive);
     } else if (message instanceof ScanLive asked) {
       serve(from, asked, scans::onScanLive);
+    } else if (message instanceof ScanPrefix asked) {
+      serve(from, asked, scans::onScanPrefix);
     } else {
       return false;
     }

@@ -11,6 +11,7 @@ import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.version.ByteRange;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.VersionVector;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
@@ -206,7 +207,9 @@ public interface Coordinator {
    * @param filter accepts the keys that are wanted, by their versions; strings' values are left out
    * @param includesHidden whether keys whose values have all lost to concurrent writes are wanted
    *     too
+   * @param prefix keys without it may be left out, and count towards the limit all the same
    */
+  @SuppressWarnings("ArrayRecordComponent")
   record ScanRequest(
       int database,
       long from,
@@ -217,7 +220,11 @@ public interface Coordinator {
       PartitionSet partitions,
       IntPredicate types,
       Predicate<Reading> filter,
-      boolean includesHidden) {
+      boolean includesHidden,
+      byte[] prefix) {
+    /** A prefix travels with the request for each partition, so a longer one is cut. */
+    private static final int MAX_PREFIX_BYTES = 256;
+
     /** For keys of all types. */
     public ScanRequest(
         int database,
@@ -237,7 +244,8 @@ public interface Coordinator {
           partitions,
           type -> true,
           key -> true,
-          false);
+          false,
+          new byte[0]);
     }
 
     /** A page of all partitions that asks as many owners as a read does. */
@@ -257,13 +265,57 @@ public interface Coordinator {
           partitions,
           types,
           filter,
-          includesHidden);
+          includesHidden,
+          prefix);
     }
 
     /** The same request with {@link #includesHidden}. */
     public ScanRequest withHidden() {
       return new ScanRequest(
-          database, from, to, limit, granularityBits, misses, partitions, types, filter, true);
+          database,
+          from,
+          to,
+          limit,
+          granularityBits,
+          misses,
+          partitions,
+          types,
+          filter,
+          true,
+          prefix);
+    }
+
+    /** The same request for the keys that these {@link #types} and this {@link #filter} accept. */
+    public ScanRequest accepting(IntPredicate wantedTypes, Predicate<Reading> wanted) {
+      return new ScanRequest(
+          database,
+          from,
+          to,
+          limit,
+          granularityBits,
+          misses,
+          partitions,
+          wantedTypes,
+          wanted,
+          includesHidden,
+          prefix);
+    }
+
+    /** The same request with a {@link #prefix}. */
+    public ScanRequest withPrefix(byte[] wanted) {
+      byte[] cut = Arrays.copyOf(wanted, Math.min(wanted.length, MAX_PREFIX_BYTES));
+      return new ScanRequest(
+          database,
+          from,
+          to,
+          limit,
+          granularityBits,
+          misses,
+          partitions,
+          types,
+          filter,
+          includesHidden,
+          cut);
     }
   }
 

@@ -15,6 +15,11 @@ import java.util.function.Consumer;
 
 /** An engine that takes no writes, from who does not want to wait, while the test says so. */
 final class StallingEngine implements StorageEngine {
+  /** False for an engine that lacks the optional seek. */
+  boolean canSeek = true;
+
+  Runnable onSeek = () -> {};
+
   private final StorageEngine engine;
   volatile boolean stalls;
 
@@ -90,6 +95,12 @@ final class StallingEngine implements StorageEngine {
         }
         rowSteps.addAndGet(table.equals(NodeStore.ROWS) ? 1 : 0);
         return entries.next();
+      }
+
+      @Override
+      public boolean trySeek(byte[] target) {
+        onSeek.run();
+        return canSeek && entries.trySeek(target);
       }
 
       @Override

@@ -2,6 +2,7 @@ package io.cartwheel.cluster.replica;
 
 import io.cartwheel.cluster.kit.OneShard;
 import io.cartwheel.cluster.replica.count.LiveCounts;
+import io.cartwheel.cluster.replica.hashtree.DatabaseLeaves;
 import io.cartwheel.cluster.replica.hashtree.HashRoots;
 import io.cartwheel.cluster.replica.hashtree.HashTrees;
 import io.cartwheel.cluster.replica.hints.HintBudget;
@@ -39,7 +40,11 @@ public final class ReplicaPieces {
         new HashTrees(shard, partitions, new HashRoots(partitions), on.survey(partitions));
     ReplicaScans scans =
         new ReplicaScans(
-            shard, on.disk, on.rows, new ReplicaScans.Known(unsurveyed, unbuilt, inSync));
+            shard,
+            on.disk,
+            on.rows,
+            new ReplicaScans.Known(
+                unsurveyed, unbuilt, new DatabaseLeaves(shard.share(), partitions), inSync));
     return new ReplicaShard(shard, on.disk, on.rows, hints, scans, inSync, oldestMergeMillis);
   }
 

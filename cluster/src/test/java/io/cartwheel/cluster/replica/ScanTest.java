@@ -167,7 +167,7 @@ class ScanTest {
 
   /** The stored form of a key that takes a third of a page. */
   private static byte[] longKey(int position) {
-    int length = RowPage.MAX_BYTES / 3;
+    int length = ScanBundle.MAX_BYTES / 3;
     return ByteBuffer.allocate(Long.BYTES + Integer.BYTES + length)
         .putLong(position)
         .putInt(length)
@@ -178,15 +178,15 @@ class ScanTest {
   void scans_pastTheBoundAreRefused() {
     shard.loop.execute(
         () -> {
-          for (int i = 0; i <= ReplicaScans.MAX_SCANS; i++) {
+          for (int i = 0; i <= ReplicaScans.MAX_BUNDLES; i++) {
             ask(new Scan(i, 0, 1, 0, START, StorageKey.END, 10));
           }
         });
     shard.time.settle();
-    assertEquals(List.of(new Overloaded(ReplicaScans.MAX_SCANS)), replies);
+    assertEquals(List.of(new Overloaded(ReplicaScans.MAX_BUNDLES)), replies);
 
     shard.time.advanceMillis(10);
-    assertEquals(ReplicaScans.MAX_SCANS + 1, replies.size());
+    assertEquals(ReplicaScans.MAX_BUNDLES + 1, replies.size());
     assertEquals(0, shard.engine.openIterators);
     assertEquals(StorageKey.END, scan(0, START, StorageKey.END, 10).until(), "there is room again");
   }

@@ -1,5 +1,6 @@
 package io.cartwheel.resp.protocol;
 
+import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -21,6 +22,19 @@ public final class GlobPattern {
   public GlobPattern(byte[] pattern, boolean ignoreCase) {
     this.pattern = pattern.clone();
     this.ignoreCase = ignoreCase;
+  }
+
+  /** The bytes with which every matching text begins. */
+  public byte[] literalPrefix() {
+    ByteArrayOutputStream prefix = new ByteArrayOutputStream();
+    int p = 0;
+    while (!ignoreCase && p < pattern.length && "*?[".indexOf(pattern[p]) < 0) {
+      if (pattern[p] == '\\' && p + 1 < pattern.length) {
+        p++;
+      }
+      prefix.write(pattern[p++]);
+    }
+    return prefix.toByteArray();
   }
 
   public boolean matches(String text) {

@@ -117,7 +117,8 @@ public final class PartlyFailing implements Coordinator {
             request.partitions(),
             request.types(),
             request.filter(),
-            request.includesHidden()),
+            request.includesHidden(),
+            request.prefix()),
         done);
   }
 

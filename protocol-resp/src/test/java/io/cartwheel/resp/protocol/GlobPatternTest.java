@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
@@ -12,6 +13,21 @@ class GlobPatternTest {
   private static boolean matches(String pattern, String text) {
     return new GlobPattern(pattern.getBytes(StandardCharsets.ISO_8859_1))
         .matches(text.getBytes(StandardCharsets.ISO_8859_1));
+  }
+
+  @Test
+  void literalPrefix_endsAtTheFirstWildcard_andDropsEscapes() {
+    Map.of(
+            "a/*b", "a/", "a?", "a", "a[b]", "a", "*a", "", "é]", "é]", "a\\*b*", "a*b", "a\\",
+            "a\\")
+        .forEach(
+            (pattern, prefix) -> {
+              byte[] bytes = pattern.getBytes(StandardCharsets.UTF_8);
+              assertEquals(
+                  prefix,
+                  new String(new GlobPattern(bytes).literalPrefix(), StandardCharsets.UTF_8));
+              assertEquals(0, new GlobPattern(bytes, true).literalPrefix().length);
+            });
   }
 
   @Test

@@ -109,6 +109,11 @@ final class CostMeter {
     }
 
     @Override
+    public boolean trySeek(byte[] target) {
+      return entries.trySeek(target);
+    }
+
+    @Override
     public byte[] key() {
       return entries.key();
     }

@@ -6,8 +6,10 @@ import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.ScanMessages;
 import io.cartwheel.cluster.message.ScanMessages.NoLiveKeys;
+import io.cartwheel.cluster.message.ScanMessages.PrefixScanned;
 import io.cartwheel.cluster.message.ScanMessages.ScanIfLive;
 import io.cartwheel.cluster.message.ScanMessages.ScanLive;
+import io.cartwheel.cluster.message.ScanMessages.ScanPrefix;
 import io.cartwheel.cluster.message.ScanMessages.Scanned;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
@@ -34,14 +36,17 @@ final class PartitionScan extends QuorumRead {
    * @param limit how many keys to ask for
    * @param omitsDead whether the owners may leave dead rows out of their pages
    * @param mayMiss whether the pages may lack writes that a read could miss too
+   * @param prefix the owners leave out the keys without it, if they leave out dead rows
    */
+  @SuppressWarnings("ArrayRecordComponent")
   record Range(
       int database,
       StorageKey from,
       StorageKey to,
       int limit,
       boolean omitsDead,
-      boolean mayMiss) {}
+      boolean mayMiss,
+      byte[] prefix) {}
 
   private final Range range;
 
@@ -55,6 +60,7 @@ final class PartitionScan extends QuorumRead {
   /** Hints that are delivered during the scan may come too late for it. */
   private final boolean wasHinted;
 
+  private int mismatches;
   private boolean needsTombstones;
   private @Nullable End end;
 
@@ -89,6 +95,21 @@ final class PartitionScan extends QuorumRead {
     return !range.mayMiss && shard.ring().isHintedAtFallback(owners.partition());
   }
 
+  /** About how many keys the pages leave out because they lack the prefix. */
+  int mismatches() {
+    return mismatches;
+  }
+
+  /** Whether an owner had spent its budget before it found a key here. */
+  boolean isStarved() {
+    for (Scanned page : pages) {
+      if (page != null && page.rows().isEmpty() && !page.until().equals(range.to)) {
+        return mismatches < range.limit;
+      }
+    }
+    return false;
+  }
+
   /** By owner. */
   Map<NodeName, Scanned> pages() {
     Map<NodeName, Scanned> answered = new LinkedHashMap<>();
@@ -117,7 +138,9 @@ final class PartitionScan extends QuorumRead {
             range.limit);
     long nowMillis = shard.hybrid().expiry().nowMillis();
     if (range.omitsDead) {
-      return new ScanLive(scan, nowMillis);
+      return range.prefix.length == 0
+          ? new ScanLive(scan, nowMillis)
+          : new ScanPrefix(scan, nowMillis, range.prefix);
     }
     return needsTombstones || !shard.ring().isActive(Feature.SCAN_IF_LIVE)
         ? scan
@@ -138,6 +161,10 @@ final class PartitionScan extends QuorumRead {
 
   @Override
   protected boolean takeAnswer(NodeName from, Message.Reply reply) {
+    if (reply instanceof PrefixScanned filtered) {
+      mismatches = Math.max(mismatches, filtered.mismatches());
+      return takeAnswer(from, filtered.page());
+    }
     if (reply instanceof Scanned page && page.until().compareTo(range.from) > 0) {
       pages[tracker.candidates().indexOf(from)] = page;
       needsTombstones |= !page.rows().isEmpty();

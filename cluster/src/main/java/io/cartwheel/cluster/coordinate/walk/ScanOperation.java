@@ -23,10 +23,10 @@ import java.util.function.Consumer;
  * enough keys, the range ends, or it has passed over enough; then the page is shorter, perhaps
  * empty, and says where to go on.
  *
- * <p>While it finds little, it asks for more at once: for more partitions if they hold few rows,
- * for more rows of one partition if its rows are dead. So a walk costs in proportion to the rows
- * that it passes over, dead or alive, and the cost of one page is bounded. What a partition has
- * answered is kept until those before it are covered.
+ * <p>While it finds little, it asks for more at once: for as many partitions as should fill the
+ * page, judging by the keys so far, or for more rows of one partition if its rows are dead. So a
+ * walk costs in proportion to the rows that it passes over, dead or alive, and the cost of one page
+ * is bounded. What a partition has answered is kept until those before it are covered.
  *
  * <p>From cluster version 3 on, the owners leave dead rows out. Only where they disagree on whether
  * a key lives are they asked for a page with their tombstones.
@@ -38,8 +38,8 @@ public final class ScanOperation {
   /** A page crosses no more partitions than this, so that it stays short on an empty ring. */
   static final int MAX_PARTITIONS = 64;
 
-  /** The most partitions asked at once. */
-  static final int MAX_WINDOW = 16;
+  /** The most partitions asked at once while owners may run a release that does not bundle them. */
+  private static final int MAX_UNBUNDLED_WINDOW = 16;
 
   /** A page passes over at most about this many rows, plus what it first asked for. */
   static final int MAX_PASSED_ROWS = 8192;
@@ -47,14 +47,13 @@ public final class ScanOperation {
   /** A page ends once its keys have so many bytes. */
   static final int MAX_KEY_BYTES = 1 << 20;
 
-  /** The most rows asked for at once, from all partitions together. */
+  /** The most rows asked for at once, from all partitions after the first. */
   private static final int MAX_ROWS_AT_ONCE = 4096;
 
   /** Rows asked for beyond the keys wanted, because some may be dead. */
   private static final int SPARE_ROWS = 16;
 
-  /** The rows asked of each partition once the partitions have turned out to be small. */
-  private static final int SMALL_PARTITION_ROWS = 512;
+  private static final byte[] NO_PREFIX = {};
 
   private static final int HINT_POLL_MILLIS = 100;
 
@@ -83,6 +82,12 @@ public final class ScanOperation {
   private long passedRows;
   private long keyBytes;
   private int awaited;
+
+  /** How many keys the owners have left out because they lack the prefix. */
+  private long mismatches;
+
+  /** How much of the ring has been read, in partitions. */
+  private double covered;
 
   /** How many keys from {@link #at} on only some owners have reported as live. */
   private int disputed;
@@ -120,9 +125,10 @@ public final class ScanOperation {
     window.clear();
     StorageKey from = at;
     while (window.size() < windowSize) {
-      PartitionScan kept = answered.peek();
-      if (kept != null && kept.range().from().equals(from)) {
-        window.add(answered.poll());
+      boolean isAnswered = !answered.isEmpty() && answered.peek().range().from().equals(from);
+      PartitionScan kept = isAnswered ? answered.poll() : null;
+      if (kept != null && !kept.isStarved()) {
+        window.add(kept);
       } else {
         int partition = Position.partition(from.position(), partitions);
         StorageKey end = StorageKey.earlier(StorageKey.endOf(partition, partitions), to);
@@ -143,8 +149,12 @@ public final class ScanOperation {
     boolean omitsDead = disputedHere == 0 && shard.ring().isActive(Feature.SCAN_LIVE);
     // A single dispute is usually a write in flight; several mean that an owner is behind.
     int rows = disputedHere == 1 ? SPARE_ROWS : rowLimit;
+    if (!from.equals(at)) {
+      rows = Math.min(rows, MAX_ROWS_AT_ONCE / windowSize);
+    }
+    byte[] prefix = shard.ring().isActive(Feature.SCAN_PREFIX) ? request.prefix() : NO_PREFIX;
     return new PartitionScan.Range(
-        request.database(), from, end, rows, omitsDead, request.misses());
+        request.database(), from, end, rows, omitsDead, request.misses(), prefix);
   }
 
   /** Where to go on after a range that ends here. */
@@ -184,7 +194,7 @@ public final class ScanOperation {
   }
 
   private void onAnswers() {
-    int before = keys.size();
+    long before = countedKeys();
     boolean whole = true;
     while (whole && !window.isEmpty()) {
       PartitionScan scan = window.poll();
@@ -202,7 +212,7 @@ public final class ScanOperation {
       }
       whole = take(scan);
     }
-    goOn(keys.size() - before, whole);
+    goOn(countedKeys() - before, whole);
   }
 
   /** A node that has just started reports hints until it has looked, so a short wait may do. */
@@ -233,7 +243,11 @@ public final class ScanOperation {
     ScanMerge.Page page =
         ScanMerge.merge(scan.pages(), range.to(), rules, shard.hybrid().expiry().nowMillis());
     disputed = page.disputed();
-    passedRows += page.rows();
+    // The keys after a dispute are read again, and count then.
+    int leftOut = disputed == 0 ? scan.mismatches() : 0;
+    mismatches += leftOut;
+    passedRows += (long) page.rows() + leftOut;
+    covered += partitionsBetween(range.from(), page.until());
     page.live().forEach(key -> keyBytes += key.bytes().length);
     keys.addAll(page.live());
     boolean whole = page.until().equals(range.to());
@@ -246,9 +260,10 @@ public final class ScanOperation {
   /**
    * @param whole whether all partitions that were asked are covered
    */
-  private void goOn(int found, boolean whole) {
+  private void goOn(long found, boolean whole) {
     boolean longEnough =
         crossed >= MAX_PARTITIONS
+            || (mismatches > 0 && countedKeys() >= limit)
             || passedRows >= MAX_PASSED_ROWS
             || keyBytes >= MAX_KEY_BYTES
             || hasUsedHalfItsTime();
@@ -256,21 +271,38 @@ public final class ScanOperation {
       finish();
       return;
     }
-    if (found * 2 >= limit) {
-      windowSize = 1;
-    } else if (whole) {
-      windowSize *= 2;
-      if (crossed > 0 && passedRows / crossed < SMALL_PARTITION_ROWS / 2) {
-        // A large limit would otherwise leave memory for only one partition at a time.
-        rowLimit = Math.min(rowLimit, SMALL_PARTITION_ROWS);
-      }
-    } else {
+    if (!whole && found * 2 < limit) {
       rowLimit = Math.max(rowLimit, Math.min(2 * rowLimit, MAX_ROWS_AT_ONCE));
     }
-    int most =
-        Math.min(MAX_WINDOW, Math.min(MAX_PARTITIONS - crossed, MAX_ROWS_AT_ONCE / rowLimit));
-    windowSize = Math.max(1, Math.min(windowSize, most));
+    // A window is finished before the next one is opened.
+    windowSize = whole ? nextWindowSize() : window.size() + 1;
     ask();
+  }
+
+  /** How many partitions should fill the page, if they are like those so far. */
+  private int nextWindowSize() {
+    double rowsPerPartition = (passedRows + 1) / covered;
+    if (rowsPerPartition > rowLimit) {
+      return 1;
+    }
+    double needed = Math.ceil((limit - countedKeys()) * covered / (countedKeys() + 1));
+    // Partitions vary, so each gets room for twice the average.
+    double affordable = MAX_ROWS_AT_ONCE / (2 * rowsPerPartition + SPARE_ROWS);
+    int allowed = MAX_PARTITIONS - crossed;
+    if (!shard.ring().isActive(Feature.SCAN_PREFIX)) {
+      allowed = Math.min(allowed, MAX_UNBUNDLED_WINDOW);
+    }
+    return Math.max(1, Math.min(allowed, (int) Math.min(needed, affordable)));
+  }
+
+  /** The keys that count towards the limit. */
+  private long countedKeys() {
+    return keys.size() + mismatches;
+  }
+
+  private double partitionsBetween(StorageKey from, StorageKey until) {
+    long halfDistance = (until.position() - from.position()) >>> 1; // The whole is unsigned.
+    return (double) halfDistance / (double) Long.MAX_VALUE * partitions;
   }
 
   /**

@@ -120,6 +120,11 @@ final class LiveCount {
     return expiring;
   }
 
+  /** Like {@link #live}, but includes the rows that have expired since that was last called. */
+  long liveAtMost() {
+    return forever + expiring;
+  }
+
   int buckets() {
     return buckets;
   }

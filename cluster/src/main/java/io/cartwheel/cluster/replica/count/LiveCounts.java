@@ -133,6 +133,16 @@ public final class LiveCounts implements RowStore.Listener, Summarizer {
     return count != null && count.hasNoLiveKeys(database, millis);
   }
 
+  /**
+   * What a partition of this shard stores; null until it has been counted.
+   *
+   * @param database a number, or {@link Database#ALL}, to which no key is foreign
+   */
+  public @Nullable StoredKeys storedKeys(int database, int partition) {
+    PartitionCounts count = isOwn(partition) ? complete(share.placeOf(partition)) : null;
+    return count == null ? null : count.storedKeys(database);
+  }
+
   /** Counts again where keys were written off as expired before the time was set back. */
   public void recountIfAhead(RowSurvey survey) {
     long nowMillis = expiryClock.getAsLong() + ExpiryClock.STEP_MILLIS;

@@ -83,6 +83,21 @@ final class PartitionCounts {
     return counts != null && counts.rows > 0;
   }
 
+  StoredKeys storedKeys(int database) {
+    long live = 0;
+    long own = 0;
+    long foreign = 0;
+    for (Map.Entry<Integer, OfDatabase> each : byDatabase.entrySet()) {
+      if (database == Database.ALL || database == each.getKey()) {
+        live += each.getValue().live.liveAtMost();
+        own += each.getValue().rows;
+      } else {
+        foreign += each.getValue().rows;
+      }
+    }
+    return new StoredKeys(live, own - live, foreign);
+  }
+
   /** Whether no key of a database, or of {@link Database#ALL}, lives at this time. */
   boolean hasNoLiveKeys(int database, long millis) {
     if (database == Database.ALL) {

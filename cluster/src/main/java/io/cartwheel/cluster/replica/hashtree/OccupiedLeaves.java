@@ -18,6 +18,18 @@ public final class OccupiedLeaves {
     this.leaves = leaves;
   }
 
+  /** The leaves that are occupied according to both. */
+  public OccupiedLeaves and(OccupiedLeaves other) {
+    BitSet both = (BitSet) leaves.clone();
+    both.and(other.leaves);
+    return new OccupiedLeaves(partition, partitions, both);
+  }
+
+  /** Whether a position within the partition may hold a value. */
+  public boolean contains(long position) {
+    return leaves.get(HashTree.leafOf(position, partitions));
+  }
+
   /** The first place from this one on that may hold a value; {@link #end} or later if none does. */
   public StorageKey from(StorageKey place) {
     int leaf = HashTree.leafOf(place.position(), partitions);

@@ -31,7 +31,7 @@ public class HashTreeBenchmark {
   private Row after = row(2);
   private long position;
 
-  private static Row row(long counter) {
+  static Row row(long counter) {
     return Row.EMPTY.with(
         new Sibling(
             new Dot(1, counter),

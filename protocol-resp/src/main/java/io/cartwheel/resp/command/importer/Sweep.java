@@ -79,16 +79,8 @@ record Sweep(
       long from, int limit, Consumer<Reply> done, Consumer<Coordinator.ScanPage> onPage) {
     Coordinator.ScanRequest request =
         new Coordinator.ScanRequest(
-            database,
-            from,
-            0,
-            limit,
-            KeyspaceScan.CURSOR_BITS,
-            false,
-            PartitionSet.ALL,
-            type -> true,
-            filter,
-            false);
+                database, from, 0, limit, KeyspaceScan.CURSOR_BITS, false, PartitionSet.ALL)
+            .accepting(type -> true, filter);
     call.scan(
         request,
         page -> {

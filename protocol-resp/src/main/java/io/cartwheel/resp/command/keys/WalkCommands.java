@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** KEYS, SCAN, RANDOMKEY. */
 final class WalkCommands {
@@ -66,11 +67,12 @@ final class WalkCommands {
 
   private static Plan keys(Call call) {
     GlobPattern pattern = new GlobPattern(call.arg(1));
+    byte[] prefix = pattern.literalPrefix();
     KeyspaceScan.Part part = new KeyspaceScan.Part(call.database(), 0, 0, call.services().scope());
     return new Plan.Task(
         done ->
             KeyspaceScan.gather(
-                call::scan,
+                (request, onPage) -> call.scan(request.withPrefix(prefix), onPage),
                 part,
                 Long.MAX_VALUE,
                 pattern::matches,
@@ -79,7 +81,7 @@ final class WalkCommands {
 
   private static Plan scan(Call call) throws ReplyException {
     long cursor = cursor(call.arg(1));
-    Predicate<byte[]> matches = key -> true;
+    GlobPattern pattern = null;
     IntPredicate types = type -> true;
     long count = DEFAULT_COUNT;
     for (int i = 2; i < call.argc(); i += 2) {
@@ -95,31 +97,31 @@ final class WalkCommands {
           throw new ReplyException(Arguments.SYNTAX_ERROR);
         }
       } else if (Args.is(call.arg(i), "MATCH")) {
-        matches = new GlobPattern(value)::matches;
+        pattern = new GlobPattern(value);
       } else if (Args.is(call.arg(i), "TYPE")) {
         types = type -> Args.is(value, DataTypes.nameOf(type));
       } else {
         throw new ReplyException(Arguments.SYNTAX_ERROR);
       }
     }
-    return page(call, cursor, count, matches, types);
+    return page(call, cursor, count, pattern, types);
   }
 
   private static Plan page(
-      Call call, long cursor, long count, Predicate<byte[]> wanted, IntPredicate types) {
+      Call call, long cursor, long count, @Nullable GlobPattern pattern, IntPredicate types) {
+    Predicate<byte[]> wanted = pattern == null ? key -> true : pattern::matches;
     long from = cursor << (64 - KeyspaceScan.CURSOR_BITS);
     ScanRequest request =
         new ScanRequest(
-            call.database(),
-            from,
-            0,
-            (int) Math.min(count, MAX_COUNT),
-            KeyspaceScan.CURSOR_BITS,
-            true,
-            call.services().scope(),
-            types,
-            key -> true,
-            false);
+                call.database(),
+                from,
+                0,
+                (int) Math.min(count, MAX_COUNT),
+                KeyspaceScan.CURSOR_BITS,
+                true,
+                call.services().scope())
+            .accepting(types, key -> true)
+            .withPrefix(pattern == null ? new byte[0] : pattern.literalPrefix());
     return new Plan.Task(
         done ->
             scanOnce(

@@ -5,21 +5,30 @@ import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.StorageIterator;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Walks the keys of a range, each by its own entry. Skips elements and blocks, however many there
- * are; what comes after a skip is as of a later moment. For one I/O thread.
+ * are; what comes after a skip may be as of a later moment. For one I/O thread.
  */
 public final class KeyIterator implements AutoCloseable {
-  /**
-   * To begin a walk anew costs more than to pass over so many elements, and most collections are
-   * small.
-   */
-  private static final int MAX_PASSED = 256;
+  /** A seek costs about as much as this many steps. */
+  private static final int STEPS_BEFORE_SEEK = 4;
+
+  /** An engine that cannot seek needs a new iterator, which costs about this many steps. */
+  private static final int STEPS_BEFORE_REOPENING = 32;
+
+  /** Most collections are small, so their end is probably near. */
+  private static final int ELEMENTS_BEFORE_REOPENING = 256;
 
   private final Disk disk;
   private final StorageKey to;
   private StorageIterator range;
+  private boolean isStarted;
+
+  /** The storage key of the current record; null before the first and after the last. */
+  private byte @Nullable [] current;
 
   /** Set by {@link #next}. */
   @SuppressWarnings("NullAway.Init")
@@ -33,35 +42,52 @@ public final class KeyIterator implements AutoCloseable {
 
   /** Moves to the next key; returns false if there is none. */
   public boolean next() {
-    int passed = 0;
-    while (range.next()) {
-      EntryId id = RecordDecoder.entryAt(range.key());
-      if (id instanceof Key next) {
-        key = next;
+    step();
+    return skipElements();
+  }
+
+  /** Moves to the first key at or after a place, but never back; returns false if there is none. */
+  public boolean advanceTo(StorageKey place) {
+    if (!isStarted) {
+      step();
+    }
+    skipTo(place, STEPS_BEFORE_REOPENING);
+    return skipElements();
+  }
+
+  private boolean skipElements() {
+    while (current != null) {
+      EntryId id = RecordDecoder.entryAt(current);
+      if (id instanceof Key found) {
+        key = found;
         return true;
       }
-      if (++passed % MAX_PASSED != 0) {
-        continue;
-      }
-      StorageKey after = StorageKey.afterKeyOf(id);
-      if (after.compareTo(to) >= 0) {
-        return false;
-      }
-      range.close();
-      range = disk.records(after, to);
+      skipTo(StorageKey.afterKeyOf(id), ELEMENTS_BEFORE_REOPENING);
     }
     return false;
   }
 
-  /**
-   * Goes on at a place before the end of the range, if that is after the current key. {@link #next}
-   * must follow.
-   */
-  public void skipTo(StorageKey place) {
-    if (place.isAfter(key) && place.compareTo(to) < 0) {
-      range.close();
-      range = disk.records(place, to);
+  private void skipTo(StorageKey place, int maxSteps) {
+    if (place.compareTo(to) >= 0) {
+      current = null;
     }
+    for (int steps = 0; isBefore(place); steps++) {
+      boolean hasSought = steps == STEPS_BEFORE_SEEK && range.trySeek(place.bytes());
+      if (!hasSought && steps == maxSteps) {
+        range.close();
+        range = disk.records(place, to);
+      }
+      step();
+    }
+  }
+
+  private boolean isBefore(StorageKey place) {
+    return current != null && Arrays.compareUnsigned(current, place.bytes()) < 0;
+  }
+
+  private void step() {
+    isStarted = true;
+    current = range.next() ? range.key() : null;
   }
 
   public Key key() {

@@ -12,6 +12,11 @@ record LimitedIterator(StorageIterator records, ReadLimiter limiter) implements 
   }
 
   @Override
+  public boolean trySeek(byte[] target) {
+    return records.trySeek(target);
+  }
+
+  @Override
   public byte[] key() {
     return records.key();
   }
