@@ -401,7 +401,24 @@ final class Edits {
   /** The index with all changes, for the orders of one kind. */
   ElementIndex index(ElementKind kind) {
     requireOrders(kind);
+    if (kind == ElementKind.FIELD
+        && !unindexed.isEmpty()
+        && index.canStayPacked(unindexed.size())) {
+      followInPack();
+    }
     return index();
+  }
+
+  /** A small hash is listed in the order of its pack, which is cheaper to copy than to index. */
+  private void followInPack() {
+    List<Pack.Entry> written = new ArrayList<>(unindexed.size());
+    for (Known known : unindexed) {
+      written.add(new Pack.Entry(known.id.element(), new StoredRow(known.row, null)));
+      known.indexed = known.row;
+    }
+    unindexed.clear();
+    index = index.packedWith(written, Pages.over(stored::page));
+    isIndexOwn = true;
   }
 
   /** Ranks of fields would count those that are {@link #overdue}. */

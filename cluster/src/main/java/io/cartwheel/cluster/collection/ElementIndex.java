@@ -15,6 +15,7 @@ import io.cartwheel.cluster.version.Sibling;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -113,6 +114,17 @@ public final class ElementIndex {
   /** The live entries in the order by name, at their ranks; only unless it {@link #hasTree}. */
   List<Pack.Entry> packedByName() {
     return packedByName;
+  }
+
+  /** Whether it has no tree, and so many more rows would still fit a pack. */
+  boolean canStayPacked(int moreRows) {
+    return pack != null && pack.entries().size() + moreRows <= Pack.Limits.DEFAULTS.elements();
+  }
+
+  /** A copy with these rows and without a tree, if it {@link #canStayPacked}. */
+  ElementIndex packedWith(List<Pack.Entry> written, Pages pages) {
+    Pack before = Objects.requireNonNull(pack);
+    return of(before.after(before.head(), written), 0, pages);
   }
 
   /** Whether {@link #contains} can answer at once; if not, a page is being fetched. */
@@ -331,13 +343,14 @@ public final class ElementIndex {
     if (latestTime == 0) {
       return;
     }
-    buildTree();
     floor = floor.join(known.floor());
     isSwept = false;
     if (floor.covers(indexed)) {
+      packedByName = List.of();
       abandonedPages = Math.max(abandonedPages, tree.clear());
       Arrays.fill(counts, 0);
     }
+    buildTree();
     doubtfulTime = Math.max(doubtfulTime, latestTime);
   }
 

@@ -85,8 +85,11 @@ public final class RemoteKey implements StoredKey {
 
   private @Nullable SharedSnapshot shared;
   private final Map<EntryId, Row> rows = new LinkedHashMap<>();
-  private final Set<EntryId> changed = new LinkedHashSet<>();
-  private final ArrayDeque<RowChange> unindexed = new ArrayDeque<>(0);
+
+  /** The changed elements, each with whether it had no row before the transaction. */
+  private final Map<EntryId, Boolean> changed = new LinkedHashMap<>();
+
+  private final ArrayDeque<Draft.Made> unindexed = new ArrayDeque<>(0);
   private final Set<Long> wantedPages = new LinkedHashSet<>();
   private final Set<EntryId> wantedRows = new LinkedHashSet<>();
   private StoredRow head;
@@ -213,16 +216,25 @@ public final class RemoteKey implements StoredKey {
 
   private void follow() {
     while (!unindexed.isEmpty()) {
-      List<RowChange> some =
-          unindexed.size() <= RowChange.TOGETHER
-              ? new ArrayList<>(unindexed)
-              : unindexed.stream().limit(RowChange.TOGETHER).toList();
+      List<RowChange> some = firstUnindexed(RowChange.TOGETHER);
       if (!index.tryFollow(some)) {
-        index.canFollow(List.copyOf(unindexed));
+        index.canFollow(firstUnindexed(unindexed.size()));
         throw new CacheMiss();
       }
       some.forEach(followed -> unindexed.remove());
     }
+  }
+
+  private List<RowChange> firstUnindexed(int most) {
+    List<RowChange> changes = new ArrayList<>(Math.min(most, unindexed.size()));
+    for (Draft.Made one : unindexed) {
+      if (changes.size() == most) {
+        break;
+      }
+      Row after = one.after().row().siftedBy(index.context());
+      changes.add(new RowChange(one.id().element(), one.before().row(), after));
+    }
+    return changes;
   }
 
   /** The floor has risen above some elements, and perhaps not above all. */
@@ -234,10 +246,10 @@ public final class RemoteKey implements StoredKey {
       throw new CacheMiss();
     }
     for (EntryId id : ids) {
-      Row before = Objects.requireNonNull(find(id, Use.READ)).row();
-      Row rest = before.siftedBy(index.context());
+      StoredRow before = Objects.requireNonNull(find(id, Use.READ));
+      Row rest = before.row().siftedBy(index.context());
       rows.put(id, rest);
-      unindexed.add(new RowChange(id.element(), before, rest));
+      unindexed.add(new Draft.Made(id, before, new StoredRow(rest, null)));
     }
     index.onSifted();
     follow();
@@ -370,11 +382,10 @@ public final class RemoteKey implements StoredKey {
       } else {
         put(one.id(), after);
         sizeBytes +=
-            changed.add(one.id())
+            changed.putIfAbsent(one.id(), one.before().row().isEmpty()) == null
                 ? key.bytes().length + one.id().element().length + after.sizeBytes()
                 : 0;
-        unindexed.add(
-            new RowChange(one.id().element(), one.before().row(), after.siftedBy(index.context())));
+        unindexed.add(one);
       }
     }
     if (changed.isEmpty() && unindexed.isEmpty() && index.live() == 0) {
@@ -446,12 +457,21 @@ public final class RemoteKey implements StoredKey {
     if (isChanged) {
       action.accept(key, head.row());
     }
-    for (EntryId id : changed) {
-      Row row = Objects.requireNonNull(rows.get(id)).siftedBy(head.row().elements());
-      if (!row.isEmpty()) {
-        action.accept(id, row);
-      }
-    }
+    changed.forEach(
+        (id, isNew) -> {
+          Row row = Objects.requireNonNull(rows.get(id)).siftedBy(head.row().elements());
+          if (!row.isEmpty() && !(isNew && isPlainTombstone(row))) {
+            action.accept(id, row);
+          }
+        });
+  }
+
+  /**
+   * No replica has seen an element that was added and removed here, so none needs its tombstone. A
+   * tombstone with a derivation is still sent: it also voids another site's renewal of the field.
+   */
+  private static boolean isPlainTombstone(Row row) {
+    return !Element.isIn(row) && row.count() == 1 && row.sibling(0).derivation() == null;
   }
 
   /** About what it takes on the heap, with its share of the commit record. */

@@ -120,6 +120,34 @@ class TransactionExecutionTest extends TransactionCluster {
     awaitQuiet();
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, 100})
+  void elementThatIsAddedAndRemovedInOneBatch_leavesNoTombstone(int storedItems) {
+    start(3);
+    run(0, push("a", Collections.nCopies(storedItems, "old").toArray(String[]::new)));
+    List<Integer> recordBytes = new ArrayList<>();
+    cluster.onMessage =
+        message -> {
+          if (message instanceof TransactionMessages.StoreRecord record) {
+            recordBytes.add(record.chunk().length);
+          }
+        };
+    Step pop = new Step(keys("a"), drafts -> TestLists.pop(drafts.get(0)));
+    int passingItems = 5_000;
+
+    Stream.of(
+            multi(push("a", Collections.nCopies(passingItems, "new").toArray(String[]::new))),
+            multi(Collections.nCopies(storedItems + passingItems - 1, pop).toArray(Step[]::new)))
+        .map(request -> begin(0, request))
+        .toList()
+        .forEach(this::valueOf);
+
+    assertTrue(Collections.max(recordBytes) < 4 * passingItems, recordBytes + " bytes");
+    for (int node = 0; node < 3; node++) {
+      assertEquals("new", list(node, "a"));
+    }
+  }
+
   @Test
   void transactionsOnOneKey_shareALockAndARecord() {
     start(3);
