@@ -2,18 +2,23 @@ package io.cartwheel.cluster.request;
 
 import io.cartwheel.cluster.ring.Key;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A transaction on keys of any slots, whose commands are chosen while it runs.
  *
  * @param keys loaded before the body runs; without duplicates, and perhaps none
  * @param w how many acknowledgements to wait for, 0 for the keyspaces' w
- * @param body called on an event loop, so it must not block. It is called again with a new run if a
- *     run is aborted, so it must have no effect but on the run. Runs never overlap
+ * @param body called on an event loop, where it must not block, or else on {@code thread}. It is
+ *     called again with a new run if a run is aborted, so it must have no effect but on the run.
+ *     Runs never overlap
  * @param values how the body uses those keys
  * @param permit which the caller holds when it submits the request
  * @param awaitsBlockedKeys false if it is to fail with {@link #BLOCKED} rather than wait for one
+ * @param thread starts a thread for a body that blocks, and that ends its run before it returns.
+ *     Such bodies that follow each other in a batch share the thread of the first
  * @param <R> the result
  */
 public record TransactionRequest<R>(
@@ -22,7 +27,8 @@ public record TransactionRequest<R>(
     Consumer<TransactionRun<R>> body,
     ValueNeed values,
     Permit permit,
-    boolean awaitsBlockedKeys) {
+    boolean awaitsBlockedKeys,
+    @Nullable Executor thread) {
   public static final Failure BLOCKED = new Failure.Busy("a key is blocked");
 
   /**
@@ -54,6 +60,6 @@ public record TransactionRequest<R>(
 
   public TransactionRequest(
       List<Key> keys, int w, Consumer<TransactionRun<R>> body, ValueNeed values) {
-    this(keys, w, body, values, Permit.NONE, true);
+    this(keys, w, body, values, Permit.NONE, true, null);
   }
 }

@@ -200,7 +200,12 @@ public final class InMemoryCoordinator implements Coordinator {
   @Override
   public <R> void transact(TransactionRequest<R> request, Consumer<Result<R>> done) {
     lastTransaction = request;
-    request.body().accept(new InMemoryTransaction<>(this, nextId(), request, done));
+    InMemoryTransaction<R> run = new InMemoryTransaction<>(this, nextId(), request, done);
+    if (request.thread() == null) {
+      request.body().accept(run);
+    } else {
+      request.thread().execute(() -> request.body().accept(run));
+    }
   }
 
   /** Neither the update nor its result is encoded, as at the node that executes a transaction. */

@@ -89,7 +89,13 @@ final class ScriptTransaction implements Plan.ScriptRun {
     firstKeys = declaredKeys();
     TransactionRequest<UpdateResult> request =
         new TransactionRequest<>(
-            firstKeys, w, this::onRun, ValueNeed.UNKNOWN, thread, innerSteps == null);
+            firstKeys,
+            w,
+            this::runOnThread,
+            ValueNeed.UNKNOWN,
+            thread,
+            innerSteps == null,
+            resources.threads::start);
     Coordinator cluster = call.services().coordinator();
     thread.acquire(() -> cluster.transact(request, result -> onResult(result, done)));
     return this;
@@ -128,17 +134,13 @@ final class ScriptTransaction implements Plan.ScriptRun {
     call.client().run(() -> done.accept(Failures.orFailed(result)));
   }
 
-  private void onRun(TransactionRun<UpdateResult> run) {
+  private void runOnThread(TransactionRun<UpdateResult> run) {
     synchronized (this) {
       hasRun = true;
     }
     if (noLoopTracker != null) {
       noLoopTracker.onOwnWrite(run.id());
     }
-    resources.threads.start(() -> runOnThread(run));
-  }
-
-  private void runOnThread(TransactionRun<UpdateResult> run) {
     TransactionKeys keys = new TransactionKeys(run, resources.threads, call, firstKeys);
     UpdateResult result;
     try {

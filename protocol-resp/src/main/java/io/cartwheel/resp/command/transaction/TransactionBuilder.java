@@ -226,7 +226,13 @@ public class TransactionBuilder extends AtomicExecutor {
         };
     TransactionRequest<UpdateResult> request =
         new TransactionRequest<>(
-            keys, quorum(), body, valueNeed(), TransactionRequest.Permit.NONE, awaitsBlockedKeys());
+            keys,
+            quorum(),
+            body,
+            valueNeed(),
+            TransactionRequest.Permit.NONE,
+            awaitsBlockedKeys(),
+            null);
     call.services().coordinator().transact(request, onLoop(done));
   }
 

@@ -36,6 +36,7 @@ final class AttemptClock {
   /** The instant by the hybrid clock, which stamps rows and follows the fastest member. */
   private long hybridMillis;
 
+  private boolean hasInstant;
   private boolean isFixed;
   private long lastLoadMillis;
 
@@ -49,9 +50,12 @@ final class AttemptClock {
     this.lateAttempts = lateAttempts;
   }
 
+  /**
+   * The run takes its instant at the first use: a pipeline can add commands until its body starts.
+   */
   void beginRun() {
     isFixed = false;
-    advance();
+    hasInstant = false;
   }
 
   private void advance() {
@@ -61,6 +65,10 @@ final class AttemptClock {
 
   /** The instant for a command whose keys are loaded. */
   long instantMillis() {
+    if (!hasInstant) {
+      hasInstant = true;
+      advance();
+    }
     if (lastLoadMillis > instantMillis && (!isFixed || isLastResort())) {
       advance();
     }

@@ -20,13 +20,14 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One attempt at a batch: loads the declared keys, runs the members one after the other, locks and
  * validates what they have read, commits their changes as one record, and delivers it. Until the
  * record's last chunk is sent it may abort, and unlock. From then on it may do neither, because a
- * witness may have stored the record. On its shard's loop only.
+ * witness may have stored the record. On its shard's loop only, except for {@link #runOnThread}.
  */
 final class BatchAttempt implements Run.Host {
   /** The batch; exactly one of its methods is called. */
@@ -55,7 +56,7 @@ final class BatchAttempt implements Run.Host {
   /** All keys whose locks have been asked for; without rows. */
   private final CommitRecord.Builder asked = new CommitRecord.Builder();
 
-  private @Nullable Member<?> running;
+  private boolean isRunning;
   private int next;
   private boolean isInRunLoop;
   private boolean isUnlocked;
@@ -162,15 +163,45 @@ final class BatchAttempt implements Run.Host {
 
   private void runMembers() {
     isInRunLoop = true;
-    while (running == null && next < members.size() && workspace.aborted() == null) {
-      running = members.get(next++);
-      new Run<>(executor, workspace, running, this).start();
+    while (!isRunning && hasNextMember()) {
+      isRunning = true;
+      Executor thread = members.get(next).request().thread();
+      if (thread == null) {
+        startNextMember();
+      } else {
+        // Only the loop may draw request ids.
+        members.forEach(member -> member.id(executor.ids()));
+        thread.execute(this::runOnThread);
+      }
     }
     isInRunLoop = false;
-    if (running == null && workspace.aborted() == null) {
+    if (!isRunning && workspace.aborted() == null) {
       loader.validate(this::finish);
-    } else if (running == null) {
+    } else if (!isRunning) {
       finish();
+    }
+  }
+
+  private boolean hasNextMember() {
+    return next < members.size() && workspace.aborted() == null;
+  }
+
+  private Run<?> startNextMember() {
+    Run<?> run = new Run<>(executor, workspace, members.get(next++), this);
+    run.start();
+    return run;
+  }
+
+  /**
+   * Runs consecutive members that need a thread, which saves two hand-offs for each. The thread
+   * owns {@link #next} until {@link #onEnded}, which a member that rolls back calls by itself.
+   */
+  private void runOnThread() {
+    while (startNextMember().hasCommittedOnThread()) {
+      if (!hasNextMember() || members.get(next).request().thread() == null) {
+        shard.loop().execute(this::onEnded);
+        return;
+      }
     }
   }
 
@@ -193,7 +224,7 @@ final class BatchAttempt implements Run.Host {
 
   @Override
   public void onEnded() {
-    running = null;
+    isRunning = false;
     if (!isInRunLoop) {
       runMembers();
     }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One transaction, from its arrival to its answer. Once it is in a batch, on that batch's loop
- * only.
+ * only, or on the thread that runs its body.
  */
 final class Member<R> {
   private final TransactionRequest<R> request;

@@ -37,7 +37,7 @@ final class Run<R> implements TransactionRun<R> {
     /** Validates what the workspace has read, and then runs the task. */
     void validate(Runnable then);
 
-    /** The member has committed or rolled back. */
+    /** The member has rolled back, or has committed without a thread of its own. */
     void onEnded();
   }
 
@@ -59,6 +59,7 @@ final class Run<R> implements TransactionRun<R> {
   private final AtomicBoolean isEnded = new AtomicBoolean();
   private long commands;
   private long bodyBytes;
+  private boolean hasCommittedOnThread;
 
   /** As the last command has left it: see {@link ExecutionContext#importAs}. */
   private int importMark = Sibling.NOT_IMPORTED;
@@ -75,7 +76,7 @@ final class Run<R> implements TransactionRun<R> {
     this.changesBefore = workspace.changes();
   }
 
-  /** On the attempt's loop. */
+  /** On the attempt's loop, or on the thread of a body that blocks. */
   void start() {
     workspace.time().beginRun();
     guard(() -> member.request().body().accept(this));
@@ -193,7 +194,18 @@ final class Run<R> implements TransactionRun<R> {
 
   @Override
   public void commit(R result) {
-    end(true, () -> member.onRun(result, hasChanges(), executor.shard().hybrid().now()));
+    Runnable outcome = () -> member.onRun(result, hasChanges(), executor.shard().hybrid().now());
+    if (member.request().thread() == null) {
+      end(true, outcome);
+    } else if (isEnded.compareAndSet(false, true)) {
+      outcome.run();
+      hasCommittedOnThread = true;
+    }
+  }
+
+  /** Whether a body that blocks has committed. Its thread goes on, and the host is not told. */
+  boolean hasCommittedOnThread() {
+    return hasCommittedOnThread;
   }
 
   @Override
