@@ -10,6 +10,7 @@ import io.cartwheel.cluster.version.Dot;
 import io.cartwheel.cluster.version.ElementContext;
 import io.cartwheel.cluster.version.HiddenValues;
 import io.cartwheel.cluster.version.Reading;
+import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.cluster.version.StoredRow;
@@ -27,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * FloorDraft} for bulk deletes, and {@link ValueDraft} for a string.
  *
  * <p>The constructor and every method may throw {@link CacheMiss} or {@link StepTooLarge}. The
- * draft must then be discarded, so code that works on drafts must have no other effect. For one
- * thread.
+ * draft must then be discarded, or rolled back if it is a {@link SharedDraft}, so code that works
+ * on drafts must have no other effect. For one thread.
  */
 public final class Draft {
   /** The type of a key that does not exist. */
@@ -42,7 +43,7 @@ public final class Draft {
 
   private final StoredKey stored;
   private final Keyspace keyspace;
-  private final ExecutionContext execution;
+  private ExecutionContext execution;
   private final StoredRow before;
   private final Reading original;
   private final KeyWriter writer;
@@ -68,6 +69,12 @@ public final class Draft {
   private boolean keepsImportMark;
   private boolean isHeadChanged;
   private boolean setsDeadline;
+
+  /** How often the key has been deleted, overwritten or given a deadline. */
+  private int headWrites;
+
+  /** Set once a write of an earlier command must leave a version, for those who watch the key. */
+  private boolean hasEarlierChanges;
 
   public Draft(StoredKey stored, Keyspace keyspace, ExecutionContext execution) {
     this.stored = stored;
@@ -103,7 +110,7 @@ public final class Draft {
     } else if (expiredMillis != 0) {
       edits.clear();
     }
-    this.value = new ValueDraft(strings, writer, execution);
+    this.value = new ValueDraft(strings, writer);
     edits.hideExpired();
     if (edits.overdue() <= EXPIRED_SLICE) {
       removeExpired();
@@ -237,6 +244,7 @@ public final class Draft {
     born();
     expiryMillis = execution.storedExpiry(millis);
     setsDeadline = true;
+    headWrites++;
     isHeadChanged = true;
   }
 
@@ -244,6 +252,7 @@ public final class Draft {
    * Deletes all that this replica holds of the key, of whatever type; see {@link ObservedRemoval}.
    */
   public void delete() {
+    headWrites++;
     isOverwritten = true;
     isReplaced = true;
     if (hasExpired()) {
@@ -379,13 +388,89 @@ public final class Draft {
     stored.dropSnapshot(name);
   }
 
+  /** How often elements have been put or removed; it orders the elements of one {@link #dot}. */
+  public int elementWrites() {
+    return edits.writes();
+  }
+
+  /** Grows with each change of the key or an element. */
+  int revision() {
+    return headWrites + edits.writes();
+  }
+
+  /** Whether {@link #finish} has rows to return. */
+  boolean hasChanges() {
+    boolean isInVain = type() == NONE && before.row().isEmpty() && floor.isEmpty();
+    return hasEarlierChanges
+        || !edits.changed().isEmpty()
+        || (!isInVain && (isOverwritten || isHeadChanged));
+  }
+
+  /**
+   * Whether another command may follow, and {@link #finish} needs nothing more from the stored key.
+   * Deleting stored elements does, and siblings and expired elements are resolved by a write.
+   */
+  boolean isResumable() {
+    return before.row().count() <= 1
+        && !hasExpired()
+        && !isOverdue()
+        && expiredElements() == 0
+        && (!edits.isCleared() || floor.isEmpty());
+  }
+
+  /**
+   * Hands a {@linkplain #isResumable resumable} draft to the next command, and sets a savepoint.
+   *
+   * @param jointRequest what the head names as its writer if several requests change the key
+   * @return rolls back to the savepoint. If the command has thrown or changed the {@link
+   *     #revision}, only {@link #finish} may follow
+   */
+  Runnable resume(ExecutionContext next, RequestId jointRequest) {
+    hasEarlierChanges = hasChanges();
+    Runnable restoreWriter = writer.resume(next, jointRequest);
+    Runnable restoreEdits = edits.resume(next);
+    List<Sibling> savedValue = value.siblings();
+    CollectionMetadata savedHead = head;
+    long savedExpiryMillis = expiryMillis;
+    boolean wasOverwritten = isOverwritten;
+    boolean wasReplaced = isReplaced;
+    boolean wasHeadChanged = isHeadChanged;
+    boolean hadSetDeadline = setsDeadline;
+    execution = next;
+    return () -> {
+      restoreWriter.run();
+      restoreEdits.run();
+      value.restore(savedValue);
+      floor.reset();
+      execution = writer.execution();
+      head = savedHead;
+      expiryMillis = savedExpiryMillis;
+      isOverwritten = wasOverwritten;
+      isReplaced = wasReplaced;
+      isHeadChanged = wasHeadChanged;
+      setsDeadline = hadSetDeadline;
+    };
+  }
+
+  /** Fixes what {@link #finish} would take from the present command: its stamp and its instant. */
+  void suspend() {
+    endCommand();
+    writer.stamp();
+    if (edits.type() != NONE) {
+      born();
+    }
+  }
+
+  /** At least what its rows will add to a {@link RemoteKey}, and what its reads keep alive. */
+  long sizeBytes() {
+    return (long) edits.writes() * (RemoteKey.ROW_OVERHEAD_BYTES + key().bytes().length)
+        + (long) edits.knownCount() * Edits.KNOWN_BYTES
+        + 2 * (edits.writtenBytes() + value.longestBytes());
+  }
+
   /** The rows to be stored in one batch, the head first; none if nothing has changed. */
   public List<Made> finish() {
-    if (execution.isAbandoned()) {
-      return List.of();
-    }
-    boolean isInVain = type() == NONE && before.row().isEmpty() && floor.isEmpty();
-    if (edits.changed().isEmpty() && (isInVain || (!isOverwritten && !isHeadChanged))) {
+    if (execution.isAbandoned() || !hasChanges()) {
       return List.of();
     }
     if (isOverwritten) {

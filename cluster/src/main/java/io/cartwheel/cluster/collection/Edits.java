@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * something and are done: the index is copied only for one that then asks for an order.
  */
 final class Edits {
+  /** About what a {@link Known} takes besides its rows. */
+  static final int KNOWN_BYTES = 192;
+
   /** An element that has been read, whether it is there or not. */
   static final class Known {
     private final ElementId id;
@@ -81,12 +84,15 @@ final class Edits {
     }
   }
 
+  /** The row that an element had before a write, linked to the command's earlier writes. */
+  private record Undo(Known known, Row row, @Nullable Undo earlier) {}
+
   private final StoredKey stored;
-  private final ExecutionContext execution;
+  private ExecutionContext execution;
   private final Supplier<Stamp> stamp;
   private final ElementContext context;
   private Map<ElementId, Known> read = new LinkedHashMap<>();
-  private final List<Known> changed = new ArrayList<>();
+  private List<Known> changed = new ArrayList<>();
 
   /** The changes that the index lacks. */
   private final List<Known> unindexed = new ArrayList<>();
@@ -105,6 +111,10 @@ final class Edits {
   private int expired;
   private boolean isEdited;
   private long elementsRead;
+  private int writes;
+  private long writtenBytes;
+  private boolean logsUndo;
+  private @Nullable Undo undo;
 
   Edits(StoredKey stored, ExecutionContext execution, Supplier<Stamp> stamp) {
     this.stored = stored;
@@ -113,6 +123,43 @@ final class Edits {
     this.index = stored.index();
     this.context = index.context();
     Arrays.setAll(counts, code -> index.count(ElementKind.ALL.get(code)));
+  }
+
+  /** See {@link Draft#resume}. The rollback restores the changed rows, but not their index. */
+  Runnable resume(ExecutionContext next) {
+    List<Known> savedChanged = changed;
+    int savedSize = changed.size();
+    long[] savedCounts = counts.clone();
+    boolean wasCleared = isCleared;
+    boolean wasEdited = isEdited;
+    execution = next;
+    logsUndo = savedSize > 0;
+    undo = null;
+    return () -> {
+      for (Undo write = undo; write != null; write = write.earlier) {
+        write.known.row = write.row;
+      }
+      changed = savedChanged;
+      changed.subList(savedSize, changed.size()).clear();
+      System.arraycopy(savedCounts, 0, counts, 0, counts.length);
+      isCleared = wasCleared;
+      isEdited = wasEdited;
+    };
+  }
+
+  /** How often elements have been put or removed. */
+  int writes() {
+    return writes;
+  }
+
+  /** The names and rows of all those writes. */
+  long writtenBytes() {
+    return writtenBytes;
+  }
+
+  /** How many elements are {@link Known}. */
+  int knownCount() {
+    return read.size();
   }
 
   /** Leaves out the fields that have expired; before all else. */
@@ -348,7 +395,13 @@ final class Edits {
     Sibling fresh =
         element == null ? stamp.get().tombstone() : element.toSibling(stamp.get()).with(tally);
     Row after = before.discard(before.context()).with(fresh.derived(derivation));
-    execution.onChanged(known.id.element().length + after.sizeBytes());
+    long bytes = known.id.element().length + after.sizeBytes();
+    execution.onChanged(bytes);
+    writes++;
+    writtenBytes += bytes;
+    if (logsUndo && known.isChanged) {
+      undo = new Undo(known, before, undo);
+    }
     counts[known.kind().code()] += (element == null ? 0 : 1) - (Element.isIn(before) ? 1 : 0);
     known.row = after;
     known.shown = null;
@@ -379,7 +432,8 @@ final class Edits {
 
   /** Deletes all elements. */
   void clear() {
-    changed.clear();
+    // A savepoint may refer to the old list.
+    changed = changed.isEmpty() ? changed : new ArrayList<>();
     unindexed.clear();
     Arrays.fill(counts, 0);
     overdue = 0;

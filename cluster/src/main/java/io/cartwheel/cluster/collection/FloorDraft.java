@@ -42,6 +42,11 @@ final class FloorDraft {
     deleted = CollectionMetadata.writtenUnder(before);
   }
 
+  /** Takes back all deletes. */
+  void reset() {
+    deleted = Frontier.EMPTY;
+  }
+
   boolean deletePart() {
     ObservedRemoval removal = removal();
     if (removal.needsNoTombstones() || removal.seen().live() == 0) {

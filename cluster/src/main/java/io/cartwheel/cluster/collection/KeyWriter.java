@@ -4,6 +4,7 @@ import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.version.ElementContext;
 import io.cartwheel.cluster.version.Frontier;
 import io.cartwheel.cluster.version.HybridClock;
+import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.cluster.version.VectorLimit;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +19,7 @@ final class KeyWriter {
   private final StoredKey stored;
   private final StoredRow before;
   private final ElementContext known;
-  private final ExecutionContext execution;
+  private ExecutionContext execution;
   private @Nullable Stamp stamp;
 
   /**
@@ -30,6 +31,25 @@ final class KeyWriter {
     this.before = before;
     this.known = known;
     this.execution = execution;
+  }
+
+  /** See {@link Draft#resume}. */
+  Runnable resume(ExecutionContext next, RequestId jointRequest) {
+    ExecutionContext savedExecution = execution;
+    Stamp savedStamp = stamp;
+    execution = next;
+    if (stamp != null && !stamp.request().equals(next.request())) {
+      stamp = new Stamp(stamp.mint(), stamp.time(), jointRequest);
+    }
+    return () -> {
+      execution = savedExecution;
+      stamp = savedStamp;
+    };
+  }
+
+  /** The context of the command that is writing. */
+  ExecutionContext execution() {
+    return execution;
   }
 
   Stamp stamp() {

@@ -30,9 +30,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A transaction's working copy of a key: a pack, or a cache of one replica's snapshot, with the
- * changes of the transaction's commands on top. Each command gets a fresh {@link Draft} of it, and
- * its rows are {@linkplain #apply applied} only if it ends, so a command that meets a cache miss
- * leaves nothing to undo. For one thread at a time.
+ * changes of the transaction's commands on top. Commands work on a {@link Draft} of it, whose rows
+ * are {@linkplain #apply applied} when the draft is finished. For one thread at a time.
  *
  * <p>An element that the index lacks counts as absent, although that replica may hold a tombstone
  * for it. A new value is then concurrent with that tombstone, and wins as an add does. This saves a
@@ -275,10 +274,14 @@ public final class RemoteKey implements StoredKey {
     return elementsRead;
   }
 
-  /** A command has ended on this draft of the key. */
-  public void onExecuted(Draft draft) {
-    elementsRead = draft.elementsRead();
+  /** A command on the key has ended. */
+  public void onExecuted() {
     fetchesOfCommand = 0;
+  }
+
+  /** This draft of the key is finished. */
+  public void onFinished(Draft draft) {
+    elementsRead = draft.elementsRead();
   }
 
   @Override
@@ -321,6 +324,12 @@ public final class RemoteKey implements StoredKey {
   }
 
   private void readAhead() {
+    try {
+      // A shared draft may have moved the ends of a queue.
+      follow();
+    } catch (CacheMiss pagesWanted) {
+      // This fetch brings them.
+    }
     int counted = fetches - Math.min(fetchesOfCommand, DESCENT_FETCHES);
     if (!wantedPages.isEmpty() && (counted - 1L) * PAGE_ITEMS_PER_FETCH >= grantedItems) {
       index.tree().prefetchPages();

@@ -11,16 +11,14 @@ import org.jspecify.annotations.Nullable;
 /** The part of a {@link Draft} that holds a value without elements: a string or a document. */
 final class ValueDraft {
   private final KeyWriter writer;
-  private final ExecutionContext execution;
   private List<Sibling> siblings;
 
   /** The longest value that this request has set. */
   private int longestBytes;
 
-  ValueDraft(List<Sibling> siblings, KeyWriter writer, ExecutionContext execution) {
+  ValueDraft(List<Sibling> siblings, KeyWriter writer) {
     this.siblings = siblings;
     this.writer = writer;
-    this.execution = execution;
   }
 
   /** The live values; at most one after a change. */
@@ -32,13 +30,23 @@ final class ValueDraft {
     return siblings.isEmpty() ? Draft.NONE : siblings.get(0).type();
   }
 
+  /** Takes back the changes since {@link #siblings} returned these. */
+  void restore(List<Sibling> saved) {
+    siblings = saved;
+  }
+
+  /** An upper bound for the length of the value that has been set. */
+  int longestBytes() {
+    return longestBytes;
+  }
+
   void clear() {
     siblings = List.of();
   }
 
   /** The value that has been set, in the form in which it is stored. */
   Sibling toStore() {
-    return execution.coordinator().blocks().applyTo(siblings.get(0));
+    return writer.execution().coordinator().blocks().applyTo(siblings.get(0));
   }
 
   void set(byte[] value, byte type, long expiryMillis) {
@@ -50,14 +58,14 @@ final class ValueDraft {
   }
 
   private Sibling stamped(byte[] value, byte type, long expiryMillis) {
-    return writer.stamp().head(type, value, execution.storedExpiry(expiryMillis));
+    return writer.stamp().head(type, value, writer.execution().storedExpiry(expiryMillis));
   }
 
   private void set(Sibling sibling) {
     // Only the last value is stored: a script may set many bits of a long bitmap.
-    execution.onChanged(Math.max(0, sibling.valueBytes() - longestBytes));
+    writer.execution().onChanged(Math.max(0, sibling.valueBytes() - longestBytes));
     longestBytes = Math.max(longestBytes, sibling.valueBytes());
-    siblings = sibling.isLive(execution.nowMillis()) ? List.of(sibling) : List.of();
+    siblings = sibling.isLive(writer.execution().nowMillis()) ? List.of(sibling) : List.of();
   }
 
   /**
@@ -66,7 +74,7 @@ final class ValueDraft {
   void markAsIncrement(@Nullable Sibling shown, VersionVector context) {
     if (!siblings.isEmpty()) {
       Sibling fresh = StringCounters.counted(siblings.get(0), shown, context);
-      ExecutionContext.Coordinator at = execution.coordinator();
+      ExecutionContext.Coordinator at = writer.execution().coordinator();
       if (at.isLinked()) {
         fresh = fresh.derived(Derivations.of(fresh, shown, context, at.sharedVersion()));
       }

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What clients of three real nodes are told without asking, beside what a real Redis tells. */
 @ExtendWith(SharedCluster.class)
@@ -112,16 +114,25 @@ class PushesTest {
     }
   }
 
-  @Test
-  void keyspaceNotifications_areThoseOfRedis(TestCluster cluster) throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void keyspaceNotifications_areThoseOfRedis(boolean inScript, TestCluster cluster)
+      throws Exception {
     try (RealRedis redis = RealRedis.reference(directory)) {
       assertEquals(
-          notifications(redis.port(), redis.port()),
-          notifications(cluster.node(0).port(), cluster.node(1).port()));
+          notifications(redis.port(), redis.port(), inScript),
+          notifications(cluster.node(0).port(), cluster.node(1).port(), inScript));
     }
   }
 
-  private static String notifications(int listenerPort, int writerPort) throws IOException {
+  private static String scriptOf(List<String> lines) {
+    return lines.stream()
+        .map(line -> "redis.pcall('" + line.replace(" ", "', '") + "')")
+        .collect(Collectors.joining("\n"));
+  }
+
+  private static String notifications(int listenerPort, int writerPort, boolean inScript)
+      throws IOException {
     try (RawClient listener = connect(listenerPort);
         RawClient writer = connect(writerPort)) {
       List<String> heard = new ArrayList<>();
@@ -131,11 +142,17 @@ class PushesTest {
       }
       ask(listener, "CONFIG SET notify-keyspace-events KEAn");
       ask(listener, "PSUBSCRIBE __key*");
-      for (String line : WRITES.replace("@", "{event}").split("[;\n]", -1)) {
-        ask(writer, line);
+      String prefix = inScript ? "{event}script:" : "{event}";
+      List<String> lines = List.of(WRITES.replace("@", prefix).split("[;\n]", -1));
+      if (inScript) {
+        writer.ask("EVAL", scriptOf(lines), "0");
+      } else {
+        for (String line : lines) {
+          ask(writer, line);
+        }
       }
-      while (!heard.get(heard.size() - 1).endsWith("expired {event}last")) {
-        Optional.of(next(listener)).filter(push -> push.contains("{event}")).ifPresent(heard::add);
+      while (!heard.get(heard.size() - 1).endsWith("expired " + prefix + "last")) {
+        Optional.of(next(listener)).filter(push -> push.contains(prefix)).ifPresent(heard::add);
       }
       connect(
               listenerPort,

@@ -127,7 +127,7 @@ final class InnerCommands {
     byte[][] argv = call.argv();
     boolean isAtNode = AT_NODE.contains(spec.name());
     if (isAtNode || (spec.hasKeys() && spec.order() != CommandSpec.Order.MESSAGE)) {
-      keys.beginCommand(call.keys());
+      keys.beginCommand(call);
       Reply reply =
           isAtNode ? keys.runAtNode(spec, call) : ScriptExecutor.run(spec.plan(call), keys);
       keys.endCommand(reply);

@@ -19,8 +19,8 @@ interface ScriptKeys {
   /** The active one at the node that runs the script. */
   int clusterVersion();
 
-  /** A command on these keys follows, perhaps in several updates. */
-  void beginCommand(List<Key> keys);
+  /** This command follows, perhaps in several updates. */
+  void beginCommand(Call command);
 
   /** That command has ended. */
   default void endCommand(Reply reply) {}

@@ -228,6 +228,7 @@ final class ScriptTransaction implements Plan.ScriptRun {
     try (supervisor) {
       result = script.run(keys, meter);
     }
+    keys.endScript();
     work += meter.work();
     hasUsedUndeclaredKeys |= keys.hasUsedUndeclared();
     if (result instanceof UpdateResult.Evaluated) {

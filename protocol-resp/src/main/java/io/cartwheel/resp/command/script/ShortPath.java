@@ -88,7 +88,7 @@ final class ShortPath implements ScriptKeys, Meter.Supervisor {
   }
 
   @Override
-  public void beginCommand(List<Key> ofCommand) {
+  public void beginCommand(Call command) {
     commands++;
   }
 

@@ -7,6 +7,7 @@ import io.cartwheel.cluster.request.TransactionRun;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.version.Reading;
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.FeatureGate;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One run of a transaction as its script thread sees it: a command that lacks a lock or a row
@@ -39,6 +41,9 @@ final class TransactionKeys implements ScriptKeys {
   private Runnable onCommand = () -> {};
   private Set<Key> declared = Set.of();
   private boolean hasUsedUndeclared;
+
+  /** False outside scripts, where steps such as the check of WATCH compare versions. */
+  private boolean sharesDrafts;
 
   /** Whether earlier commands of a pipeline have written in this run. */
   private boolean followsWrites;
@@ -105,11 +110,29 @@ final class TransactionKeys implements ScriptKeys {
   }
 
   @Override
-  public void beginCommand(List<Key> keys) {
+  public void beginCommand(Call command) {
+    List<Key> keys = command.keys();
+    sharesDrafts = !mayShowVersions(command);
     onCommand.run();
     hasUsedUndeclared = hasUsedUndeclared || !declared.containsAll(keys);
     // DEL, for one, has an update per key, and would wait for each lock in turn.
     run.expect(readAhead.onCommand(keys, !run.expect(keys)));
+  }
+
+  /** A token must cover the batch's earlier writes, and none of its later ones. */
+  private static boolean mayShowVersions(Call command) {
+    byte[][] argv = command.argv();
+    for (int i = 2; i < argv.length; i++) {
+      if (Args.is(argv[i], "CONTEXT")) {
+        return true;
+      }
+    }
+    return command.name().equals("ring|explain");
+  }
+
+  /** The steps that follow are not a script's commands, even if its last one has thrown. */
+  void endScript() {
+    sharesDrafts = false;
   }
 
   @Override
@@ -123,7 +146,7 @@ final class TransactionKeys implements ScriptKeys {
   @Override
   public UpdateResult execute(List<Key> keys, CommandUpdate update) {
     Result<UpdateResult> result;
-    while ((result = run.tryExecute(keys, update)) == null) {
+    while ((result = tryExecute(keys, update)) == null) {
       threads.suspend(run::fetch);
     }
     Failure failure = result.failure();
@@ -134,6 +157,10 @@ final class TransactionKeys implements ScriptKeys {
       uncommitted.onWritten(keys);
     }
     return result.value();
+  }
+
+  private @Nullable Result<UpdateResult> tryExecute(List<Key> keys, CommandUpdate update) {
+    return sharesDrafts ? run.tryExecuteShared(keys, update) : run.tryExecute(keys, update);
   }
 
   @Override

@@ -124,7 +124,7 @@ final class StreamKey {
         new Span(
             dot.actor(),
             previous.isEmpty() ? 0 : Span.ofRanked(previous.get(0)).last() + 1,
-            dot.counter() * ExecutionContext.MAX_CHANGED + draft.execution().changed());
+            dot.counter() * ExecutionContext.MAX_CHANGED + draft.elementWrites());
     Tail tail = Tail.of(draft.note()).with(StreamId.of(name), packed.length, topId(), limits);
     entries.put(Entry.of(name, span, tail.node(), packed).element());
     draft.note(tail.note());

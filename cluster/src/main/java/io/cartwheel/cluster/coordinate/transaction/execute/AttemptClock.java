@@ -1,7 +1,7 @@
 package io.cartwheel.cluster.coordinate.transaction.execute;
 
 import io.cartwheel.cluster.collection.Draft;
-import io.cartwheel.cluster.collection.RemoteKey;
+import io.cartwheel.cluster.collection.ExecutionContext;
 import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.Lifetimes;
 import io.cartwheel.cluster.version.Sibling;
@@ -93,14 +93,13 @@ final class AttemptClock {
 
   /** A command is about to read the key. May throw as its draft does. */
   void onRead(WorkspaceKey key) {
-    RemoteKey copy = key.copy();
-    long expiryMillis = copy.nextExpiryAfter(instantMillis);
+    long expiryMillis = key.nextExpiryAfter(instantMillis);
     isFixed |= expiryMillis != Lifetimes.NEVER;
-    if (copy.isChanged()) {
+    if (key.isChanged()) {
       return;
     }
     if (isFixed && key.loadedMillis() > instantMillis) {
-      isLate |= HybridClock.millisOf(copy.head().latestTime()) > hybridMillis;
+      isLate |= HybridClock.millisOf(key.copy().head().latestTime()) > hybridMillis;
     }
     if (key.replicas().keyspace().consistency().isTransactional()) {
       requireLockBefore(key, expiryMillis);
@@ -108,8 +107,8 @@ final class AttemptClock {
   }
 
   /** A command has ended with this draft of the key. */
-  void onExecuted(WorkspaceKey key, Draft draft) {
-    long expiryMillis = draft.execution().firstNewExpiryMillis();
+  void onExecuted(WorkspaceKey key, Draft draft, ExecutionContext command) {
+    long expiryMillis = command.firstNewExpiryMillis();
     // Streams take their IDs and idle times from the clock.
     isFixed |= expiryMillis != Lifetimes.NEVER || draft.type() == Sibling.STREAM;
     // Only once: a time to live may be shorter than any round trip.

@@ -49,6 +49,7 @@ final class BatchAttempt implements Run.Host {
   private final Attempt attempt;
   private final KeySources sources;
   private final Workspace workspace;
+  private final CommandRunner runner;
   private final WorkspaceLoader loader;
   private final Plan plan;
   private final WitnessMerges merges;
@@ -100,6 +101,7 @@ final class BatchAttempt implements Run.Host {
     this.sources = new KeySources(executor, attempt, plan.isOptimistic, plan.suspects);
     this.workspace =
         new Workspace(sources, memory, new AttemptClock(shard.hybrid(), plan.lateAttempts));
+    this.runner = new CommandRunner(executor, workspace, attempt.id());
     this.loader = new WorkspaceLoader(new LockScope(sources, workspace, asked));
   }
 
@@ -141,7 +143,7 @@ final class BatchAttempt implements Run.Host {
 
   @Override
   public void fetch(Runnable then) {
-    if (workspace.isTurnOver()) {
+    if (runner.isTurnOver()) {
       Turns.next(shard.loop(), () -> loader.fetch(() -> resume(then)));
     } else {
       loader.fetch(() -> resume(then));
@@ -154,7 +156,7 @@ final class BatchAttempt implements Run.Host {
   }
 
   private void resume(Runnable member) {
-    workspace.onNewTurn();
+    runner.onNewTurn();
     if (workspace.aborted() != null) {
       unlock();
     }
@@ -175,9 +177,19 @@ final class BatchAttempt implements Run.Host {
       }
     }
     isInRunLoop = false;
-    if (!isRunning && workspace.aborted() == null) {
+    if (!isRunning) {
+      onMembersEnded();
+    }
+  }
+
+  private void onMembersEnded() {
+    if (workspace.aborted() == null) {
+      runner.finish();
+    }
+    // The last rows may have exceeded the memory limit.
+    if (workspace.aborted() == null) {
       loader.validate(this::finish);
-    } else if (!isRunning) {
+    } else {
       finish();
     }
   }
@@ -187,7 +199,7 @@ final class BatchAttempt implements Run.Host {
   }
 
   private Run<?> startNextMember() {
-    Run<?> run = new Run<>(executor, workspace, members.get(next++), this);
+    Run<?> run = new Run<>(executor, workspace, runner, members.get(next++), this);
     run.start();
     return run;
   }
@@ -273,7 +285,7 @@ final class BatchAttempt implements Run.Host {
       replicas.add(key.replicas());
       key.forEachChange(builder.add(key.replicas(), key.coordinator(), w));
     }
-    if (lacksWitnesses() || !workspace.isStillHome()) {
+    if (lacksWitnesses() || !runner.isStillHome()) {
       workspace.abort(Abort.of(Abort.Cause.FAULT));
       return;
     }

@@ -52,6 +52,7 @@ final class Run<R> implements TransactionRun<R> {
 
   private final ExecutorShard executor;
   private final Workspace workspace;
+  private final CommandRunner runner;
   private final Member<R> member;
   private final Host host;
   private final RequestId id;
@@ -67,13 +68,19 @@ final class Run<R> implements TransactionRun<R> {
   /** Set once a command was too large for the loop. */
   private boolean needsWorker;
 
-  Run(ExecutorShard executor, Workspace workspace, Member<R> member, Host host) {
+  Run(
+      ExecutorShard executor,
+      Workspace workspace,
+      CommandRunner runner,
+      Member<R> member,
+      Host host) {
     this.executor = executor;
     this.workspace = workspace;
+    this.runner = runner;
     this.member = member;
     this.host = host;
     this.id = member.id(executor.ids());
-    this.changesBefore = workspace.changes();
+    this.changesBefore = runner.changes();
   }
 
   /** On the attempt's loop, or on the thread of a body that blocks. */
@@ -104,23 +111,36 @@ final class Run<R> implements TransactionRun<R> {
 
   @Override
   public <T> @Nullable Result<T> tryExecute(List<Key> keys, Update<T> update) {
+    return tryExecute(keys, update, false);
+  }
+
+  private <T> @Nullable Result<T> tryExecute(List<Key> keys, Update<T> update, boolean isShared) {
     boolean isOnLoop = !needsWorker && loop().inLoop();
     boolean hasTooManyKeys = isOnLoop && keys.size() > Turns.KEYS;
     needsWorker |= hasTooManyKeys;
     Result<T> result = null;
     if (!isAborted()
         && !hasTooManyKeys
-        && !(isOnLoop && workspace.isTurnOver())
+        && !(isOnLoop && runner.isTurnOver())
         && workspace.require(keys, ValueNeed.of(update))) {
-      result = execute(keys, update, isOnLoop);
+      result = execute(keys, update, isOnLoop, isShared);
     }
     return isAborted() ? new Result<>(null, new Failure.Aborted()) : result;
   }
 
-  private <T> @Nullable Result<T> execute(List<Key> keys, Update<T> update, boolean isOnLoop) {
+  @Override
+  public <T> @Nullable Result<T> tryExecuteShared(List<Key> keys, Update<T> update) {
+    // A draft stores one import mark, and an undeclared key may be one of the command's own.
+    boolean canShare =
+        importMark == Sibling.NOT_IMPORTED && !update.traits().has(Trait.USES_UNDECLARED_KEYS);
+    return tryExecute(keys, update, canShare);
+  }
+
+  private <T> @Nullable Result<T> execute(
+      List<Key> keys, Update<T> update, boolean isOnLoop, boolean isShared) {
     long limitBytes = executor.memory().limitBytes();
     long maxBytes = isOnLoop ? executor.shard().settings().writeLimitBytes() : limitBytes;
-    ExecutionContext context = workspace.newContext(keys, id, maxBytes);
+    ExecutionContext context = runner.newContext(keys, id, maxBytes);
     context.numberCommand(commands);
     context.importAs(importMark);
     if (!isOnLoop) {
@@ -130,13 +150,14 @@ final class Run<R> implements TransactionRun<R> {
     }
     try {
       T result =
-          workspace.execute(keys, update, context, isOnLoop ? Turns.KEYS : Integer.MAX_VALUE);
+          runner.execute(
+              keys, update, context, isOnLoop ? Turns.KEYS : Integer.MAX_VALUE, isShared);
       commands++;
       importMark = context.importMark();
       return new Result<>(result, null);
     } catch (CacheMiss miss) {
       if (context.isOverdue()) {
-        Result<Boolean> removal = execute(workspace.usedKeys(), REMOVE_EXPIRED, isOnLoop);
+        Result<Boolean> removal = execute(runner.usedKeys(), REMOVE_EXPIRED, isOnLoop, false);
         if (removal != null && removal.failure() != null) {
           return new Result<>(null, removal.failure());
         }
@@ -189,7 +210,7 @@ final class Run<R> implements TransactionRun<R> {
 
   /** Whether it has changed the workspace. */
   private boolean hasChanges() {
-    return workspace.changes() != changesBefore;
+    return runner.changes() != changesBefore;
   }
 
   @Override

@@ -1,26 +1,13 @@
 package io.cartwheel.cluster.coordinate.transaction.execute;
 
-import io.cartwheel.cluster.collection.Completeness;
-import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Excerpt;
-import io.cartwheel.cluster.collection.ExecutionContext;
-import io.cartwheel.cluster.collection.RemoteKey;
-import io.cartwheel.cluster.collection.StepTooLarge;
-import io.cartwheel.cluster.collection.tree.CacheMiss;
-import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.message.TransactionMessages;
 import io.cartwheel.cluster.request.RequestEvents;
-import io.cartwheel.cluster.request.Trait;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.request.ValueNeed;
-import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.ring.Key;
-import io.cartwheel.cluster.shard.LinkedSites;
-import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.version.ErasedValues;
-import io.cartwheel.cluster.version.HybridClock;
-import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.cluster.version.Row;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -28,11 +15,8 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,12 +25,6 @@ import org.jspecify.annotations.Nullable;
  * #aborted} are for any thread.
  */
 final class Workspace {
-  /** A command on a key costs about as much as so many elements. */
-  private static final int KEY_WORK = 8;
-
-  /** After so many elements and commands, the loop's other work has its turn. */
-  private static final int TURN_WORK = KEY_WORK * Turns.KEYS;
-
   /** Beyond so many keys, memory counts for more than the time to copy a key again. */
   private static final int MANY_KEYS = 256;
 
@@ -56,14 +34,8 @@ final class Workspace {
   private static final int SHORT_VALUE_BYTES = 256;
 
   private final KeySources sources;
-  private final HybridClock clock;
   private final AttemptClock time;
-  private final int clusterVersion;
-  private final int sharedVersion;
-  private final Completeness completeness;
-  private final LinkedSites sites;
   private final ExecutorMemory.Account memory;
-  private final boolean wantsEvents;
   private final AtomicReference<@Nullable Abort> aborted = new AtomicReference<>();
   private final Map<Key, WorkspaceKey> keys = new LinkedHashMap<>();
   private final Set<WorkspaceKey> toLoad = new LinkedHashSet<>();
@@ -72,28 +44,12 @@ final class Workspace {
   private final List<Key> eventKeys = new ArrayList<>(0);
   private final List<Update.Event> events = new ArrayList<>(0);
 
-  /** The keys of the last command: its own in their order, then the undeclared ones. */
-  private final List<WorkspaceKey> used = new ArrayList<>();
-
-  /** Null while there are none, as in most clusters. */
-  private @Nullable Set<Key> writtenAtHome;
-
   private int loadedKeys;
-  private long changes;
-  private long work;
 
   Workspace(KeySources sources, ExecutorMemory.Account memory, AttemptClock time) {
-    RequestShard shard = sources.executor().shard();
-    Ring ring = shard.ring();
     this.sources = sources;
-    this.clock = shard.hybrid();
     this.time = time;
-    this.clusterVersion = ring.clusterVersion();
-    this.sharedVersion = ring.sharedVersion();
-    this.completeness = ring.completeness();
-    this.sites = ring.sites();
     this.memory = memory;
-    this.wantsEvents = shard.events().areWanted();
   }
 
   AttemptClock time() {
@@ -110,7 +66,7 @@ final class Workspace {
     return aborted.get();
   }
 
-  private void recount(WorkspaceKey key) {
+  void recount(WorkspaceKey key) {
     count(key.recount(keys.size() > MANY_KEYS));
   }
 
@@ -127,6 +83,11 @@ final class Workspace {
     if (cause != null) {
       abort(Abort.of(cause));
     }
+  }
+
+  /** As {@link ExecutorMemory.Account#isAmple}. */
+  boolean hasAmpleMemory() {
+    return memory.isAmple();
   }
 
   long usedBytes() {
@@ -274,178 +235,26 @@ final class Workspace {
     }
   }
 
-  /** Whether it has kept its loop busy for long enough. */
-  boolean isTurnOver() {
-    return work >= TURN_WORK;
-  }
-
-  void onNewTurn() {
-    work = 0;
-  }
-
-  /** A context for one command, whose keys are loaded. */
-  ExecutionContext newContext(List<Key> of, RequestId request, long maxBytes) {
-    WorkspaceKey first = Objects.requireNonNull(keys.get(of.get(0)));
-    int place =
-        Math.max(0, first.replicas().owners().preferenceList().indexOf(first.coordinator()));
-    return new ExecutionContext(
-        new ExecutionContext.Coordinator(
-            RemoteKey.DOTS,
-            clock,
-            place,
-            maxBytes,
-            clusterVersion,
-            sites.ownNumber(),
-            sharedVersion,
-            completeness),
-        request,
-        time.instantMillis());
-  }
-
-  /**
-   * Executes a command on keys that are loaded, and keeps its changes unless it throws.
-   *
-   * @param maxKeys that it may use, with the undeclared ones
-   * @throws CacheMiss having noted what is to be loaded or fetched
-   */
-  <T> T execute(List<Key> of, Update<T> update, ExecutionContext context, int maxKeys) {
-    used.clear();
-    ValueNeed need = ValueNeed.of(update);
-    try {
-      List<Draft> drafts = new ArrayList<>(of.size());
-      forEachDraft(of, need, context, (key, draft) -> drafts.add(draft));
-      if (update.traits().has(Trait.REMOVES_EXPIRED)) {
-        drafts.forEach(Draft::removeExpired);
-      }
-      WorkingSet set =
-          WorkingSet.ofTransaction(
-              drafts,
-              context.nowMillis(),
-              wantsEvents,
-              (more, reader) -> readUndeclared(more, need, context, maxKeys, reader));
-      set.addExpiryEvents();
-      T result = update.execute(set);
-      List<List<Draft.Made>> made = new ArrayList<>(drafts.size());
-      drafts.forEach(draft -> made.add(draft.finish()));
-      for (int k = 0; k < made.size(); k++) {
-        requireWritable(drafts.get(k), made.get(k));
-      }
-      for (int k = 0; k < made.size(); k++) {
-        time.onExecuted(used.get(k), drafts.get(k));
-        used.get(k).copy().onExecuted(drafts.get(k));
-        apply(used.get(k).copy(), made.get(k));
-      }
-      if (set.events() != null && !context.isAbandoned()) {
-        set.events().forEach(event -> addEvent(of.get(event.key()), event.number()));
-      }
-      return result;
-    } catch (CacheMiss miss) {
-      used.stream()
-          .filter(key -> key.missesElements() || (need == ValueNeed.ALL && key.lacksValue()))
-          .distinct()
-          .forEach(toFetch::add);
-      throw miss;
-    } finally {
-      work += context.work() + (long) KEY_WORK * used.size();
-      used.forEach(key -> recount(key));
+  /** A command reads the key, which is loaded. */
+  void onUsed(WorkspaceKey locked) {
+    if (locked.onUsed() && locked.source() != WorkspaceKey.Source.QUORUM) {
+      toValidate.add(locked);
     }
   }
 
-  /** The keys of the last command, the undeclared ones included. */
-  List<Key> usedKeys() {
-    return used.stream().map(WorkspaceKey::key).distinct().toList();
+  /** A command has missed the key's value, or some of its rows or index pages. */
+  void onMissed(WorkspaceKey key) {
+    toFetch.add(key);
   }
 
-  /** A working copy and a draft take kilobytes, so each key has them only while it is read. */
-  private void readUndeclared(
-      List<Key> of, ValueNeed need, ExecutionContext context, int maxKeys, Consumer<Draft> reader) {
-    if (used.size() + of.size() > maxKeys) {
-      throw new StepTooLarge();
-    }
-    forEachDraft(
-        of,
-        need,
-        context,
-        (key, draft) -> {
-          reader.accept(draft);
-          key.dropUnchangedCopy();
-        });
-  }
-
-  /** Throws only after all have been tried, so that what they miss is fetched together. */
-  private void forEachDraft(
-      List<Key> of,
-      ValueNeed need,
-      ExecutionContext context,
-      BiConsumer<WorkspaceKey, Draft> action) {
-    if (!require(of, need)) {
-      throw new CacheMiss();
-    }
-    CacheMiss miss = null;
-    for (Key key : of) {
-      WorkspaceKey locked = Objects.requireNonNull(keys.get(key));
-      used.add(locked);
-      if (locked.onUsed() && locked.source() != WorkspaceKey.Source.QUORUM) {
-        toValidate.add(locked);
-      }
-      try {
-        if (need == ValueNeed.ALL && locked.lacksValue()) {
-          throw new CacheMiss();
-        }
-        Draft draft = new Draft(locked.copy(), locked.replicas().keyspace(), context);
-        time.onRead(locked);
-        action.accept(locked, draft);
-      } catch (CacheMiss one) {
-        miss = one;
-      }
-    }
-    if (miss != null) {
-      throw miss;
-    }
-  }
-
-  /** Every site removes expired fields, also where a command only reads their key. */
-  private void requireWritable(Draft draft, List<Draft.Made> made) {
-    if (made.isEmpty() || draft.isMaintenance()) {
-      return;
-    }
-    String reason = sites.readOnlyReason(draft.key());
-    if (reason != null) {
-      throw new ReadOnlyException(reason);
-    }
-    if (sites.homeName(draft.key()) != null) {
-      writtenAtHome = writtenAtHome == null ? new LinkedHashSet<>() : writtenAtHome;
-      writtenAtHome.add(draft.key());
-    }
-  }
-
-  /** Whether this site is still the home of the keys that were written as such. */
-  boolean isStillHome() {
-    if (writtenAtHome == null) {
-      return true;
-    }
-    // After a pause, a peer's lock can arrive before the news that it had given this node up.
-    return !sources.executor().shard().hasJustWoken()
-        && !sites.mayHaveMissedMove()
-        && writtenAtHome.stream().allMatch(key -> sites.readOnlyReason(key) == null);
-  }
-
-  private void apply(RemoteKey key, List<Draft.Made> made) {
-    if (!made.isEmpty()) {
-      changes++;
-      key.apply(made);
-    }
-  }
-
-  private void addEvent(Key key, int number) {
+  void addEvent(Key key, int number) {
     events.add(new Update.Event(eventKeys.size(), number));
     eventKeys.add(key);
     count(EVENT_BYTES);
   }
 
-  /** Grows with every command that changes a key or raises an event. */
-  long changes() {
-    return changes + events.size();
+  int eventCount() {
+    return events.size();
   }
 
   /** The keys whose locks the commit has to end. */

@@ -1,8 +1,11 @@
 package io.cartwheel.cluster.coordinate.transaction.execute;
 
+import io.cartwheel.cluster.collection.Draft;
+import io.cartwheel.cluster.collection.ExecutionContext;
 import io.cartwheel.cluster.collection.KeyDigest;
 import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.collection.RemoteKey;
+import io.cartwheel.cluster.collection.SharedDraft;
 import io.cartwheel.cluster.collection.SharedSnapshot;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.message.TransactionMessages.Granted;
@@ -12,6 +15,7 @@ import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.version.Dot;
 import io.cartwheel.cluster.version.Row;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -43,6 +47,11 @@ final class WorkspaceKey {
   // Once the key is loaded, at least one of these two is set.
   private @Nullable Supplier<RemoteKey> original;
   private @Nullable RemoteKey copy;
+
+  /** An open draft of the copy, whose changes the copy lacks. */
+  private @Nullable SharedDraft sharedDraft;
+
+  private long countedDraftBytes;
 
   /** Of what was loaded, or else of what the coordinator holds if {@link #isDigestKnown}. */
   private long digest;
@@ -224,6 +233,55 @@ final class WorkspaceKey {
     return copy;
   }
 
+  /** A draft whose original state has all earlier changes. May throw as its constructor does. */
+  Draft newDraft(ExecutionContext context) {
+    closeDraft();
+    return new Draft(copy(), replicas.keyspace(), context);
+  }
+
+  @Nullable SharedDraft sharedDraft() {
+    return sharedDraft;
+  }
+
+  void share(SharedDraft draft) {
+    sharedDraft = draft;
+  }
+
+  /** Gives the copy the rows of a finished draft, shared or not. */
+  void apply(Draft finished, List<Draft.Made> made) {
+    sharedDraft = null;
+    copy().onFinished(finished);
+    if (!made.isEmpty()) {
+      copy().apply(made);
+    }
+  }
+
+  /** Finishes the shared draft, if there is one. Between commands, that never misses a row. */
+  void closeDraft() {
+    if (sharedDraft != null) {
+      apply(sharedDraft.draft(), sharedDraft.draft().finish());
+    }
+  }
+
+  /** By how many bytes the shared draft has grown since the last call. */
+  long recountDraft() {
+    long beforeBytes = countedDraftBytes;
+    countedDraftBytes = sharedDraft == null ? 0 : sharedDraft.sizeBytes();
+    return countedDraftBytes - beforeBytes;
+  }
+
+  /** Whether a command has changed the key. */
+  boolean isChanged() {
+    return copy().isChanged() || (sharedDraft != null && sharedDraft.isChanged());
+  }
+
+  /** As {@link RemoteKey#nextExpiryAfter}; it may be too early once the key {@link #isChanged}. */
+  long nextExpiryAfter(long instantMillis) {
+    return sharedDraft != null
+        ? sharedDraft.nextExpiryMillis()
+        : copy().nextExpiryAfter(instantMillis);
+  }
+
   /** Drops a copy that has only been read, and can be made again. */
   void dropUnchangedCopy() {
     if (original != null && copy != null && !copy.isChanged() && !missesElements()) {
@@ -237,7 +295,9 @@ final class WorkspaceKey {
    */
   long recount(boolean savesMemory) {
     long beforeBytes = countedBytes;
-    if (original != null && (copy == null || (savesMemory && copy.isUnchangedHead()))) {
+    if (sharedDraft != null) {
+      countedBytes = copy().sizeBytes() + sharedDraft.sizeBytes();
+    } else if (original != null && (copy == null || (savesMemory && copy.isUnchangedHead()))) {
       copy = null;
       countedBytes = HEAD_ONLY_BYTES + key().bytes().length + originalBytes;
     } else {
