@@ -40,6 +40,8 @@ class LongSoak {
   private static final Duration PACE = Duration.ofMillis(50);
   private static final long GRACE_SECONDS = Math.min(120, DURATION.toSeconds() / 15);
 
+  private static final long JOBS_PER_GRACE = Duration.ofSeconds(GRACE_SECONDS).dividedBy(PACE);
+
   /** CPU time and latency are measured over this long, without a restart or a full collection. */
   private static final Duration WINDOW =
       Duration.ofSeconds(Math.max(10, DURATION.toSeconds() / 90));
@@ -60,7 +62,7 @@ class LongSoak {
       TestCluster.prepare(NODES, ResourceWatch.settings(GRACE_SECONDS));
   private final List<TestNode> watched = cluster.nodes().subList(0, WATCHED);
   private final List<ResourceWatch> watches =
-      watched.stream().map(node -> new ResourceWatch(node, reports)).toList();
+      watched.stream().map(node -> new ResourceWatch(node, reports, JOBS_PER_GRACE)).toList();
   private final List<Long> cpuNanosPerCommand = new ArrayList<>();
   private final List<Long> p99Micros = new ArrayList<>();
   private Duration elapsed = Duration.ZERO;

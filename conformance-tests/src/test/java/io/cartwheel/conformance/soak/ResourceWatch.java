@@ -41,7 +41,7 @@ final class ResourceWatch {
     DESCRIPTORS(20),
     /** Pools start their threads on demand. */
     THREADS(16),
-    /** They are too small to show on the disk. A node gets this many within two minutes. */
+    /** Tombstones are too small to show on the disk. Those of the queue are tolerated besides. */
     TOMBSTONES(2_000);
 
     private final long tolerance;
@@ -54,14 +54,18 @@ final class ResourceWatch {
   private final TestNode node;
   private final Path reports;
   private final Map<Resource, List<Long>> samples = new EnumMap<>(Resource.class);
+  private final long jobsPerGrace;
   private long pid;
 
   /**
    * Must be made before the node starts.
    *
    * @param reports gets the first and the last histogram of the heap, which show what has leaked
+   * @param jobsPerGrace how many jobs pass the stuck one within {@code tombstone.grace}; their
+   *     tombstones must stay for that long
    */
-  ResourceWatch(TestNode node, Path reports) {
+  ResourceWatch(TestNode node, Path reports, long jobsPerGrace) {
+    this.jobsPerGrace = jobsPerGrace;
     this.node = node;
     this.reports = reports;
     // All of the heap is resident from the start, so that growth of the process is outside it.
@@ -134,7 +138,8 @@ final class ResourceWatch {
           Trend trend = Trend.of(series.subList(warmUpSamples, series.size()));
           String line = resource + " of " + node.port() + ": " + trend + " of " + series;
           System.out.println(line);
-          if (!trend.levelsOff(resource.tolerance)) {
+          if (!trend.levelsOff(
+              resource.tolerance + (resource == Resource.TOMBSTONES ? jobsPerGrace : 0))) {
             leaks.add(line);
           }
         });

@@ -54,6 +54,8 @@ class SoakTest {
   /** Two minutes in half an hour. */
   private static final long GRACE_SECONDS = Math.min(120, DURATION.toSeconds() / 15);
 
+  private static final long JOBS_PER_GRACE = Duration.ofSeconds(GRACE_SECONDS).dividedBy(PACE);
+
   /** After each fault. Tombstones are purged only after two undisturbed {@code reap.floor}s. */
   private static final Duration CALM = Duration.ofSeconds(Math.min(20, DURATION.toSeconds() / 30));
 
@@ -82,7 +84,7 @@ class SoakTest {
     Path history = reports.resolve("history.txt");
     List<TestNode> watched = faulty.members().subList(0, WATCHED);
     List<ResourceWatch> watches =
-        watched.stream().map(node -> new ResourceWatch(node, reports)).toList();
+        watched.stream().map(node -> new ResourceWatch(node, reports, JOBS_PER_GRACE)).toList();
     SplittableRandom random = new SplittableRandom(seed);
     try (faulty) {
       start();

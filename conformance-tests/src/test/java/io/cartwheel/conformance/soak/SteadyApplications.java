@@ -145,10 +145,9 @@ final class SteadyApplications {
 
   private static void takeJob(Connection client, int number, SplittableRandom random)
       throws IOException {
-    if (client.isNew()) {
-      // A lost reply leaves a job behind. Each later job would then leave a tombstone, because
-      // only elements that are removed oldest first leave none.
-      client.call("DEL", "active");
+    if (number == 0) {
+      // Real queues have a job that never ends. Behind it, each later job leaves a tombstone.
+      client.call("RPUSH", "active", "stuck");
     }
     String job = RawClient.text(client.call("BLMOVE", "jobs", "active", "RIGHT", "LEFT", "0.2"));
     if (job != null) {
