@@ -1,5 +1,6 @@
 package io.cartwheel.conformance.bench;
 
+import io.cartwheel.conformance.bench.failover.Trial;
 import io.cartwheel.conformance.bench.load.Application;
 import io.cartwheel.conformance.bench.load.Callers;
 import io.cartwheel.conformance.bench.load.Capacity;
@@ -32,6 +33,7 @@ import java.util.stream.Stream;
  * @param memoryMegabytes of the node that has much data; 0 for no limit
  * @param durationMillis of the fixed rate in production's configuration
  * @param outageMillis for which a machine is killed, paused or cut off
+ * @param faults which of those happen
  * @param against whether another commit is measured too
  * @param out the folder of the report, null for a new one
  */
@@ -55,6 +57,7 @@ record BenchOptions(
     Queues queues,
     long durationMillis,
     long outageMillis,
+    List<Trial.Fault> faults,
     boolean against,
     String out,
     boolean help) {
@@ -128,6 +131,7 @@ record BenchOptions(
         --spread             queues also measures with clients at all nodes
         --duration S         of the fixed rate in production (600)
         --outage S           for which failover kills, pauses or cuts off a machine (40)
+        --faults LIST        of failover: killed, paused, cut-off (all)
         --engines NAME[,...] what that part compares: rocksdb, bdb, mvstore, memory-log, memory,
                              jdbc (all)
         --applications A[,..] what that part runs: sessions, limiter, queue, reliable-queue, hot-pages,
@@ -213,6 +217,7 @@ record BenchOptions(
                 "--jobs",
                 "--duration",
                 "--outage",
+                "--faults",
                 "--memory-mb",
                 "--out"));
     boolean quick = given.has("--quick");
@@ -242,9 +247,16 @@ record BenchOptions(
             given.has("--spread")),
         given.millis("--duration", 600_000),
         given.millis("--outage", 40_000),
+        faults(given),
         given.has("--against"),
         given.text("--out", null),
         given.has("--help"));
+  }
+
+  private static List<Trial.Fault> faults(Arguments given) {
+    List<String> all = Stream.of(Trial.Fault.values()).map(Trial.Fault::word).toList();
+    List<String> chosen = given.choices("--faults", all, all);
+    return Stream.of(Trial.Fault.values()).filter(fault -> chosen.contains(fault.word())).toList();
   }
 
   private static List<String> parts(Arguments given, boolean quick) {

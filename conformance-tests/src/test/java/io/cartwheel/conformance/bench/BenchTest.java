@@ -128,19 +128,42 @@ class BenchTest {
   }
 
   @Test
-  void failover_findsLostWritesAndOutages() throws Exception {
-    Ended ended = run("--only failover --outage 6 --rounds 1 --out " + directory.resolve("out"));
+  void failover_afterAKill_findsLostWrites() throws Exception {
+    Ended ended = failover("killed");
 
-    assertHasRows(ended, "paused: Redis, WAIT", "cut off: Redis, WAIT, down after 1 s");
-    for (String fault : List.of("killed", "paused", "cut off")) {
-      assertTrue(figure(ended, fault + ": Cartwheel", 0) > 0, ended.output);
-      assertEquals(0, figure(ended, fault + ": Cartwheel", 1), ended.output);
-    }
     // This master restarts empty before the Sentinels give it up, and its replicas follow it.
     assertTrue(figure(ended, "killed: Redis, defaults", 1) > 0, ended.output);
+  }
+
+  @Test
+  void failover_afterAPause_findsOutages() throws Exception {
+    Ended ended = failover("paused");
+
+    assertTrue(figure(ended, "paused: Redis, WAIT", 2) >= 5, ended.output);
+  }
+
+  @Test
+  void failover_afterACut_findsOutages() throws Exception {
+    Ended ended = failover("cut off");
+
+    assertHasRows(ended, "cut off: Redis, WAIT, down after 1 s");
     // A cut stops the clients on the side without a master, or without a quorum.
     assertTrue(figure(ended, "cut off: Redis, defaults", 2) >= 5, ended.output);
-    assertTrue(figure(ended, "cut off: Cartwheel", 3) >= 5, ended.output);
+    assertTrue(figure(ended, "cut off: Cartwheel, Sentinel", 3) >= 5, ended.output);
+    assertTrue(figure(ended, "cut off: Cartwheel, gateway", 3) >= 5, ended.output);
+  }
+
+  /** Runs the trials of one fault, in which Cartwheel must lose nothing. */
+  private Ended failover(String fault) throws Exception {
+    Ended ended =
+        run(
+            "--only failover --outage 6 --rounds 1 --faults %s --out %s"
+                .formatted(fault.replace(' ', '-'), directory.resolve("out")));
+    for (String way : List.of("Sentinel", "gateway")) {
+      assertTrue(figure(ended, fault + ": Cartwheel, " + way, 0) > 0, ended.output);
+      assertEquals(0, figure(ended, fault + ": Cartwheel, " + way, 1), ended.output);
+    }
+    return ended;
   }
 
   /** The first number in a cell; the figures of a row count from 0. */

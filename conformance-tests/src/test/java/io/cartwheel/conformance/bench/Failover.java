@@ -15,28 +15,27 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.ToDoubleFunction;
 
 /**
  * Acknowledged writes lost, and seconds without service, when the master's machine fails. The
- * trials mostly wait, so those of a round run side by side, each on new servers.
+ * trials run one at a time, each on new servers, so that none measures the load of another.
  */
 record Failover(BenchOptions options, Sandbox sandbox, Path home, Consumer<String> progress)
     implements Experiment {
   private static final long BUILD_MILLIS = TimeUnit.MINUTES.toMillis(20);
 
   private interface GroupFactory {
-    ReplicaGroup create(List<Integer> ports) throws IOException;
+    ReplicaGroup create(List<Integer> ports, List<Integer> sparePorts) throws IOException;
   }
 
   private record Scenario(String name, Trial.Fault fault, GroupFactory factory) {}
 
   @Override
   public List<String> run(Report report) throws IOException {
-    // Otherwise each of nine launchers would make the archive of a new build's classes.
+    // Otherwise each launcher would make the archive of a new build's classes.
     sandbox.run(List.of(launcher().toString(), "server", "--check"), BUILD_MILLIS);
     List<Scenario> scenarios = scenarios();
     List<List<Trial.Outcome>> rounds = new ArrayList<>();
@@ -64,7 +63,7 @@ record Failover(BenchOptions options, Sandbox sandbox, Path home, Consumer<Strin
     report.text(
         String.format(
             Locale.ROOT,
-            "Three machines, each with a server and a Sentinel. The master's fails for %s s. A client"
+            "Three machines, each with a server and a Sentinel. The master's fails for %s s. A Jedis"
                 + " on another machine and one beside the master each write up to %d new keys a"
                 + " second. Rounds: %d. Writes are their sums. Seconds add up the waits of %d ms or more"
                 + " for an acknowledgement, and are the median of the rounds, with their range.",
@@ -82,44 +81,45 @@ record Failover(BenchOptions options, Sandbox sandbox, Path home, Consumer<Strin
 
   private List<Scenario> scenarios() {
     List<Scenario> scenarios = new ArrayList<>();
-    for (Trial.Fault fault : Trial.Fault.values()) {
+    for (Trial.Fault fault : options.faults()) {
       String prefix = fault.name().toLowerCase(Locale.ROOT).replace('_', ' ') + ": ";
       for (RedisGroup.Setup setup : RedisGroup.Setup.values()) {
         scenarios.add(
             new Scenario(
-                prefix + setup.label, fault, ports -> new RedisGroup(sandbox, ports, setup)));
+                prefix + setup.label,
+                fault,
+                (ports, spare) -> new RedisGroup(sandbox, ports, setup)));
       }
       scenarios.add(
           new Scenario(
-              prefix + "Cartwheel",
+              prefix + "Cartwheel, Sentinel",
               fault,
-              ports -> new CartwheelGroup(sandbox, ports, launcher())));
+              (ports, spare) -> new CartwheelGroup(sandbox, ports, launcher(), List.of())));
+      scenarios.add(
+          new Scenario(
+              prefix + "Cartwheel, gateway",
+              fault,
+              (ports, spare) -> new CartwheelGroup(sandbox, ports, launcher(), spare)));
     }
     return scenarios;
   }
 
   private List<Trial.Outcome> round(List<Scenario> scenarios) throws IOException {
-    List<Integer> ports = FreePorts.row(scenarios.size() * ReplicaGroup.MACHINES);
-    List<ReplicaGroup> groups = new ArrayList<>();
-    try {
-      List<Callable<Trial.Outcome>> trials = new ArrayList<>();
-      for (Scenario scenario : scenarios) {
-        int first = groups.size() * ReplicaGroup.MACHINES;
-        ReplicaGroup group =
-            scenario.factory().create(ports.subList(first, first + ReplicaGroup.MACHINES));
-        groups.add(group);
+    List<Trial.Outcome> outcomes = new ArrayList<>();
+    int machines = ReplicaGroup.MACHINES;
+    for (Scenario scenario : scenarios) {
+      progress.accept(scenario.name());
+      List<Integer> ports = FreePorts.row(2 * machines);
+      try (ReplicaGroup group =
+          scenario
+              .factory()
+              .create(ports.subList(0, machines), ports.subList(machines, ports.size()))) {
         group.start();
-        trials.add(() -> Trial.run(group, scenario.fault(), options.outageMillis()));
-      }
-      // No trial begins while other servers still take the CPU for their start.
-      for (ReplicaGroup group : groups) {
         group.awaitWhole();
+        outcomes.add(Trial.run(group, scenario.fault(), options.outageMillis()));
       }
-      progress.accept("the machines fail");
-      return Parallel.run(trials);
-    } finally {
-      groups.forEach(ReplicaGroup::close);
     }
+    return outcomes;
   }
 
   private static String medianAndRange(

@@ -6,6 +6,7 @@ import io.cartwheel.conformance.injection.FaultyLinks;
 import io.cartwheel.conformance.injection.LinkProxy.Flow;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -14,16 +15,22 @@ public final class CartwheelGroup extends ReplicaGroup {
   private static final int PEER_PORT_OFFSET = 10_000;
 
   private final Path launcher;
+  private final List<Integer> gatewayPorts;
+  private final List<Process> gateways = new ArrayList<>();
 
   /** A node cannot choose the source address of its connections, which {@link Network} needs. */
   private final FaultyLinks peerLinks;
 
   /**
    * @param launcher {@code deploy/bin/cartwheel}
+   * @param gatewayPorts one for each machine; empty if the clients ask the Sentinels instead
    */
-  public CartwheelGroup(Sandbox sandbox, List<Integer> ports, Path launcher) throws IOException {
+  public CartwheelGroup(
+      Sandbox sandbox, List<Integer> ports, Path launcher, List<Integer> gatewayPorts)
+      throws IOException {
     super(sandbox, ports);
     this.launcher = launcher;
+    this.gatewayPorts = gatewayPorts;
     List<Integer> peerPorts = ports.stream().map(port -> port + PEER_PORT_OFFSET).toList();
     peerLinks = new FaultyLinks(peerPorts, directory);
   }
@@ -42,12 +49,39 @@ public final class CartwheelGroup extends ReplicaGroup {
             "-Dsentinel.announce=127.0.0.1:" + network.publicSentinelPort(machine),
             "-Dpeer.announce=" + peerLinks.announced().get(machine),
             "-Dcluster.seeds=" + String.join(",", peerLinks.announced()));
+    return List.of(on(machine, node));
+  }
+
+  /**
+   * A gateway belongs to the application: like that, it is cut off with its machine, but never
+   * killed or paused.
+   */
+  @Override
+  public void start() throws IOException {
+    super.start();
+    for (int machine = 0; machine < gatewayPorts.size(); machine++) {
+      ProcessBuilder gateway =
+          new ProcessBuilder(
+              launcher.toString(),
+              "gateway",
+              "--port",
+              gatewayPorts.get(machine).toString(),
+              "--seeds",
+              String.join(",", peerLinks.announced()));
+      gateway
+          .redirectErrorStream(true)
+          .redirectOutput(directory.resolve("gateway-" + machine).toFile());
+      gateways.add(sandbox.start(on(machine, gateway)));
+    }
+  }
+
+  private ProcessBuilder on(int machine, ProcessBuilder node) {
     node.environment()
         .merge(
             "CARTWHEEL_JAVA_OPTS",
             "-Xmx512m " + peerLinks.jvmOption(machine),
             (user, ours) -> ours + " " + user);
-    return List.of(node);
+    return node;
   }
 
   @Override
@@ -57,12 +91,19 @@ public final class CartwheelGroup extends ReplicaGroup {
         return false;
       }
     }
+    for (int port : gatewayPorts) {
+      if (!Console.ask(port, "EXISTS any").startsWith(":")) {
+        return false;
+      }
+    }
     return master() >= 0;
   }
 
   @Override
-  boolean waitsForReplica() {
-    return false;
+  Client connect(int machine) {
+    return gatewayPorts.isEmpty()
+        ? Client.throughSentinels(network, machine, false)
+        : Client.atGateway(gatewayPorts.get(machine));
   }
 
   @Override
@@ -81,6 +122,8 @@ public final class CartwheelGroup extends ReplicaGroup {
 
   @Override
   public void close() {
+    gateways.forEach(Process::destroyForcibly);
+    gateways.forEach(sandbox::end);
     super.close();
     peerLinks.close();
   }

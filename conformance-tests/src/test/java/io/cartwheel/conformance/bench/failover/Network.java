@@ -2,15 +2,10 @@ package io.cartwheel.conformance.bench.failover;
 
 import io.cartwheel.conformance.injection.LinkProxy;
 import io.cartwheel.conformance.injection.LinkProxy.Flow;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * The network between three machines. Each has a server and a Sentinel, which others reach only
@@ -26,11 +21,14 @@ final class Network implements AutoCloseable {
   /** The machines are 127.78.0.1 and so on. */
   private static final int SUBNET = 78;
 
-  private static final int NONE = -1;
-
   private final List<Integer> ports;
   private final List<LinkProxy> proxies = new ArrayList<>();
-  private volatile int isolated = NONE;
+
+  /**
+   * A client library cannot choose its source address. So it dials its own machine's address, where
+   * these proxies pass it on.
+   */
+  private final List<LinkProxy> uplinks = new ArrayList<>();
 
   /**
    * @param ports of the servers, from {@code FreePorts}
@@ -40,6 +38,13 @@ final class Network implements AutoCloseable {
     for (int machine = 0; machine < ports.size(); machine++) {
       proxies.add(new LinkProxy(local(publicServerPort(machine)), local(serverPort(machine))));
       proxies.add(new LinkProxy(local(publicSentinelPort(machine)), local(sentinelPort(machine))));
+    }
+    for (int machine = 0; machine < ports.size(); machine++) {
+      InetAddress own = address(machine);
+      for (LinkProxy proxy : proxies) {
+        uplinks.add(
+            new LinkProxy(new InetSocketAddress(own, proxy.port()), local(proxy.port()), own));
+      }
     }
   }
 
@@ -70,20 +75,9 @@ final class Network implements AutoCloseable {
         ports.indexOf(publicPort - PUBLIC_SENTINEL_OFFSET));
   }
 
-  /** An unconnected socket for a client on one machine. Across a cut, it times out instead. */
-  Socket socket(int from, int publicPort, int timeoutMillis) throws IOException {
-    if ((from == isolated) != (machineOf(publicPort) == isolated)) {
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(timeoutMillis));
-      throw new SocketTimeoutException("no route to port " + publicPort);
-    }
-    Socket socket = new Socket();
-    socket.bind(new InetSocketAddress(address(from), 0));
-    return socket;
-  }
-
   /** Silently drops all traffic between this machine and the others. */
   void isolate(int machine) {
-    isolated = machine;
+
     for (LinkProxy proxy : proxies) {
       boolean isInside = machineOf(proxy.port()) == machine;
       proxy.affectOnly(dialer -> dialer.equals(address(machine)) != isInside);
@@ -94,11 +88,11 @@ final class Network implements AutoCloseable {
 
   void heal() {
     proxies.forEach(LinkProxy::heal);
-    isolated = NONE;
   }
 
   @Override
   public void close() {
+    uplinks.forEach(LinkProxy::close);
     proxies.forEach(LinkProxy::close);
   }
 

@@ -106,7 +106,12 @@ public final class RedisGroup extends ReplicaGroup {
   }
 
   @Override
-  boolean waitsForReplica() {
+  Client connect(int machine) {
+    return Client.throughSentinels(network, machine, waitsForReplica());
+  }
+
+  /** Whether a write counts as acknowledged only once {@code WAIT} has found it at a replica. */
+  private boolean waitsForReplica() {
     return setup != Setup.DEFAULTS;
   }
 }

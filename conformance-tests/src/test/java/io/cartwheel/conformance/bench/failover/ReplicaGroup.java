@@ -27,7 +27,7 @@ public abstract class ReplicaGroup implements AutoCloseable {
   final Network network;
   final Path directory;
 
-  private final Sandbox sandbox;
+  final Sandbox sandbox;
   private final Map<Integer, List<Process>> processes = new HashMap<>();
 
   ReplicaGroup(Sandbox sandbox, List<Integer> ports) throws IOException {
@@ -42,8 +42,8 @@ public abstract class ReplicaGroup implements AutoCloseable {
   /** Whether all machines have the same data, and are ready for a failover. */
   abstract boolean isWhole() throws IOException;
 
-  /** Whether a write counts as acknowledged only once {@code WAIT} has found it at a replica. */
-  abstract boolean waitsForReplica();
+  /** Connects a client on a machine. */
+  abstract Client connect(int machine);
 
   /** Does not wait until the machines serve. */
   public void start() throws IOException {
@@ -62,7 +62,7 @@ public abstract class ReplicaGroup implements AutoCloseable {
     }
   }
 
-  /** Rapid questions would take CPU time from the other groups' trials. */
+  /** Rapid questions would take CPU time from the servers that recover. */
   private boolean isWholeAfterPause() throws IOException {
     LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(200));
     return isWhole();
@@ -97,13 +97,21 @@ public abstract class ReplicaGroup implements AutoCloseable {
     Set<Integer> named = new HashSet<>();
     for (int machine = 0; machine < MACHINES; machine++) {
       try (RawClient sentinel = new RawClient(network.sentinelPort(machine))) {
-        named.add(SentinelClient.masterPort(sentinel));
+        named.add(masterPort(sentinel));
       }
     }
     if (named.size() > 1) {
       throw new IOException("the Sentinels name different masters: " + named);
     }
     return network.machineOf(named.iterator().next());
+  }
+
+  private static int masterPort(RawClient sentinel) throws IOException {
+    String reply = sentinel.call("SENTINEL", "GET-MASTER-ADDR-BY-NAME", MASTER_NAME);
+    if (!reply.startsWith("*2")) {
+      throw new IOException("a Sentinel names no master: " + reply.strip());
+    }
+    return Integer.parseInt(RawClient.text(RawClient.elements(reply).get(1)));
   }
 
   @Override

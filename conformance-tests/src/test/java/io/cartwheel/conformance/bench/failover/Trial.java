@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
@@ -31,7 +32,12 @@ public final class Trial {
     /** They get SIGSTOP, and later SIGCONT. */
     PAUSED,
     /** Their traffic with the other machines is dropped. */
-    CUT_OFF
+    CUT_OFF;
+
+    /** The fault's name on the command line. */
+    public String word() {
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
   }
 
   /**
@@ -119,7 +125,7 @@ public final class Trial {
 
   /** Writes one key at a time, and repeats no write. Its results are complete once it is closed. */
   private static final class Writer extends Thread implements AutoCloseable {
-    private final SentinelClient client;
+    private final Client client;
     private final List<String> keys = new ArrayList<>();
     private final List<Long> acknowledgedNanos = new ArrayList<>();
     private long endNanos;
@@ -127,7 +133,7 @@ public final class Trial {
 
     Writer(ReplicaGroup group, int machine) {
       super("client-" + machine);
-      client = new SentinelClient(group, machine);
+      client = group.connect(machine);
     }
 
     @Override
