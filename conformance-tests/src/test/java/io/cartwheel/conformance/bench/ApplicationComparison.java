@@ -71,7 +71,8 @@ final class ApplicationComparison implements Experiment {
   }
 
   private Turns.Load load(Application application, Callers callers, Servers servers) {
-    ClosedLoop.Load mix = application.mix(options.keys(), new SplittableRandom(2));
+    ClosedLoop.Load mix =
+        application.mix(options.keys(), new SplittableRandom(callers.connections()));
     return millis -> {
       CpuMeter cpu = new CpuMeter(servers);
       ClosedLoop.Result result = callers.run(servers.ports(), mix, millis);

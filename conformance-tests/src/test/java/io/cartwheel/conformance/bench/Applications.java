@@ -141,7 +141,10 @@ final class Applications implements Experiment {
     List<Contender> contenders = new ArrayList<>();
     for (Loaded loaded : all) {
       Contender contender =
-          new Contender(loaded, callers, application.mix(options.keys(), new SplittableRandom(2)));
+          new Contender(
+              loaded,
+              callers,
+              application.mix(options.keys(), new SplittableRandom(callers.connections())));
       contenders.add(contender);
       progress.accept(name(application, loaded.deployment) + ", warm-up");
       WarmUp.run(

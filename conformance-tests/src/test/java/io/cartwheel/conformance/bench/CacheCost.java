@@ -79,6 +79,12 @@ record CacheCost(
 
   private Work set(String keyspace, int keys, int pipeline) {
     return new Work(
-        "SET " + keyspace + "key:__rand_int__ " + options.workload().value(), 1, keys, pipeline);
+        "SET "
+            + keyspace
+            + "key:__rand_int__ "
+            + RedisBenchmark.changingValue(options.workload().valueBytes()),
+        1,
+        keys,
+        pipeline);
   }
 }

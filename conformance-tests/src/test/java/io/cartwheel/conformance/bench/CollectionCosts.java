@@ -42,7 +42,7 @@ final class CollectionCosts implements Experiment {
     this.sandbox = sandbox;
     this.launcher = launcher;
     this.progress = progress;
-    this.value = "x".repeat(options.valueBytes().get(0));
+    this.value = RedisBenchmark.changingValue(options.valueBytes().get(0));
   }
 
   private List<Line> lines() {
@@ -51,7 +51,7 @@ final class CollectionCosts implements Experiment {
         new Line("GET", "GET", "GET key:" + ANY),
         new Line("HSET", "SET", "HSET hash key:" + ANY + " " + value),
         new Line("HGET", "GET", "HGET hash key:" + ANY),
-        new Line("SADD", "SET", "SADD set key:" + ANY),
+        new Line("SADD", "SET", "SADD set " + ANY + ANY),
         new Line("ZADD", "SET", "ZADD zset " + ANY + " key:" + ANY),
         new Line("LPUSH", "SET", "LPUSH list " + value),
         new Line("LRANGE_100", "GET", "LRANGE list 0 99"),

@@ -89,7 +89,7 @@ final class CommandCosts implements Experiment {
 
   /** In an order in which each read follows the write of its keys. */
   static List<Line> lines(BenchOptions options) {
-    String value = "x".repeat(options.valueBytes().get(0));
+    String value = RedisBenchmark.changingValue(options.valueBytes().get(0));
     return List.of(
         new Line("SET", "SET", "k:" + ANY + " " + value, PIPELINE),
         new Line("GET", "GET", "k:" + ANY, PIPELINE),
@@ -97,7 +97,7 @@ final class CommandCosts implements Experiment {
         new Line("GET", "GET", "k:" + ANY, 1),
         new Line("INCR", "SET", "c:" + ANY, PIPELINE),
         new Line("EVAL", "SET", SCRIPT + " 1 c:" + ANY, 1),
-        new Line("HSET", "SET", "h:" + ANY + " a 1 b 2 c " + value, PIPELINE),
+        new Line("HSET", "SET", "h:" + ANY + " a " + ANY + " b " + ANY + " c " + value, PIPELINE),
         new Line("HGETALL", "GET", "h:" + ANY, PIPELINE),
         new Line("LPUSH", "SET", "q " + value, PIPELINE));
   }

@@ -75,7 +75,10 @@ record ConsistencyCosts(
 
   private Work work(String command, String level) {
     String key = level + (command.equals("INCR") ? ":counter" : ":key") + ":__rand_int__";
-    String value = command.equals("SET") ? " " + options.workload().value() : "";
+    String value =
+        command.equals("SET")
+            ? " " + RedisBenchmark.changingValue(options.workload().valueBytes())
+            : "";
     return new Work(command + " " + key + value, 1, options.keys(), 1);
   }
 
@@ -112,7 +115,7 @@ record ConsistencyCosts(
   }
 
   private Run put(Servers etcd, List<EtcdClient> clients, long millis) throws IOException {
-    String value = options.workload().value();
+    Workload workload = options.workload();
     CpuMeter cpu = new CpuMeter(etcd);
     long begunNanos = System.nanoTime();
     List<Callable<Long>> connections = new ArrayList<>();
@@ -121,7 +124,9 @@ record ConsistencyCosts(
           () -> {
             long puts = 0;
             do {
-              client.put(Workload.key(ThreadLocalRandom.current().nextInt(options.keys())), value);
+              client.put(
+                  Workload.key(ThreadLocalRandom.current().nextInt(options.keys())),
+                  workload.nextValue());
               puts++;
             } while (System.nanoTime() - begunNanos < TimeUnit.MILLISECONDS.toNanos(millis));
             return puts;

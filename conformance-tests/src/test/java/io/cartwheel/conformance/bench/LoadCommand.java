@@ -183,13 +183,13 @@ final class LoadCommand {
 
   private Load load(String command) {
     IntSupplier keys = keys(new SplittableRandom(1));
-    String value = "x".repeat(options.valueBytes());
+    Workload workload = new Workload(options.keys(), options.valueBytes());
     return (connection, number, out) -> {
       int key = keys.getAsInt();
       switch (command) {
         case "GET" -> out.command("GET", "bench:" + key);
         case "INCR" -> out.command("INCR", "bench:count:" + key);
-        default -> out.command("SET", "bench:" + key, value);
+        default -> out.command("SET", "bench:" + key, workload.nextValue());
       }
     };
   }

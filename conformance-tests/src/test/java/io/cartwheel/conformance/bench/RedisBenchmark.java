@@ -23,6 +23,12 @@ final class RedisBenchmark {
   /** Sent in the first run, which finds out how fast the servers are. */
   private static final long FIRST_REQUESTS = 1_000;
 
+  /** The program replaces this with a random number below the number of keys, in each request. */
+  private static final String RANDOM = "__rand_int__";
+
+  /** Linux passes no argument above 128 KiB to a program. */
+  private static final int MAX_ARGUMENT_BYTES = 100_000;
+
   /**
    * What is asked for.
    *
@@ -33,6 +39,15 @@ final class RedisBenchmark {
   record Work(String command, int valueBytes, int keys, int pipeline) {
     String name() {
       return command + " P" + pipeline;
+    }
+
+    /**
+     * The program's own SET repeats one value, so it serves only where no argument can hold ours.
+     */
+    String title() {
+      return command.equals("SET") && valueBytes <= MAX_ARGUMENT_BYTES
+          ? "SET key:" + RANDOM + " " + changingValue(valueBytes)
+          : command;
     }
   }
 
@@ -60,6 +75,14 @@ final class RedisBenchmark {
     this.options = options;
     this.sandbox = sandbox;
     this.servers = servers;
+  }
+
+  /**
+   * A value of at least 12 bytes that differs between requests: a store may skip a write that
+   * changes nothing.
+   */
+  static String changingValue(int bytes) {
+    return RANDOM + "x".repeat(Math.max(0, bytes - RANDOM.length()));
   }
 
   /** Runs again and again for this long. */
@@ -102,13 +125,13 @@ final class RedisBenchmark {
                 Long.toString(requests)));
     words.addAll(options);
     words.addAll(
-        work.command.contains(" ")
-            ? List.of(work.command.split(" "))
+        work.title().contains(" ")
+            ? List.of(work.title().split(" "))
             : List.of("-t", work.command.toLowerCase(Locale.ROOT)));
     String printed = sandbox.run(words, TIMEOUT_MILLIS);
     servers.awaitReplicas();
     double cpuMicros = servers.cpuMicros() - cpuBefore;
-    perSecond.put(work, perSecond(printed, work.command));
+    perSecond.put(work, perSecond(printed, work.title()));
     return new Run(perSecond.get(work), cpuMicros / requests, requests);
   }
 

@@ -34,7 +34,7 @@ public enum Application {
         } else if (percent < 85) {
           out.command("EXPIRE", key, LIFE_SECONDS);
         } else {
-          out.command("HSET", key, "seen", Long.toString(number));
+          out.command("HSET", key, "seen", Integer.toString(random.nextInt(1, 1_000_000)));
         }
       };
     }

@@ -35,7 +35,7 @@ final class OpenConnection {
   private final List<Integer> ports;
   private final Selector selector;
   private final String keyspace;
-  private final String value;
+  private final Workload workload;
   private final Sink sink;
 
   /** What has no reply yet, in the order in which replies come. */
@@ -62,7 +62,7 @@ final class OpenConnection {
     this.ports = ports;
     this.selector = selector;
     this.keyspace = workload.keyspace();
-    this.value = workload.value();
+    this.workload = workload;
     this.sink = sink;
     connect(server);
   }
@@ -148,7 +148,7 @@ final class OpenConnection {
     if (operation.isRead) {
       output.command("GET", key);
     } else {
-      output.command("SET", key, value);
+      output.command("SET", key, workload.nextValue());
     }
   }
 }

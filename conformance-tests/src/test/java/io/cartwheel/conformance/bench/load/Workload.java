@@ -2,6 +2,7 @@ package io.cartwheel.conformance.bench.load;
 
 import io.cartwheel.conformance.bench.load.ClosedLoop.Load;
 import java.util.SplittableRandom;
+import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Keys and values as {@code redis-benchmark} has them.
@@ -28,29 +29,32 @@ public record Workload(int keys, int valueBytes, String keyspace) {
    * @param prefix of their names; empty for those that other loads ask for
    */
   public Load fill(String prefix) {
-    String value = value();
+
     int[] next = {0};
     return (connection, number, out) -> {
-      out.command("SET", keyspace + prefix + key(next[0]), value);
+      out.command("SET", keyspace + prefix + key(next[0]), nextValue());
       next[0] = (next[0] + 1) % keys;
     };
   }
 
   /** Reads and writes random keys, about as many of each. */
   public Load mixed() {
-    String value = value();
+
     SplittableRandom random = new SplittableRandom(1);
     return (connection, number, out) -> {
       String key = keyspace + key(random.nextInt(keys));
       if (random.nextBoolean()) {
         out.command("GET", key);
       } else {
-        out.command("SET", key, value);
+        out.command("SET", key, nextValue());
       }
     };
   }
 
-  public String value() {
-    return "x".repeat(valueBytes);
+  /** Differs from call to call, because a store may skip a write that changes nothing. */
+  public String nextValue() {
+    String unique = Long.toHexString(ThreadLocalRandom.current().nextLong());
+    int length = Math.min(unique.length(), valueBytes);
+    return unique.substring(0, length) + "x".repeat(valueBytes - length);
   }
 }
