@@ -17,10 +17,16 @@ import java.util.SplittableRandom;
 record Combination(long seed, Set<Feature> features, Consistency level, List<Setup> sites) {
   private static final Map<Feature, Fault> FAULTS =
       Map.of(
-          Feature.MOVES, Fault.LEAVE,
-          Feature.KEYSPACE_CHANGES, Fault.KEYSPACES,
-          Feature.RESTARTS, Fault.KILL,
-          Feature.DAMAGED_DISKS, Fault.DAMAGE);
+          Feature.MOVES,
+          Fault.LEAVE,
+          Feature.KEYSPACE_CHANGES,
+          Fault.KEYSPACES,
+          Feature.RESTARTS,
+          Fault.KILL,
+          Feature.DAMAGED_DISKS,
+          Fault.DAMAGE,
+          Feature.STALLS,
+          Fault.BRIEF_STALLS);
 
   /** Draws each feature by the toss of a coin. One seed in 25 has all of them, seed 0 included. */
   static Combination of(long seed) {

@@ -73,6 +73,7 @@ final class CombinedRun {
       return run.run();
     } finally {
       run.nodes().forEach(SimulatedNode::close);
+      run.first.sites.forEach(site -> site.gateways.all.forEach(SimulatedNode::close));
     }
   }
 
@@ -84,11 +85,15 @@ final class CombinedRun {
     if (combination.has(Feature.SITES)) {
       link.link();
     }
+    if (combination.has(Feature.GATEWAYS)) {
+      first.sites.forEach(site -> site.gateways.startTwo());
+    }
     Stream.of(Refusal.values())
         .filter(refusal -> combination.features().containsAll(refusal.features))
         .forEach(refusal -> refusal.demandAt(last));
 
     WorkloadRun.runPhases(first, workloads(), FAULTY_MILLIS);
+    first.sites.forEach(site -> site.gateways.checkEmpty());
 
     if (combination.has(Feature.CACHES)) {
       first.await("cache within its limit", () -> nodes().allMatch(this::keepsTheLimit));
@@ -221,6 +226,8 @@ final class CombinedRun {
       case KEYSPACE_CHANGES -> hasSeen("changes of keyspaces");
       case RESTARTS -> hasSeen("restarts");
       case DAMAGED_DISKS -> hasSeen("salvages");
+      case GATEWAYS -> hasSeen("replies of gateways");
+      case STALLS -> hasSeen("stalls");
     };
   }
 

@@ -162,7 +162,7 @@ final class FaultInjector {
       case LOST, DOUBLED, LATE -> () -> {};
       case CUT -> cut(group);
       case ONE_WAY -> random.nextBoolean() ? mute(victim) : deafenNextCommitter();
-      case KILL -> restart(simulation.gateways.victimOr(operator.admitVictim(victim), fault));
+      case KILL -> restart(operator.admitVictim(simulation.gateways.victimOr(victim, fault)));
       case KILL_MANY -> kill(group);
       case PAUSE -> pause(simulation.gateways.victimOr(victim, fault));
       case BRIEF_STALLS -> stall(victim, Stalls.BRIEF_MILLIS);
@@ -219,6 +219,7 @@ final class FaultInjector {
   }
 
   private void onStall(SimulatedNode node, long millis) {
+    simulation.count("stalls");
     simulation.log(() -> node + " stalls, and wakes in " + millis + " ms");
     simulation.time.afterMillis(
         millis, simulation.timeline.open(latest.fault).hit(List.of(node))::closeOnRecovery);
@@ -255,7 +256,7 @@ final class FaultInjector {
   }
 
   private Runnable damage(SimulatedNode victim) {
-    if (victim.isJoining) {
+    if (victim.isJoining || !nodes.contains(victim)) {
       return () -> {};
     } else if (random.nextInt(3) == 0) {
       return loseDisk(victim);

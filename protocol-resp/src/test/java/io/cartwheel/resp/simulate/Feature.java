@@ -23,5 +23,9 @@ enum Feature {
   /** A running node was killed, and started on its disk as it was. */
   RESTARTS,
   /** A salvage has lost rows. */
-  DAMAGED_DISKS
+  DAMAGED_DISKS,
+  /** Gateways have served clients. With restarts, they are killed too. */
+  GATEWAYS,
+  /** Nodes have stalled, too briefly to count as failed. */
+  STALLS
 }

@@ -1,10 +1,7 @@
 package io.cartwheel.resp.simulate;
 
-import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.ring.Consistency;
-import io.cartwheel.storage.Table;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
@@ -19,7 +16,6 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 record GatewayRun(Setup setup, Consistency level) {
-  private static final int GATEWAYS = 2;
 
   /** Long enough for a lease to end, and for the next one to begin. */
   private static final long FAULTY_MILLIS = 7_000;
@@ -42,7 +38,7 @@ record GatewayRun(Setup setup, Consistency level) {
 
   Simulation.Report run(Path directory, boolean verbose) {
     Simulation simulation = new Simulation(setup, directory, verbose);
-    List<SimulatedNode> gateways = simulation.gateways.all;
+
     try {
       if (level == Consistency.LINEARIZABLE) {
         simulation.startFallible(level);
@@ -50,21 +46,13 @@ record GatewayRun(Setup setup, Consistency level) {
         simulation.nodes.forEach(SimulatedNode::useTinyBlocks);
         simulation.startAt(level);
       }
-      for (int i = 0; i < GATEWAYS; i++) {
-        SimulatedNode gateway = simulation.gateways.add();
-        gateway.nodeLimits = simulation.nodes.get(0).nodeLimits;
-        gateway.start();
-      }
-      simulation.awaitConvergence();
+      simulation.gateways.startTwo();
       WorkloadRun.runPhases(simulation, workloadsOf(simulation), FAULTY_MILLIS);
-      simulation.await("end of all requests in the gateways", simulation.gateways::haveRecovered);
-      for (Table table : List.of(NodeStore.ROWS, NodeStore.HINTS, NodeStore.RECORDS)) {
-        gateways.forEach(gateway -> assertFalse(gateway.stores(table), gateway + " has " + table));
-      }
+      simulation.gateways.checkEmpty();
       return simulation.report();
     } finally {
       simulation.nodes.forEach(SimulatedNode::close);
-      gateways.forEach(SimulatedNode::close);
+      simulation.gateways.all.forEach(SimulatedNode::close);
     }
   }
 

@@ -1,6 +1,10 @@
 package io.cartwheel.resp.simulate;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
 import io.cartwheel.cluster.node.NodeProbe;
+import io.cartwheel.cluster.replica.rows.disk.NodeStore;
+import io.cartwheel.storage.Table;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -32,6 +36,24 @@ final class SimulatedGateways {
             all.size(), true, simulation.setup, simulation.time, simulation.network, directory);
     all.add(gateway);
     return gateway;
+  }
+
+  /** Starts two gateways with the members' limits, and waits for their leases. */
+  void startTwo() {
+    for (int i = 0; i < 2; i++) {
+      SimulatedNode gateway = add();
+      gateway.nodeLimits = simulation.nodes.get(0).nodeLimits;
+      gateway.start();
+    }
+    simulation.awaitConvergence();
+  }
+
+  /** The oracle for the end of a run: no request is left, and no row, hint or commit record. */
+  void checkEmpty() {
+    simulation.await("end of all requests in the gateways", this::haveRecovered);
+    for (Table table : List.of(NodeStore.ROWS, NodeStore.HINTS, NodeStore.RECORDS)) {
+      all.forEach(gateway -> assertFalse(gateway.stores(table), gateway + " has " + table));
+    }
   }
 
   /** The nodes among which a client chooses, given the members that serve. */

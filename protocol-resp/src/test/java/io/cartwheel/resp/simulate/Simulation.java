@@ -209,9 +209,10 @@ final class Simulation {
     sites.forEach(Simulation::awaitConvergence);
     if (sites.size() > 1) {
       for (Simulation site : sites) {
-        Call wait = site.query("RING", "SITE", "WAIT", 1, LIMIT_MILLIS / 2);
+        Call wait = site.administer(new Call("RING", "SITE", "WAIT", 1, LIMIT_MILLIS / 2));
         if (!wait.texts().equals(List.of("1"))) {
-          throw new AssertionError(wait + ", with " + site.query("RING", "SITE", "STATUS"));
+          throw new AssertionError(
+              wait + ", with " + site.administer(new Call("RING", "SITE", "STATUS")));
         }
       }
     }
@@ -227,9 +228,7 @@ final class Simulation {
     await(
         "change of a keyspace",
         () ->
-            query(
-                    List.of(
-                        new Call("RING", "KEYSPACE", "SET", new Call(words).words).orError("ERR")))
+            administer(new Call("RING", "KEYSPACE", "SET", new Call(words).words).orError("ERR"))
                 .isAcknowledged());
     await(
         "end of the change",
@@ -286,8 +285,7 @@ final class Simulation {
   }
 
   @Nullable Connection connect(int selected) {
-    List<SimulatedNode> serving =
-        gateways.orMembers(nodes.stream().filter(SimulatedNode::takesClients).toList());
+    List<SimulatedNode> serving = gateways.orMembers(servingMembers());
     return serving.isEmpty() ? null : new Connection(this, any(serving), selected);
   }
 
@@ -307,6 +305,15 @@ final class Simulation {
     connection.send(calls, connection::reset);
     await("reply to " + call, () -> !connection.isOpen());
     return call;
+  }
+
+  /** Runs a command that gateways leave to the members. */
+  Call administer(Call call) {
+    return query(new Connection(this, any(servingMembers()), database), List.of(call));
+  }
+
+  private List<SimulatedNode> servingMembers() {
+    return nodes.stream().filter(SimulatedNode::takesClients).toList();
   }
 
   <T> T any(List<T> choices) {
@@ -374,6 +381,9 @@ final class Simulation {
   void onEnded(SimulatedNode node, Call call) {
     log(() -> node + " " + call);
     count(call.outcome.name());
+    if (call.isAcknowledged() && gateways.all.contains(node)) {
+      count("replies of gateways");
+    }
     call.healthy &= healthy;
     boolean mayFail = !call.healthy && (setup.causesErrors() || hasLastingFault);
     if (failedNode != null && node != failedNode) {
