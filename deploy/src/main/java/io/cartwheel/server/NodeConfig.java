@@ -273,6 +273,11 @@ final class NodeConfig implements ServerConfig {
   }
 
   @Override
+  public boolean isPubSubClusterWide() {
+    return settings.text("resp.pubsub-scope").equals("cluster");
+  }
+
+  @Override
   public boolean protectedMode() {
     return protectedMode;
   }

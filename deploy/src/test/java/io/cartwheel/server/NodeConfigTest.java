@@ -48,6 +48,17 @@ class NodeConfigTest {
   }
 
   @Test
+  void pubSubScope_isTheNodeAtAMember_andTheClusterAtAGateway() {
+    Map<String, String> gateway =
+        Map.of("node.role", "gateway", "cluster.seeds", "127.0.0.1:17001");
+
+    assertFalse(config.isPubSubClusterWide());
+    assertTrue(new NodeConfig(new Settings(gateway)).isPubSubClusterWide());
+    assertTrue(
+        new NodeConfig(new Settings(Map.of("resp.pubsub-scope", "cluster"))).isPubSubClusterWide());
+  }
+
+  @Test
   void set_changesWhatMayChangeAndShowsIt() {
     assertNull(config.set(Map.of("maxclients", "5", "timeout", "7", "protected-mode", "no")));
     assertEquals(5, config.maxClients());

@@ -131,6 +131,8 @@ public enum Feature {
   /** A witness stores the fences of all attempts, most of them only for seconds. */
   BRIEF_FENCES(5),
 
+  /** Questions to all members and gateways, about subscribers and about the last use of keys. */
+  CENSUS(5),
   /** The query for a member's keyspaces, which precedes the deletions of a flush. */
   KEYSPACE_QUERY(5),
 

@@ -73,9 +73,16 @@ final class FanOut<T> implements Calls.Answer {
       Collection<NodeName> nodes,
       Function<NodeName, LongFunction<Message>> question,
       long timeoutMillis) {
+    askAll(nodes.stream().filter(shard.ring()::mayBeServing).toList(), question, timeoutMillis);
+  }
+
+  /** Tries every node, so these can belong to other sites. */
+  void askAll(
+      Collection<NodeName> nodes,
+      Function<NodeName, LongFunction<Message>> question,
+      long timeoutMillis) {
     for (NodeName node : nodes) {
-      long id =
-          shard.ring().isReachable(node) ? shard.calls().ask(node, question.apply(node), this) : 0;
+      long id = shard.calls().ask(node, question.apply(node), this);
       if (id != 0) {
         open.add(id);
       }

@@ -45,7 +45,7 @@ public final class Inspector implements ConflictsView, HotKeysView, FlushesView,
   private static final int PATIENCE_MILLIS = 4_000;
 
   /** As with other requests, a reachable node that is only busy gets this many timeouts. */
-  private static final int BUSY_TIMEOUTS = 12;
+  static final int BUSY_TIMEOUTS = 12;
 
   private final List<Shard> shards;
 

@@ -20,7 +20,15 @@ enum Topic {
   FLUSHES(5),
 
   /** The node's keyspaces, if they differ from the asker's. */
-  KEYSPACES(6);
+  KEYSPACES(6),
+  /** The subscriptions of the node's clients, as part of a {@link Census}. */
+  SUBSCRIPTIONS(20),
+  /** When the node's clients have last used some keys, likewise. */
+  IDLE_TIMES(21),
+  /** A question of a census, which a member passes on to one of its gateways. */
+  RELAY(22),
+  /** The idle times of some keys at a whole site. A gateway asks a member for all other sites. */
+  SITE_IDLE_TIMES(23);
 
   /** The first byte of the question. */
   final int code;

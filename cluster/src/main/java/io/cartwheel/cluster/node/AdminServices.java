@@ -74,6 +74,7 @@ final class AdminServices {
             services.maintenance.handoff,
             services.maintenance.antiEntropy,
             inspector,
+            services.usage,
             new NodeRing.Upkeep(data.reclaimer::compact, data.scrub::hurry));
   }
 

@@ -77,4 +77,9 @@ record NodeBudgets(
   static long ofSites(NodeSettings.Limits limits) {
     return limits.waitingBytes() / 8;
   }
+
+  /** The size of the table in which a node notes the last use of each key. */
+  static long ofAccessTimes(NodeSettings.Limits limits) {
+    return limits.waitingBytes() / 64;
+  }
 }

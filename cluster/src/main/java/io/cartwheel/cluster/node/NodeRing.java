@@ -7,6 +7,7 @@ import io.cartwheel.cluster.inspect.ConflictsView;
 import io.cartwheel.cluster.inspect.FlushesView;
 import io.cartwheel.cluster.inspect.HotKeysView;
 import io.cartwheel.cluster.inspect.Inspector;
+import io.cartwheel.cluster.inspect.UsageView;
 import io.cartwheel.cluster.membership.Membership;
 import io.cartwheel.cluster.membership.MembershipView;
 import io.cartwheel.cluster.ring.Member;
@@ -27,6 +28,7 @@ final class NodeRing implements RingView {
   private final HintsView hints;
   private final RepairView repair;
   private final Inspector inspector;
+  private final UsageView usage;
   private final Upkeep upkeep;
 
   /** Each begins some work on this node's storage. */
@@ -41,6 +43,7 @@ final class NodeRing implements RingView {
       HintsView hints,
       RepairView repair,
       Inspector inspector,
+      UsageView usage,
       Upkeep upkeep) {
     this.clusterName = clusterName;
     this.ring = ring;
@@ -50,6 +53,7 @@ final class NodeRing implements RingView {
     this.hints = hints;
     this.repair = repair;
     this.inspector = inspector;
+    this.usage = usage;
     this.upkeep = upkeep;
   }
 
@@ -121,6 +125,11 @@ final class NodeRing implements RingView {
   @Override
   public HotKeysView hotKeys() {
     return inspector;
+  }
+
+  @Override
+  public UsageView usage() {
+    return usage;
   }
 
   @Override

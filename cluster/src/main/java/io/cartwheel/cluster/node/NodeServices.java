@@ -5,6 +5,7 @@ import io.cartwheel.cluster.coordinate.ServingCoordinator;
 import io.cartwheel.cluster.coordinate.ShardedCoordinator;
 import io.cartwheel.cluster.coordinate.TimeHold;
 import io.cartwheel.cluster.eviction.Evictor;
+import io.cartwheel.cluster.inspect.ClientUsage;
 import io.cartwheel.cluster.replica.rows.disk.SystemTable;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.shard.ShardService;
@@ -28,6 +29,7 @@ final class NodeServices {
   final SnapshotAdmin snapshots;
   final GatewayHolds gatewayHolds;
   final TimeHold timeHold;
+  final ClientUsage usage;
   final ServingCoordinator coordinator;
 
   private final ControlPlane control;
@@ -45,7 +47,16 @@ final class NodeServices {
     this.requests = new RequestServices(ports, data, assembly, decoder);
     this.maintenance = new MaintenanceServices(control, data, assembly, requests);
     this.system = assembly.system(new SystemTable(ports.engine(), data.disk), control::memberNames);
+    this.usage =
+        new ClientUsage(
+            data.shards.get(0),
+            control::memberNames,
+            control.settings.timeouts().request(),
+            NodeBudgets.ofAccessTimes(control.settings.limits()));
     this.sites = sites(control, assembly, metrics);
+    if (sites != null) {
+      sites.listen(usage::onSiteQuestion, usage::reviewTopology);
+    }
     this.duties = new GatewayDuties(ports.control(), requests, system);
     control.membership.leases().own().attach(duties);
     this.gatewayHolds = new GatewayHolds(control, requests.hold, data.common.sender());
@@ -106,11 +117,11 @@ final class NodeServices {
       services.addAll(maintenance.ofShard(i));
       services.add(data.replica.liveKeys(i));
       services.add(requests.notices.part(i));
-      services.addAll(admin.get());
       if (i == 0) {
         // The first shard gets the messages that name no partition.
-        services.addAll(List.of(system, evictor));
+        services.addAll(List.of(system, evictor, usage));
       }
+      services.addAll(admin.get());
       if (sites != null) {
         services.addAll(sites.services(i));
       } else if (control.self.isGateway()) {

@@ -5,6 +5,7 @@ import io.cartwheel.cluster.handoff.HintsView;
 import io.cartwheel.cluster.inspect.ConflictsView;
 import io.cartwheel.cluster.inspect.FlushesView;
 import io.cartwheel.cluster.inspect.HotKeysView;
+import io.cartwheel.cluster.inspect.UsageView;
 import io.cartwheel.cluster.ring.Load;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
@@ -127,6 +128,9 @@ public interface RingView {
 
   /** The keys that clients name most often. */
   HotKeysView hotKeys();
+
+  /** The keys and channels that the clients of all nodes use. */
+  UsageView usage();
 
   /** The FLUSHDB and FLUSHALL commands of all nodes. */
   FlushesView flushes();

@@ -76,6 +76,11 @@ public interface LinkedSites {
     return false;
   }
 
+  /** How many other sites there are, connected or not. */
+  default int otherSiteCount() {
+    return 0;
+  }
+
   /** One node of each other site that is connected. */
   default List<NodeName> contacts() {
     return List.of();

@@ -310,6 +310,11 @@ public final class SiteView implements LinkedSites {
   }
 
   @Override
+  public int otherSiteCount() {
+    return directory().others().size();
+  }
+
+  @Override
   public List<NodeName> contacts() {
     return isLinked()
         ? directory().others().stream()

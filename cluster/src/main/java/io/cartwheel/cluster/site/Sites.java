@@ -2,6 +2,7 @@ package io.cartwheel.cluster.site;
 
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.format.Feature;
+import io.cartwheel.cluster.message.AdminMessages;
 import io.cartwheel.cluster.message.CacheMessage;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.SiteMessages;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import java.util.function.ToLongFunction;
 import java.util.stream.LongStream;
 
@@ -45,6 +47,8 @@ public final class Sites implements ShardService {
   private final RollbackCheck rollbacks;
   private final SiteJoin join;
   private final SiteAdmin admin;
+  private BiConsumer<NodeName, AdminMessages.Inspect> onQuestion = (from, asked) -> {};
+  private Runnable onTick = () -> {};
   private volatile long purgeBlockedMillis;
 
   /**
@@ -94,6 +98,17 @@ public final class Sites implements ShardService {
     return admin;
   }
 
+  /**
+   * Sets two listeners, which run on the first shard's loop; before {@link #open}.
+   *
+   * @param questions answers the inspections of linked sites
+   * @param ticks run regularly, so that it can follow which sites are linked
+   */
+  public void listen(BiConsumer<NodeName, AdminMessages.Inspect> questions, Runnable ticks) {
+    onQuestion = questions;
+    onTick = ticks;
+  }
+
   /** What a shard runs for the sake of sites. */
   public List<ShardService> services(int shard) {
     HomeCheck homes = new HomeCheck(view, system);
@@ -132,6 +147,7 @@ public final class Sites implements ShardService {
         .retain(node -> links.connected().contains(node) || first.ring().isReachable(node));
     links.maintain();
     rollbacks.onTick();
+    onTick.run();
     if (view.isLinked() && first.ring().isActive(Feature.SITES)) {
       Report report = report();
       view.reports().onReport(view.directory().ownId(), first.self(), report);
@@ -279,6 +295,9 @@ public final class Sites implements ShardService {
           || message instanceof CacheMessage.KeysRead) {
         // The bus or the evictor takes it from here.
         first.send(first.self(), message);
+      } else if (message instanceof AdminMessages.Inspect asked
+          && view.directory().isLinkedTo(siteId)) {
+        first.loop().execute(() -> onQuestion.accept(from, asked));
       } else if (shard == 0) {
         system.onMessage(from, message);
       }

@@ -20,7 +20,7 @@ final class GatewaySettings {
    * One loop keeps up with the clients of one machine, and needs two connections to each member.
    */
   private static final Map<String, String> DEFAULTS =
-      Map.of("node.loops", "1", "row-cache-size", "1MB");
+      Map.of("node.loops", "1", "row-cache-size", "1MB", "resp.pubsub-scope", "cluster");
 
   /** The data directory is a path that nothing creates. */
   private static final Map<String, String> FIXED =

@@ -129,6 +129,15 @@ public final class SettingTable {
               List.of("cluster", "standalone"),
               false,
               "which kind of Redis resp.port presents in INFO, HELLO and CLUSTER"),
+          new Setting(
+              "resp.pubsub-scope",
+              CHOICE,
+              "node",
+              0,
+              0,
+              List.of("node", "cluster"),
+              false,
+              "whose subscribers PUBSUB reports, except at the cluster port; a gateway's default is cluster"),
           number("sentinel.port", 0, 0, 65535, "port for clients of Redis Sentinel; 0 for none"),
           text(
               "sentinel.announce",

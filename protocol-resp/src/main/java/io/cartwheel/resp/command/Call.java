@@ -78,6 +78,9 @@ public interface Call {
    */
   Services services();
 
+  /** Notes a use of these keys for OBJECT IDLETIME; from any thread. */
+  default void touch(List<Key> used, Touch touch) {}
+
   /** Whether a script has called it. */
   default boolean isInScript() {
     return false;

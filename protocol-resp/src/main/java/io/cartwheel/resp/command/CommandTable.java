@@ -3,6 +3,7 @@ package io.cartwheel.resp.command;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** All commands of this server by name. Immutable. */
 public final class CommandTable {
   private final Map<String, CommandSpec> byName = new TreeMap<>();
+  private final Map<String, CommandSpec> byFullName = new HashMap<>();
 
   /**
    * Buckets by a hash of the lower-case name, so that no string has to be made to find a command.
@@ -29,6 +31,8 @@ public final class CommandTable {
       }
     }
     for (CommandSpec command : byName.values()) {
+      byFullName.put(command.name(), command);
+      command.subcommands().forEach(subcommand -> byFullName.put(subcommand.name(), subcommand));
       int bucket = bucketOf(command.name().getBytes(StandardCharsets.US_ASCII));
       CommandSpec[] before = buckets[bucket] == null ? new CommandSpec[0] : buckets[bucket];
       buckets[bucket] = Arrays.copyOf(before, before.length + 1);
@@ -52,6 +56,11 @@ public final class CommandTable {
   /** As {@link #find(byte[])}. */
   public @Nullable CommandSpec find(String name) {
     return find(name.getBytes(StandardCharsets.ISO_8859_1));
+  }
+
+  /** The command or subcommand with exactly this {@link CommandSpec#name}, or null. */
+  @Nullable CommandSpec named(String fullName) {
+    return byFullName.get(fullName);
   }
 
   /** The command or subcommand that these words call, or null; only names are looked at. */

@@ -83,6 +83,9 @@ public interface ServerConfig {
   /** Which keyspace notifications the subscribers at this node get. */
   EventFilter keyspaceEvents();
 
+  /** Whether PUBSUB reports on all members and gateways, and not only on this node. */
+  boolean isPubSubClusterWide();
+
   /** Whether clients from other machines are refused while no password is set. */
   boolean protectedMode();
 

@@ -14,6 +14,7 @@ import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.session.Client;
 import io.cartwheel.resp.metrics.FrontMetrics;
 import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.push.ClusterChannels;
 import io.cartwheel.resp.push.PushRouter;
 import java.util.List;
 import java.util.function.IntConsumer;
@@ -65,6 +66,11 @@ public interface Services {
 
   /** What clients are told without having asked. */
   PushRouter switchboard();
+
+  /** The subscriptions of all nodes; null if PUBSUB at this port reports only on this node. */
+  default @Nullable ClusterChannels pubSubScope() {
+    return null;
+  }
 
   /** The scripts that EVALSHA finds. */
   ScriptCache scripts();

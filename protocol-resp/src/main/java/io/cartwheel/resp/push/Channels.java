@@ -6,10 +6,14 @@ import io.cartwheel.resp.protocol.GlobPattern;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Predicate;
 
 /**
@@ -42,10 +46,16 @@ public final class Channels {
   private final Map<String, Audience> patterns = new ConcurrentHashMap<>();
   private final Map<String, Audience> shards = new ConcurrentHashMap<>();
 
+  /** The same names in order, for listing them in pages. */
+  private final Map<Kind, NavigableSet<String>> sorted = new EnumMap<>(Kind.class);
+
   private final MessageBudget budget;
 
   Channels(MessageBudget budget) {
     this.budget = budget;
+    for (Kind kind : Kind.values()) {
+      sorted.put(kind, new ConcurrentSkipListSet<>());
+    }
   }
 
   private Map<String, Audience> of(Kind kind) {
@@ -56,7 +66,12 @@ public final class Channels {
     };
   }
 
+  private NavigableSet<String> sorted(Kind kind) {
+    return Objects.requireNonNull(sorted.get(kind));
+  }
+
   synchronized void add(Kind kind, String name, Receiver receiver) {
+    sorted(kind).add(name);
     of(kind)
         .computeIfAbsent(
             name,
@@ -71,12 +86,18 @@ public final class Channels {
     Audience audience = of(kind).get(name);
     if (audience != null && audience.receivers.remove(receiver) && audience.receivers.isEmpty()) {
       of(kind).remove(name);
+      sorted(kind).remove(name);
     }
   }
 
   /** Those to which somebody has subscribed; a view. */
   public Set<String> names(Kind kind) {
     return Collections.unmodifiableSet(of(kind).keySet());
+  }
+
+  /** The {@link #names} in order, from this one on; a view. */
+  Iterable<String> namesFrom(Kind kind, String first) {
+    return sorted(kind).tailSet(first);
   }
 
   /** How many have subscribed to this one. */

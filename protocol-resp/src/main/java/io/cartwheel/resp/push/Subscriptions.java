@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Subscriptions {
   /** What a subscription takes besides two copies of its name. */
-  private static final int OVERHEAD_BYTES = 320;
+  private static final int OVERHEAD_BYTES = 360;
 
   private final Channels channels;
   private final Receiver receiver;

@@ -15,6 +15,7 @@ import io.cartwheel.resp.command.ServerMode;
 import io.cartwheel.resp.command.Services;
 import io.cartwheel.resp.command.flush.Flushes;
 import io.cartwheel.resp.metrics.FrontMetrics;
+import io.cartwheel.resp.push.ClusterChannels;
 import io.cartwheel.resp.push.MessageBudget;
 import io.cartwheel.resp.push.PushRouter;
 import io.cartwheel.resp.push.Trackers;
@@ -101,6 +102,7 @@ public final class FrontEnd {
             new Shedding(backend.ring(), clock),
             new Monitors(backend.clock()),
             router,
+            new ClusterChannels(router.channels(), backend.ring().usage()),
             scripts,
             new FunctionStore(backend.system()),
             new Flushes(
@@ -126,6 +128,7 @@ public final class FrontEnd {
   public void start() {
     router.start();
     if (services.facts().mode() != ServerMode.SENTINEL) {
+      services.clusterChannels().serve();
       services.flushes().serve(services.ring().flushes());
       shares.forEach(share -> share.loop.execute(() -> share.pauses.start(() -> closed)));
       shares.get(0).loop.execute(this::watchQuorum);

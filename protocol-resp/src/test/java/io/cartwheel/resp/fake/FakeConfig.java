@@ -28,6 +28,7 @@ public class FakeConfig implements ServerConfig {
   public volatile OutputLimits outputLimits = OutputLimits.DEFAULT;
   public volatile EncodingLimits encodingLimits = EncodingLimits.DEFAULT;
   public volatile boolean protectedMode = true;
+  public volatile boolean isPubSubClusterWide;
   public volatile long idleTimeoutMillis;
   public volatile long trackingTableMaxKeys = 1_000_000;
   public volatile long slowLogMicros = 10_000;
@@ -123,6 +124,11 @@ public class FakeConfig implements ServerConfig {
   @Override
   public EncodingLimits encodingLimits() {
     return encodingLimits;
+  }
+
+  @Override
+  public boolean isPubSubClusterWide() {
+    return isPubSubClusterWide;
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.cartwheel.cluster.inspect.ConflictsView;
 import io.cartwheel.cluster.inspect.FlushesView;
 import io.cartwheel.cluster.inspect.HotKeysView;
 import io.cartwheel.cluster.inspect.KeySample;
+import io.cartwheel.cluster.inspect.UsageView;
 import io.cartwheel.cluster.node.RingAdmin;
 import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.request.Result;
@@ -52,6 +53,7 @@ public final class FixedRing implements RingView {
   public volatile ConflictsView conflicts =
       (database, cursor, limit, done) ->
           done.accept(new Result<>(new ConflictPage(List.of(), ConflictPage.END), null));
+  private final UsageView usage = new NoUsage();
   private final KeySample sample = new KeySample();
   public final FixedHints hints = new FixedHints();
   public final FixedRepair repair = new FixedRepair();
@@ -216,6 +218,11 @@ public final class FixedRing implements RingView {
         done.accept(new TreeMap<>());
       }
     };
+  }
+
+  @Override
+  public UsageView usage() {
+    return usage;
   }
 
   @Override

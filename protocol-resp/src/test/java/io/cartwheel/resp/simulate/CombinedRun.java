@@ -33,6 +33,7 @@ final class CombinedRun {
           "transfer",
           "increment",
           "json",
+          "usage",
           "edit",
           "bloom",
           "blpop",

@@ -30,6 +30,7 @@ final class WorkloadRun {
               Map.entry("blpop", QueueWorkload::popping),
               Map.entry("blmove", QueueWorkload::moving),
               Map.entry("undeclared", UndeclaredWorkload::new),
+              Map.entry("usage", UsageWorkload::new),
               Map.entry("pipeline", PipelineWorkload::new),
               Map.entry("handover", HandoverWorkload::new),
               Map.entry("overwrite", OverwriteWorkload::new),

@@ -1,11 +1,14 @@
 package io.cartwheel.resp.command.collection;
 
 import io.cartwheel.cluster.format.Feature;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.FeatureGate;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
+import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +58,11 @@ public interface Action {
   /** Whether it {@linkplain Step#readUndeclared reads} keys that are not among its words. */
   default boolean usesUndeclaredKeys() {
     return false;
+  }
+
+  /** The same action, telling the listener which undeclared keys it reads. */
+  default Action reportingKeysTo(Consumer<List<Key>> listener) {
+    return this;
   }
 
   /** Runs it to the end of the step. */

@@ -5,6 +5,7 @@ import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.Handler;
+import io.cartwheel.resp.command.Touch;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
@@ -59,6 +60,9 @@ public record CollectionCommand(Action.Parser parser, boolean isQuery) implement
     Action parsed = parser.parse(argv);
     parser.requireFeatures(call);
     Action action = call.isInScript() ? parsed.inScript() : parsed;
+    if (action.usesUndeclaredKeys()) {
+      action = action.reportingKeysTo(used -> call.touch(used, Touch.BY_DEFAULT));
+    }
     for (byte[] word : argv) {
       Arguments.value(call, word);
     }

@@ -92,7 +92,7 @@ final class ClientCommands {
           "NO-EVICT (ON|OFF)",
           "    Protect current client connection from eviction.",
           "NO-TOUCH (ON|OFF)",
-          "    Shown, and of no effect: no read touches a key.",
+          "    When ON, reads other than TOUCH do not reset the idle times of keys.",
           "HELP",
           "    Print this help.");
 
@@ -145,7 +145,9 @@ final class ClientCommands {
         admin("no-evict", 3, "7.0.0", "ON | OFF")
             .build("Spares the connection when client memory is short.", onOff(Client::noEvict)),
         plain("no-touch", 3, "7.2.0", "ON | OFF")
-            .build("Has no effect: times of access are not kept.", onOff(Client::noTouch)),
+            .order(CommandSpec.Order.ALONE)
+            .build(
+                "Keeps the connection's reads from resetting idle times.", onOff(Client::noTouch)),
         plain("reply", 3, "3.2.0", "ON | OFF | SKIP")
             .order(Order.READING)
             .build("Chooses which replies are sent.", local(ClientCommands::replyMode)),

@@ -61,7 +61,8 @@ public final class KeyCommands {
             .build("Counts which of the keys have a value.", KeyCommands::exists),
         ofMany("touch", "3.2.1", "RO")
             .flags("readonly", "fast")
-            .build("The same as EXISTS: times of access are not kept.", KeyCommands::exists),
+            .build(
+                "Resets the idle times of keys, and counts those that exist.", KeyCommands::exists),
         command("type", 2, "generic", "1.0.0")
             .flags("readonly", "fast")
             .key("RO")

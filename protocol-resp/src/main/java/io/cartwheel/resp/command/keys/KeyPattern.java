@@ -14,6 +14,7 @@ import io.cartwheel.resp.command.update.KeyUpdate;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,11 +32,22 @@ final class KeyPattern {
   /** Where the key's name ends. */
   private final int end;
 
+  private final Consumer<List<Key>> onRead;
+
   KeyPattern(byte[] word) {
-    pattern = new String(word, ISO_8859_1);
+    this(new String(word, ISO_8859_1), keys -> {});
+  }
+
+  private KeyPattern(String pattern, Consumer<List<Key>> onRead) {
+    this.pattern = pattern;
+    this.onRead = onRead;
     star = pattern.indexOf('*');
     int arrow = star < 0 ? -1 : pattern.indexOf(ARROW, star);
     end = arrow >= 0 && arrow + ARROW.length() < pattern.length() ? arrow : pattern.length();
+  }
+
+  KeyPattern reportingKeysTo(Consumer<List<Key>> listener) {
+    return new KeyPattern(pattern, listener);
   }
 
   boolean namesKeys() {
@@ -62,15 +74,17 @@ final class KeyPattern {
     if (!namesKeys()) {
       return pattern.equals("#") ? elements : Collections.nCopies(elements.size(), null);
     }
+    List<Key> keys = keys(step, elements);
+    onRead.accept(keys);
     List<byte @Nullable []> values = new ArrayList<>(elements.size());
     if (end < pattern.length()) {
       byte[] field = pattern.substring(end + ARROW.length()).getBytes(ISO_8859_1);
-      step.readUndeclared(keys(step, elements), key -> values.add(fieldOf(key, field)));
+      step.readUndeclared(keys, key -> values.add(fieldOf(key, field)));
       return values;
     }
     List<Reading> conflicts = new ArrayList<>(0);
     step.readUndeclared(
-        keys(step, elements),
+        keys,
         key -> {
           Reading string = key.type() == Sibling.STRING ? key.reading() : null;
           values.add(string == null ? null : string.live().get(0).value());

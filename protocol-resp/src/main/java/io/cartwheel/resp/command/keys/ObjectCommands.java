@@ -4,6 +4,8 @@ import static io.cartwheel.resp.command.CommandSpec.command;
 import static io.cartwheel.resp.command.CommandSpec.subcommand;
 
 import io.cartwheel.cluster.collection.Draft;
+import io.cartwheel.cluster.inspect.UsageView;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Sibling;
@@ -34,7 +36,8 @@ final class ObjectCommands {
   private static final String ENCODING =
       "Returns how a Redis would keep the value; a string, after a SET.";
   private static final String FREQ = "Refused: RING HOTKEYS finds the busiest keys.";
-  private static final String IDLETIME = "Returns the seconds since the key was last written.";
+  private static final String IDLETIME =
+      "Returns the seconds since the key was last read or written.";
   private static final String REFCOUNT = "Returns 1: keys share no values.";
 
   private ObjectCommands() {}
@@ -80,7 +83,7 @@ final class ObjectCommands {
         .arguments("key");
   }
 
-  private static Plan read(Call call, Function<Sibling, Reply> describe) {
+  private static Plan.Read read(Call call, Function<Sibling, Reply> describe) {
     Plan.MetadataView view = (key, reading) -> ofLatest(reading, describe);
     return new Plan.Read(call.key(), view);
   }
@@ -98,12 +101,31 @@ final class ObjectCommands {
     return type == null ? Reply.NULL : Reply.bulk(type.encoding(key, limits));
   }
 
+  /** The least of the times since the last write, and since the last use at each node. */
   private static Plan idleTime(Call call) {
-    return new Plan.Read(
-        call.key(),
+    UsageView usage = call.services().ring().usage();
+    // Later commands of the same pipeline or MULTI touch the key before the reply is made.
+    long hereMillis = usage.idleMillisHere(call.key());
+    Plan.View sinceWrite =
         new Plan.TimedView(
-            call::nowMillis,
-            (reading, now) -> ofLatest(reading, value -> idleSeconds(value, now))));
+            call::nowMillis, (reading, now) -> ofLatest(reading, value -> idleSeconds(value, now)));
+    return new Plan.Refined(
+        new Plan.Read(call.key(), sinceWrite),
+        reply -> askOtherNodes(usage, call.key(), atMost(reply, hereMillis)),
+        read(call, value -> Reply.integer(0)));
+  }
+
+  private static Plan.Task askOtherNodes(UsageView usage, Key key, Reply bound) {
+    return bound instanceof Reply.Int seconds && seconds.value() > 0
+        ? new Plan.Task(
+            done -> usage.idleMillisElsewhere(key, millis -> done.accept(atMost(bound, millis))))
+        : new Plan.Task(done -> done.accept(bound));
+  }
+
+  private static Reply atMost(Reply reply, long millis) {
+    return reply instanceof Reply.Int seconds
+        ? Reply.integer(Math.min(seconds.value(), TimeUnit.MILLISECONDS.toSeconds(millis)))
+        : reply;
   }
 
   private static Reply idleSeconds(Sibling value, long nowMillis) {

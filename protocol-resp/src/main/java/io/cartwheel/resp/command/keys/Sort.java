@@ -6,6 +6,7 @@ import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Elements;
 import io.cartwheel.cluster.collection.Ranking;
 import io.cartwheel.cluster.collection.StepTooLarge;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.collection.Action;
 import io.cartwheel.resp.command.collection.Step;
@@ -21,6 +22,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +52,17 @@ record Sort(
   @Override
   public boolean usesUndeclaredKeys() {
     return by.namesKeys() || gets.stream().anyMatch(KeyPattern::namesKeys);
+  }
+
+  @Override
+  public Action reportingKeysTo(Consumer<List<Key>> listener) {
+    return new Sort(
+        order,
+        descends,
+        offset,
+        count,
+        by.reportingKeysTo(listener),
+        gets.stream().map(get -> get.reportingKeysTo(listener)).toList());
   }
 
   @Override

@@ -32,6 +32,7 @@ public abstract class AtomicExecutor {
       case EACH -> addEach((Plan.Each) plan);
       case COMBINE -> addCombine((Plan.Combine) plan);
       case STEPS -> add(((Plan.Steps) plan).atOnce());
+      case REFINED -> addRead(((Plan.Refined) plan).cautious());
       case WAITING -> add(((Plan.Waiting) plan).atOnce());
       case LOCAL -> addLocal((Plan.Local) plan);
       case PAGES, DEFERRED, TASK, SCRIPT -> this::unsupported;

@@ -34,6 +34,7 @@ public sealed interface Plan {
     EACH,
     COMBINE,
     STEPS,
+    REFINED,
     PAGES,
     DEFERRED,
     LOCAL,
@@ -302,6 +303,20 @@ public sealed interface Plan {
     @Override
     public Kind kind() {
       return Kind.STEPS;
+    }
+  }
+
+  /**
+   * Reads a key, and then refines the reply with what other nodes know. In a transaction that
+   * happens after the commit.
+   *
+   * @param cautious what is done instead after a script in the same transaction, whose effects the
+   *     plan could not foresee
+   */
+  record Refined(Read read, Function<Reply, Task> refine, Read cautious) implements Plan {
+    @Override
+    public Kind kind() {
+      return Kind.REFINED;
     }
   }
 

@@ -72,6 +72,7 @@ public final class PlanExecutor {
       case EACH -> runEach((Plan.Each) plan, to);
       case COMBINE -> runCombined((Plan.Combine) plan, to);
       case STEPS -> runFirst((Plan.Steps) plan, to);
+      case REFINED -> runRefined((Plan.Refined) plan, to);
       case PAGES -> to.acceptPages((Plan.Pages) plan);
       case DEFERRED -> ((Plan.Deferred) plan).begin().accept(next -> run(next, to));
       case LOCAL -> to.accept(((Plan.Local) plan).reply());
@@ -120,6 +121,10 @@ public final class PlanExecutor {
     } else {
       run(next, to);
     }
+  }
+
+  private void runRefined(Plan.Refined plan, Recipient to) {
+    read(plan.read(), reply -> run(plan.refine().apply(reply), to));
   }
 
   private void runEach(Plan.Each each, Recipient to) {

@@ -23,7 +23,7 @@ public final class Plans {
       case WAITING -> fitsBatch(((Plan.Waiting) plan).atOnce(), hasKeys);
       case TASK -> !hasKeys;
       case COMBINE, LOCAL, SCRIPT -> true;
-      case PAGES, DEFERRED -> false;
+      case REFINED, PAGES, DEFERRED -> false;
     };
   }
 
@@ -42,7 +42,7 @@ public final class Plans {
         Plan.Steps steps = (Plan.Steps) plan;
         yield steps.beginsAsInTransaction() ? sharableWrite(steps.first()) : null;
       }
-      case READ, COMBINE, PAGES, DEFERRED, LOCAL, TASK, WAITING, SCRIPT -> null;
+      case READ, COMBINE, REFINED, PAGES, DEFERRED, LOCAL, TASK, WAITING, SCRIPT -> null;
     };
   }
 
@@ -67,7 +67,7 @@ public final class Plans {
             },
             mapSingle(steps.atOnce(), change));
       }
-      case READ, COMBINE, PAGES, DEFERRED, LOCAL, TASK, WAITING, SCRIPT -> plan;
+      case READ, COMBINE, REFINED, PAGES, DEFERRED, LOCAL, TASK, WAITING, SCRIPT -> plan;
     };
   }
 

@@ -14,15 +14,15 @@ import io.cartwheel.resp.protocol.GlobPattern;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.Channels;
 import io.cartwheel.resp.push.Channels.Kind;
+import io.cartwheel.resp.push.ClusterChannels;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/**
- * SUBSCRIBE, UNSUBSCRIBE and PUBLISH in all their kinds, and PUBSUB, which tells of this node's
- * subscribers.
- */
+/** SUBSCRIBE, UNSUBSCRIBE and PUBLISH in all their kinds, and PUBSUB. */
 public final class PubSubCommands {
   private PubSubCommands() {}
 
@@ -58,7 +58,7 @@ public final class PubSubCommands {
     all.add(
         CommandSpec.command("pubsub", -2, "pubsub", "2.8.0")
             .subcommands(subcommands())
-            .build("Tells of the subscribers at this node.", null));
+            .build("Tells of the subscribers.", null));
     return all;
   }
 
@@ -81,24 +81,18 @@ public final class PubSubCommands {
   private static List<CommandSpec> subcommands() {
     return List.of(
         report("channels", -2, "2.8.0", "[pattern]")
-            .build(
-                "Lists the channels that have subscribers.",
-                local(call -> list(call, Kind.CHANNEL))),
+            .build("Lists the channels that have subscribers.", call -> list(call, Kind.CHANNEL)),
         report("shardchannels", -2, "7.0.0", "[pattern]")
             .build(
                 "Lists the sharded channels that have subscribers.",
-                local(call -> list(call, Kind.SHARD))),
+                call -> list(call, Kind.SHARD)),
         report("numsub", -2, "2.8.0", "[channel [channel ...]]")
-            .build("Counts the subscribers of channels.", local(call -> count(call, Kind.CHANNEL))),
+            .build("Counts the subscribers of channels.", call -> count(call, Kind.CHANNEL)),
         report("shardnumsub", -2, "7.0.0", "[shardchannel [shardchannel ...]]")
-            .build(
-                "Counts the subscribers of sharded channels.",
-                local(call -> count(call, Kind.SHARD))),
+            .build("Counts the subscribers of sharded channels.", call -> count(call, Kind.SHARD)),
         report("numpat", 2, "2.8.0", "")
             .complexity("O(1)")
-            .build(
-                "Counts the patterns that have subscribers.",
-                local(call -> Reply.integer(channels(call).names(Kind.PATTERN).size()))),
+            .build("Counts the patterns that have subscribers.", PubSubCommands::countPatterns),
         CommandSpec.subcommand("pubsub", "help", 2)
             .flags("loading", "stale")
             .group("pubsub")
@@ -108,11 +102,11 @@ public final class PubSubCommands {
                 Help.of(
                     "PUBSUB",
                     "CHANNELS [<pattern>]",
-                    "List the channels that have subscribers at this node.",
+                    "List the channels that have subscribers.",
                     "NUMPAT",
-                    "Count the patterns that have subscribers at this node.",
+                    "Count the patterns that have subscribers.",
                     "NUMSUB [<channel> ...]",
-                    "Count the subscribers of channels at this node, without those of patterns.",
+                    "Count the subscribers of channels, without those of patterns.",
                     "SHARDCHANNELS [<pattern>]",
                     "As CHANNELS, for sharded channels.",
                     "SHARDNUMSUB [<shardchannel> ...]",
@@ -141,14 +135,46 @@ public final class PubSubCommands {
                 reached -> done.accept(Reply.integer(reached))));
   }
 
-  private static Reply list(Call call, Kind kind) {
+  private static Plan list(Call call, Kind kind) {
     if (call.argc() > 3) {
-      return Reply.err(
-          "unknown subcommand or wrong number of arguments for '"
-              + Args.text(call.arg(1))
-              + "'. Try PUBSUB HELP.");
+      return Plan.answering(
+          Reply.err(
+              "unknown subcommand or wrong number of arguments for '"
+                  + Args.text(call.arg(1))
+                  + "'. Try PUBSUB HELP."));
     }
-    GlobPattern pattern = new GlobPattern(call.argc() == 3 ? call.arg(2) : new byte[] {'*'});
+    byte[] pattern = call.argc() == 3 ? call.arg(2) : new byte[] {'*'};
+    long maxBytes = call.services().config().clientsMaxMemoryBytes();
+    return inScope(
+        call,
+        () -> listHere(call, kind, new GlobPattern(pattern)),
+        (cluster, done) -> cluster.listNames(kind, pattern, maxBytes, done));
+  }
+
+  private static Plan count(Call call, Kind kind) {
+    List<String> names = names(call).subList(1, call.argc() - 1);
+    return inScope(
+        call,
+        () -> countHere(call, kind),
+        (cluster, done) -> cluster.countSubscribers(kind, names, done));
+  }
+
+  private static Plan countPatterns(Call call) {
+    return inScope(
+        call,
+        () -> Reply.integer(channels(call).names(Kind.PATTERN).size()),
+        ClusterChannels::countPatterns);
+  }
+
+  private static Plan inScope(
+      Call call, Plan.Answer ofNode, BiConsumer<ClusterChannels, Consumer<Reply>> ofCluster) {
+    ClusterChannels cluster = call.services().pubSubScope();
+    return cluster == null
+        ? new Plan.Local(ofNode)
+        : new Plan.Task(done -> ofCluster.accept(cluster, done));
+  }
+
+  private static Reply listHere(Call call, Kind kind, GlobPattern pattern) {
     return new Reply.Array(
         channels(call).names(kind).stream()
             .map(name -> name.getBytes(ISO_8859_1))
@@ -157,7 +183,7 @@ public final class PubSubCommands {
             .toList());
   }
 
-  private static Reply count(Call call, Kind kind) {
+  private static Reply countHere(Call call, Kind kind) {
     List<Reply> counts = new ArrayList<>();
     for (int i = 2; i < call.argc(); i++) {
       counts.add(Reply.bulk(call.arg(i)));

@@ -6,6 +6,7 @@ import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.Databases;
 import io.cartwheel.resp.command.EncodingLimits;
 import io.cartwheel.resp.command.Services;
+import io.cartwheel.resp.command.Touch;
 import io.cartwheel.resp.command.session.Client;
 import java.util.List;
 
@@ -72,5 +73,10 @@ record InnerCall(
   @Override
   public int clusterVersion() {
     return data.clusterVersion();
+  }
+
+  @Override
+  public void touch(List<Key> used, Touch touch) {
+    data.touch(used, touch);
   }
 }

@@ -8,6 +8,7 @@ import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.CommandTable;
 import io.cartwheel.resp.command.Rights;
+import io.cartwheel.resp.command.TouchRules;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.lua.Halt;
@@ -23,7 +24,7 @@ final class InnerCommands {
       Reply.err("Write commands are not allowed from read-only scripts.");
   private static final long MICROS_PER_SECOND = 1_000_000;
 
-  /** Commands without keys that change nothing and do not use the connection. */
+  /** Commands that need the client's node, but change nothing and do not use the connection. */
   private static final Set<String> AT_NODE =
       Set.of(
           "keys",
@@ -33,6 +34,7 @@ final class InnerCommands {
           "info",
           "lastsave",
           "cluster|keyslot",
+          "object|idletime",
           "pubsub|channels",
           "pubsub|numpat",
           "pubsub|numsub",
@@ -128,6 +130,7 @@ final class InnerCommands {
     boolean isAtNode = AT_NODE.contains(spec.name());
     if (isAtNode || (spec.hasKeys() && spec.order() != CommandSpec.Order.MESSAGE)) {
       keys.beginCommand(call);
+      call.touch(call.keys(), TouchRules.of(spec));
       Reply reply =
           isAtNode ? keys.runAtNode(spec, call) : ScriptExecutor.run(spec.plan(call), keys);
       keys.endCommand(reply);

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * A command without keys that a script calls at its client's node, such as KEYS.
+ * A command that a script calls at its client's node, such as KEYS.
  *
  * @param command as the script has called it
  * @param script the client's own call

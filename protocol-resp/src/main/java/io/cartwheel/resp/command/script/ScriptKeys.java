@@ -4,6 +4,7 @@ import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
+import io.cartwheel.resp.command.Touch;
 import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
@@ -32,4 +33,7 @@ interface ScriptKeys {
 
   /** Carries out a command that reads the client's node or the whole cluster, such as KEYS. */
   Reply runAtNode(CommandSpec spec, Call call);
+
+  /** As {@link Call#touch}. A run at a coordinator leaves this to the script's end. */
+  default void touch(List<Key> used, Touch touch) {}
 }

@@ -11,6 +11,7 @@ import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.FeatureGate;
+import io.cartwheel.resp.command.Touch;
 import io.cartwheel.resp.command.plan.AtomicStep;
 import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.plan.Plan;
@@ -164,6 +165,11 @@ final class TransactionKeys implements ScriptKeys {
   }
 
   @Override
+  public void touch(List<Key> used, Touch touch) {
+    call.touch(used, touch);
+  }
+
+  @Override
   public Reply runAtNode(CommandSpec spec, Call command) {
     if (followsWrites && COUNTS_COMMITTED_KEYS.contains(spec.name())) {
       // No client sees this error: the commands of a batch that fails run one by one.
@@ -174,11 +180,14 @@ final class TransactionKeys implements ScriptKeys {
     if (plan instanceof Plan.Local local) {
       return local.reply();
     }
+    Plan.Task task =
+        plan instanceof Plan.Refined refined
+            ? refined.refine().apply(ScriptExecutor.run(refined.read(), this))
+            : (Plan.Task) plan;
     AtomicReference<Reply> reply = new AtomicReference<>();
     threads.suspend(
         resume ->
-            ((Plan.Task) plan)
-                .begin()
+            task.begin()
                 .accept(
                     answer -> {
                       reply.set(answer);

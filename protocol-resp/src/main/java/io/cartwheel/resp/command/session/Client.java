@@ -53,7 +53,7 @@ public interface Client extends Origin {
   /** CLIENT REPLY. */
   void replyMode(ReplyMode mode);
 
-  /** CLIENT NO-TOUCH: kept and shown. */
+  /** CLIENT NO-TOUCH: whether the reads of this connection leave idle times unchanged. */
   void noTouch(boolean on);
 
   /** REPLCONF RDB-ONLY: whether its SYNC asks for a snapshot and for no commands after it. */

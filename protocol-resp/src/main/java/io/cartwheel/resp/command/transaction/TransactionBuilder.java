@@ -113,6 +113,10 @@ public class TransactionBuilder extends AtomicExecutor {
               : addStep(new AtomicStep.Write(new int[1], script.write().update().inTransaction()));
       return new Plan.Task(done -> script.ending().apply(result.get()).begin().accept(done));
     }
+    if (plan instanceof Plan.Refined refined && scriptRunner == null) {
+      Supplier<Reply> read = add(refined.read());
+      return new Plan.Task(done -> refined.refine().apply(read.get()).begin().accept(done));
+    }
     if (plan instanceof Plan.Local local && local.answer() instanceof Plan.Refusal refusal) {
       cameTooEarly |= refusal.isClusterDown();
     }

@@ -18,7 +18,9 @@ import io.cartwheel.resp.command.ServerMode;
 import io.cartwheel.resp.command.Services;
 import io.cartwheel.resp.command.flush.Flushes;
 import io.cartwheel.resp.metrics.FrontMetrics;
+import io.cartwheel.resp.push.ClusterChannels;
 import io.cartwheel.resp.push.PushRouter;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The parts of a running node, for its commands.
@@ -43,6 +45,7 @@ public record NodeServices(
     Shedding shedding,
     Monitors monitors,
     PushRouter switchboard,
+    ClusterChannels clusterChannels,
     ScriptCache scripts,
     FunctionStore functions,
     Flushes flushes,
@@ -53,6 +56,14 @@ public record NodeServices(
   @Override
   public PartitionSet scope() {
     return clusterFace ? ring.headed() : PartitionSet.ALL;
+  }
+
+  @Override
+  public @Nullable ClusterChannels pubSubScope() {
+    // Clients of Redis Cluster add the nodes up, and a Sentinel has channels of its own.
+    return config.isPubSubClusterWide() && !clusterFace && facts.mode() != ServerMode.SENTINEL
+        ? clusterChannels
+        : null;
   }
 
   @Override
@@ -88,6 +99,7 @@ public record NodeServices(
         shedding,
         monitors,
         switchboard,
+        clusterChannels,
         scripts,
         functions,
         flushes,

@@ -248,6 +248,10 @@ public final class ClientState implements Client, Receiver {
     noTouch = on;
   }
 
+  boolean isNoTouch() {
+    return noTouch;
+  }
+
   @Override
   public boolean wantsSnapshotOnly() {
     return wantsSnapshotOnly;

@@ -2,6 +2,7 @@ package io.cartwheel.resp.server.dispatch;
 
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
+import io.cartwheel.resp.command.TouchRules;
 import io.cartwheel.resp.metrics.FrontMetrics;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.server.control.NodeServices;
@@ -97,12 +98,22 @@ final class CommandObserver {
 
   void onAnswered(PendingCall call, Reply reply, long micros) {
     statistics.onAnswered(call, reply, micros);
+    touchKeysOfScripts(call);
     long auditSequence = call.notes().auditSequence;
     if (auditSequence > 0 && reply instanceof Reply.Error error) {
       services.acl().audit().onFailed(auditSequence, error.text());
     }
     if (isTracking()) {
       tracking.onAnswered(call, reply);
+    }
+  }
+
+  private void touchKeysOfScripts(ParsedCommand call) {
+    if (call.isScript()) {
+      call.touch(call.keys(), TouchRules.ofScript(call.notes().script, services.commands()));
+    }
+    for (int i = 0; i < call.queued().size(); i++) {
+      touchKeysOfScripts(call.queued().get(i));
     }
   }
 }

@@ -1,11 +1,14 @@
 package io.cartwheel.resp.server.dispatch;
 
+import io.cartwheel.cluster.inspect.UsageView;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.acl.Account;
 import io.cartwheel.resp.acl.Permissions;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.CommandSpec.Order;
+import io.cartwheel.resp.command.Touch;
+import io.cartwheel.resp.command.TouchRules;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.session.Transaction;
 import io.cartwheel.resp.command.update.ScriptReport;
@@ -161,9 +164,20 @@ abstract class ParsedCommand extends Ticket implements Call, Transaction.Command
     if (auditSequence != notes.auditSequence) {
       editNotes().auditSequence = auditSequence;
     }
+    touch(keys(), TouchRules.of(spec()));
     Plan plan = spec().plan(this);
     Tracker tracker = client.tracker();
     return tracker.isNoLoop() ? NoLoop.applyTo(plan, this, spec(), tracker) : plan;
+  }
+
+  @Override
+  public void touch(List<Key> used, Touch touch) {
+    if (touch == Touch.ALWAYS || (touch == Touch.BY_DEFAULT && !client.isNoTouch())) {
+      UsageView usage = services().ring().usage();
+      for (int i = 0; i < used.size(); i++) {
+        usage.touch(used.get(i));
+      }
+    }
   }
 
   /** Not to be changed. */

@@ -51,6 +51,7 @@ public final class Refusals {
           "acl|load",
           "acl|save",
           "acl|setuser",
+          "client|no-touch",
           "unwatch",
           "select",
           "subscribe",

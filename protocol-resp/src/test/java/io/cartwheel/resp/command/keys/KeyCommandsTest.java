@@ -60,7 +60,6 @@ class KeyCommandsTest {
     String token = console.token("k");
     console.line("SET k v");
     console.clock.advance(7_500);
-    console.line("GET k");
     assertEquals(":7\r\n", console.line("OBJECT IDLETIME k"));
     console.line("SET k beside CONTEXT " + token);
     assertEquals(":0\r\n", console.line("OBJECT IDLETIME k"));

@@ -1,0 +1,35 @@
+package io.cartwheel.resp.fake;
+
+import io.cartwheel.cluster.inspect.UsageView;
+import io.cartwheel.cluster.ring.Key;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** A cluster whose clients read no key and subscribe to nothing. */
+@NullMarked
+final class NoUsage implements UsageView {
+  @Override
+  public void touch(Key key) {}
+
+  @Override
+  public long idleMillisHere(Key key) {
+    return Long.MAX_VALUE;
+  }
+
+  @Override
+  public void idleMillisElsewhere(Key key, LongConsumer done) {
+    done.accept(Long.MAX_VALUE);
+  }
+
+  @Override
+  public void serveSubscriptions(UnaryOperator<byte[]> answerer) {}
+
+  @Override
+  public void askSubscriptions(byte[] question, Consumer<@Nullable List<byte[]>> done) {
+    done.accept(List.of());
+  }
+}
