@@ -10,7 +10,6 @@ import io.cartwheel.cluster.version.Dot;
 import io.cartwheel.cluster.version.ElementContext;
 import io.cartwheel.cluster.version.HiddenValues;
 import io.cartwheel.cluster.version.Reading;
-import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.cluster.version.StoredRow;
@@ -421,13 +420,12 @@ public final class Draft {
   /**
    * Hands a {@linkplain #isResumable resumable} draft to the next command, and sets a savepoint.
    *
-   * @param jointRequest what the head names as its writer if several requests change the key
    * @return rolls back to the savepoint. If the command has thrown or changed the {@link
    *     #revision}, only {@link #finish} may follow
    */
-  Runnable resume(ExecutionContext next, RequestId jointRequest) {
+  Runnable resume(ExecutionContext next) {
     hasEarlierChanges = hasChanges();
-    Runnable restoreWriter = writer.resume(next, jointRequest);
+    Runnable restoreWriter = writer.resume(next);
     Runnable restoreEdits = edits.resume(next);
     List<Sibling> savedValue = value.siblings();
     CollectionMetadata savedHead = head;

@@ -4,9 +4,9 @@ import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.version.ElementContext;
 import io.cartwheel.cluster.version.Frontier;
 import io.cartwheel.cluster.version.HybridClock;
-import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.cluster.version.VectorLimit;
+import io.cartwheel.cluster.version.VersionVector;
 import org.jspecify.annotations.Nullable;
 
 /** The author of one write to a key: its stamp, and the earlier writes that its floor may pass. */
@@ -22,6 +22,9 @@ final class KeyWriter {
   private ExecutionContext execution;
   private @Nullable Stamp stamp;
 
+  /** In a shared draft, the stamp before the present one. */
+  private @Nullable Stamp previous;
+
   /**
    * @param before the key's own row
    * @param known what that row and the index know of the elements
@@ -33,18 +36,33 @@ final class KeyWriter {
     this.execution = execution;
   }
 
-  /** See {@link Draft#resume}. */
-  Runnable resume(ExecutionContext next, RequestId jointRequest) {
+  /**
+   * See {@link Draft#resume}. Another request or instant gets the next dot: NOLOOP counts a key's
+   * writers by their dots, and readers tell by its time whether a write came after their instant.
+   */
+  Runnable resume(ExecutionContext next) {
     ExecutionContext savedExecution = execution;
     Stamp savedStamp = stamp;
-    execution = next;
-    if (stamp != null && !stamp.request().equals(next.request())) {
-      stamp = new Stamp(stamp.mint(), stamp.time(), jointRequest);
+    Stamp savedPrevious = previous;
+    boolean isSameWrite =
+        next.request().equals(execution.request()) && next.nowMillis() == execution.nowMillis();
+    if (stamp != null && !isSameWrite) {
+      previous = stamp;
+      stamp = null;
     }
+    execution = next;
     return () -> {
       execution = savedExecution;
       stamp = savedStamp;
+      previous = savedPrevious;
     };
+  }
+
+  /** The stored versions, with those that the draft has made before its present stamp. */
+  VersionVector withEarlierStamps(VersionVector context) {
+    return previous == null
+        ? context
+        : context.join(VersionVector.of(previous.dot(), previous.time()));
   }
 
   /** The context of the command that is writing. */
@@ -59,8 +77,9 @@ final class KeyWriter {
       ExecutionContext.Coordinator at = execution.coordinator();
       stamp =
           new Stamp(
-              at.dots().next(ownMint(), before.row().context()),
-              at.clock().tickAfter(latestTime),
+              at.dots()
+                  .next(previous == null ? ownMint() : previous.mint(), before.row().context()),
+              at.clock().tickAfter(previous == null ? latestTime : previous.time()),
               execution.request());
     }
     return stamp;

@@ -1,6 +1,5 @@
 package io.cartwheel.cluster.collection;
 
-import io.cartwheel.cluster.version.RequestId;
 
 /**
  * A {@link Draft} that stays open for the following commands of a batch, so that the key's head is
@@ -54,15 +53,11 @@ public final class SharedDraft {
     return isChanged;
   }
 
-  /**
-   * Begins a command.
-   *
-   * @param jointRequest what the head names as its writer if several requests change the key
-   */
-  public Draft begin(ExecutionContext command, RequestId jointRequest) {
+  /** Begins a command, and sets its savepoint. */
+  public Draft begin(ExecutionContext command) {
     latestMillis = command.nowMillis();
     savedRevision = draft.revision();
-    toSavepoint = draft.resume(command, jointRequest);
+    toSavepoint = draft.resume(command);
     return draft;
   }
 

@@ -71,8 +71,9 @@ final class ValueDraft {
   /**
    * Marks the value just set as {@code shown} plus an amount, so that concurrent amounts add up.
    */
-  void markAsIncrement(@Nullable Sibling shown, VersionVector context) {
+  void markAsIncrement(@Nullable Sibling shown, VersionVector stored) {
     if (!siblings.isEmpty()) {
+      VersionVector context = writer.withEarlierStamps(stored);
       Sibling fresh = StringCounters.counted(siblings.get(0), shown, context);
       ExecutionContext.Coordinator at = writer.execution().coordinator();
       if (at.isLinked()) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param <R> the transaction's result
  */
 public interface TransactionRun<R> {
-  /** The id that a key bears if only this transaction has changed it; the same in every run. */
+  /** The id that the transaction's values bear; the same in every run. */
   RequestId id();
 
   /**
@@ -38,8 +38,8 @@ public interface TransactionRun<R> {
 
   /**
    * As {@link #tryExecute}, on drafts that stay open for later commands of the batch, which is
-   * cheaper. Their changes share one version, so the update must neither show nor compare versions,
-   * nor use {@link WorkingSet#original}, nor abandon its execution.
+   * cheaper. Such a draft knows only the versions that it began with, so the update must neither
+   * show nor compare versions, nor use {@link WorkingSet#original}, nor abandon its execution.
    */
   default <T> @Nullable Result<T> tryExecuteShared(List<Key> keys, Update<T> update) {
     return tryExecute(keys, update);

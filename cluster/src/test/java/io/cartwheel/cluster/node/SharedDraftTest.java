@@ -16,6 +16,7 @@ import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.TransactionRequest;
 import io.cartwheel.cluster.request.TransactionRun;
 import io.cartwheel.cluster.request.ValueNeed;
+import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.Sibling;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -88,17 +89,36 @@ class SharedDraftTest extends TransactionCluster {
                 key.set(bytes("v"), Sibling.STRING, endMillis);
               }
             });
-    begin(
-        0,
-        new TransactionRequest<List<String>>(
-            keys("a"),
-            0,
-            run -> {
-              List<String> result = List.of(call(run, lease));
-              cluster.time.after(10_000_000, () -> run.commit(result));
-            }));
+    beginSlowly(lease);
 
     assertEquals(List.of("none"), valueOf(begin(0, shared(List.of(stepOn("a", key -> {}))))));
+  }
+
+  /** Readers and other executors tell by this time whether a write came after their instant. */
+  @Test
+  void head_isNoOlderThanTheInstantOfItsLastWriter() {
+    start(3);
+    beginSlowly(push("a", "1"));
+    Step now = new Step(keys("a"), drafts -> Long.toString(drafts.get(0).execution().nowMillis()));
+
+    String instant = valueOf(begin(0, shared(List.of(now, push("a", "2"))))).get(0);
+
+    awaitQuiet();
+    assertTrue(
+        HybridClock.millisOf(owner("a", 0).row("a").latestTime()) >= Long.parseLong(instant));
+  }
+
+  /** Begins a transaction that holds up the next one of its batch for 10 ms. */
+  private void beginSlowly(Step step) {
+    begin(
+        0,
+        new TransactionRequest<String>(
+            step.keys(),
+            0,
+            run -> {
+              String result = call(run, step);
+              cluster.time.after(10_000_000, () -> run.commit(result));
+            }));
   }
 
   @Test

@@ -101,7 +101,7 @@ final class BatchAttempt implements Run.Host {
     this.sources = new KeySources(executor, attempt, plan.isOptimistic, plan.suspects);
     this.workspace =
         new Workspace(sources, memory, new AttemptClock(shard.hybrid(), plan.lateAttempts));
-    this.runner = new CommandRunner(executor, workspace, attempt.id());
+    this.runner = new CommandRunner(executor, workspace);
     this.loader = new WorkspaceLoader(new LockScope(sources, workspace, asked));
   }
 

@@ -54,12 +54,12 @@ final class CommandRunner {
   private long changes;
   private long work;
 
-  CommandRunner(ExecutorShard executor, Workspace workspace, RequestId attempt) {
+  CommandRunner(ExecutorShard executor, Workspace workspace) {
     Ring ring = executor.shard().ring();
     this.workspace = workspace;
     this.shard = executor.shard();
     this.time = workspace.time();
-    this.shared = new SharedDrafts(workspace, attempt, executor.memory().limitBytes());
+    this.shared = new SharedDrafts(workspace, executor.memory().limitBytes());
     this.clusterVersion = ring.clusterVersion();
     this.sharedVersion = ring.sharedVersion();
     this.completeness = ring.completeness();

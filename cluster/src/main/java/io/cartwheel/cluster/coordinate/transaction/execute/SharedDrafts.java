@@ -3,7 +3,6 @@ package io.cartwheel.cluster.coordinate.transaction.execute;
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.ExecutionContext;
 import io.cartwheel.cluster.collection.SharedDraft;
-import io.cartwheel.cluster.version.RequestId;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -23,7 +22,6 @@ final class SharedDrafts {
   private static final int LIMIT_SHARE = 32;
 
   private final Workspace workspace;
-  private final RequestId attempt;
   private final long maxBytes;
 
   /** The keys that may have an open draft. */
@@ -31,13 +29,8 @@ final class SharedDrafts {
 
   private long bytes;
 
-  /**
-   * @param attempt named as the writer of a key that several members change, so that NOLOOP spares
-   *     none of their clients
-   */
-  SharedDrafts(Workspace workspace, RequestId attempt, long limitBytes) {
+  SharedDrafts(Workspace workspace, long limitBytes) {
     this.workspace = workspace;
-    this.attempt = attempt;
     this.maxBytes = Math.min(MAX_BYTES, limitBytes / LIMIT_SHARE);
   }
 
@@ -54,7 +47,7 @@ final class SharedDrafts {
       key.share(shared);
       keys.add(key);
     }
-    return shared.begin(command, attempt);
+    return shared.begin(command);
   }
 
   /** A command on these keys has thrown: closes their drafts with the earlier commands' changes. */
