@@ -39,10 +39,22 @@ final class EventStreams {
 
   /** Sends a notice for which nobody waits, if there is room for it. */
   void tell(NodeName node, ClusterEvent notice) {
+    tell(node, notice, () -> {});
+  }
+
+  /** The same with a task for when the notice has arrived or was dropped. */
+  void tell(NodeName node, ClusterEvent notice, Runnable done) {
     if (reserve(notice)) {
-      to(node).add(notice, receivers -> releaseBudget(notice));
+      to(node)
+          .add(
+              notice,
+              receivers -> {
+                releaseBudget(notice);
+                done.run();
+              });
     } else {
       to(node).onGap();
+      done.run();
     }
   }
 

@@ -1,12 +1,14 @@
 package io.cartwheel.cluster.bus;
 
 import io.cartwheel.cluster.message.ClusterEvent;
+import io.cartwheel.cluster.replica.rows.RowLookup;
 import io.cartwheel.cluster.request.ClusterBus;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.version.Lifetimes;
 import io.cartwheel.cluster.version.Row;
+import io.cartwheel.cluster.version.StoredRow;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.Set;
@@ -29,7 +31,8 @@ final class Expiries {
 
   private final Shard shard;
   private final Interests interests;
-  private final KeyEvents events;
+  private final Publisher events;
+  private final RowLookup rows;
   private final long maxPublished;
 
   /** The 64-bit hashes of the keys whose event is out while their value is still stored. */
@@ -40,10 +43,11 @@ final class Expiries {
   private long replacedFromMillis;
   private long replacedUntilMillis;
 
-  Expiries(Shard shard, Interests interests, KeyEvents events, long maxBytes) {
+  Expiries(Shard shard, Interests interests, Publisher events, RowLookup rows, long maxBytes) {
     this.shard = shard;
     this.interests = interests;
     this.events = events;
+    this.rows = rows;
     this.maxPublished = maxBytes / ENTRY_BYTES;
   }
 
@@ -76,6 +80,23 @@ final class Expiries {
         && published.add(key.hash())
         && isToPublish(key, expiryMillis)) {
       events.tell(key, ClusterBus.EXPIRED);
+    }
+  }
+
+  /** A write is about to enter the key's line, where an expiry has to come before it. */
+  void beforeChange(EntryId key) {
+    StoredRow stored = interests.isWanted(ClusterBus.EXPIRED) ? rows.latestVersions(key) : null;
+    long expiryMillis = stored == null ? Lifetimes.NEVER : Lifetimes.lastMillis(stored.row());
+    if (expiryMillis <= shard.hybrid().expiry().nowMillis()) {
+      onExpired(key, expiryMillis);
+    }
+  }
+
+  /** The same for a transaction. It may have read a stale row, but then the newer one is cached. */
+  void onFoundExpired(EntryId key, long expiryMillis) {
+    StoredRow stored = rows.latestVersions(key);
+    if (stored == null || Lifetimes.lastMillis(stored.row()) == expiryMillis) {
+      onExpired(key, expiryMillis);
     }
   }
 

@@ -14,11 +14,15 @@ import io.cartwheel.cluster.message.SiteMessages;
 import io.cartwheel.cluster.replica.ReplicaService;
 import io.cartwheel.cluster.replica.elements.ElementUpkeep;
 import io.cartwheel.cluster.replica.rows.RowStore;
+import io.cartwheel.cluster.request.ChannelMessage;
 import io.cartwheel.cluster.request.ClusterBus;
+import io.cartwheel.cluster.request.Receipt;
 import io.cartwheel.cluster.request.RequestEvents;
+import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.Position;
 import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
@@ -101,6 +105,12 @@ public final class NodeBus implements ClusterBus {
     first.shard.loop().execute(() -> first.publish(published, done));
   }
 
+  @Override
+  public void awaitPublished(
+      Receipt receipt, List<ChannelMessage> messages, Consumer<Result<List<Integer>>> done) {
+    first.shard.loop().execute(() -> first.awaitPublished(receipt, messages, done));
+  }
+
   /** Has clients drop their caches, and blocked ones try again; from any thread. */
   public void onLeaseEnded() {
     first.shard.loop().execute(() -> inbox.listener().onLost());
@@ -133,7 +143,7 @@ public final class NodeBus implements ClusterBus {
   public void raise(Key key, int event) {
     if (interests.isWanted(event)) {
       ShardNotices part = partOf(key);
-      part.shard.loop().execute(() -> part.events.tell(key, event));
+      part.shard.loop().execute(() -> part.publications.publisher().tell(key, event));
     }
   }
 
@@ -142,7 +152,12 @@ public final class NodeBus implements ClusterBus {
   }
 
   private ShardNotices partOf(Key key) {
-    return parts.get(Share.shardOf(key.partition(settings.partitions), parts.size()));
+    return partAt(key.position());
+  }
+
+  private ShardNotices partAt(long position) {
+    return parts.get(
+        Share.shardOf(Position.partition(position, settings.partitions), parts.size()));
   }
 
   private record RemotePlaces(Shard shard) implements Wave.Places {
@@ -172,7 +187,8 @@ public final class NodeBus implements ClusterBus {
   private final class ShardNotices implements ShardService, RowStore.Listener {
     private final Shard shard;
     private final EventStreams streams;
-    private final RelaySender relay;
+    private final Publications publications;
+    private final Reservations.KeyShard keyShard;
     private final KeyEvents events;
     private final Expiries expiries;
     private final TrackedKeys tracked;
@@ -195,9 +211,13 @@ public final class NodeBus implements ClusterBus {
               new RemotePlaces(shard),
               settings.replicaTimeoutMillis,
               budgetBytes / 2);
-      this.relay = new RelaySender(shard, streams);
-      this.events = new KeyEvents(interests, streams, relay, lines, NodeBus.this::invalidate);
-      this.expiries = new Expiries(shard, interests, events, budgetBytes / 4);
+      this.publications =
+          new Publications(shard, interests, streams, position -> partAt(position).keyShard);
+      this.expiries =
+          new Expiries(shard, interests, publications.publisher(), rows.lookup(), budgetBytes / 4);
+      this.keyShard = new Reservations.KeyShard(shard.loop(), publications.lines(), expiries);
+      this.events =
+          new KeyEvents(interests, publications, expiries, lines, NodeBus.this::invalidate);
       this.tracked =
           new TrackedKeys(
               shard,
@@ -236,6 +256,8 @@ public final class NodeBus implements ClusterBus {
         shard.send(from, new EventMessages.Abandoned(asked.id(), abandoned));
       } else if (message instanceof EventMessages.Notify batch) {
         inbox.onNotify(from, batch);
+      } else if (message instanceof Message.AboutPublication about) {
+        publications.onMessage(from, about);
       } else if (message instanceof EventMessages.Admit asked) {
         onAdmit(from, asked);
       } else if (message instanceof SiteMessages.Publish remote) {
@@ -249,20 +271,14 @@ public final class NodeBus implements ClusterBus {
 
     void publish(ClusterEvent.Published published, LongConsumer done) {
       tellSites(published);
-      if (!relay.isNeeded()) {
-        streams.tellAll(published, done);
-        return;
-      }
-      List<Long> counts = new ArrayList<>(2);
-      LongConsumer sum =
-          reached -> {
-            counts.add(reached);
-            if (counts.size() == 2) {
-              done.accept(counts.get(0) + reached);
-            }
-          };
-      streams.tellAll(published, sum);
-      relay.send(published, sum::accept);
+      publications.publisher().publish(published, done);
+    }
+
+    /** All messages of a connection take the same way to other sites, from its own node. */
+    void awaitPublished(
+        Receipt receipt, List<ChannelMessage> messages, Consumer<Result<List<Integer>>> done) {
+      messages.forEach(message -> tellSites(Publisher.noticeOf(message)));
+      publications.await(receipt, messages, done);
     }
 
     /** A gateway has no links to other sites, and leaves this to a member. */

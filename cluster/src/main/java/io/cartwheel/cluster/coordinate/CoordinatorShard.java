@@ -225,7 +225,7 @@ public final class CoordinatorShard implements ShardService {
     if (left > 0 && isLate) {
       log.warn("stopping although {} requests have not ended in time", left);
     }
-    if (left == 0 || isLate) {
+    if ((left == 0 && !shard.events().isPublishing()) || isLate) {
       ended.run();
     } else {
       shard.loop().schedule(STOP_STEP_MILLIS, () -> awaitEnd(deadlineNanos, ended));

@@ -124,6 +124,8 @@ public enum Feature {
 
   /** Nodes without data that hold a lease from the members. */
   GATEWAYS(5),
+  /** Messages and keyspace events are published in the order of the changes to their keys. */
+  ORDERED_MESSAGES(5),
 
   /** A scan whose replicas leave out the keys without a prefix. */
   SCAN_PREFIX(5),

@@ -34,6 +34,7 @@ public sealed interface Message
         SystemMessages.SystemPull,
         SystemMessages.SystemPush,
         ExchangeMessages.CompareRoots,
+        Message.AboutPublication,
         Message.AboutAttempt {
   int SHARD_BITS = 10;
 
@@ -130,6 +131,7 @@ public sealed interface Message
           EventMessages.Tracked,
           EventMessages.Admitted,
           EventMessages.Abandoned,
+          OrderMessages.Delivery,
           AdminMessages.CheckpointTold,
           AdminMessages.Inspected,
           VoteMessages.Abstention {
@@ -196,6 +198,20 @@ public sealed interface Message
           BulkMessages.AppliedAll,
           TransactionMessages.Fetched,
           TransactionMessages.Verdict {}
+
+  /** One of the {@link OrderMessages}. Its ticket selects a shard as an attempt's id does. */
+  sealed interface AboutPublication extends Message
+      permits OrderMessages.Reserve,
+          OrderMessages.Placed,
+          OrderMessages.Release,
+          OrderMessages.AwaitDelivery {
+    RequestId ticket();
+
+    @Override
+    default long batchedBytes() {
+      return HEADER_BYTES;
+    }
+  }
 
   /** A message about a whole attempt, for the shard that the attempt's id selects. */
   sealed interface AboutAttempt extends Message

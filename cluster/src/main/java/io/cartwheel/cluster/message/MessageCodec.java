@@ -40,6 +40,7 @@ public final class MessageCodec {
               ExchangeFormats.ALL,
               StreamFormats.ALL,
               ClusterEventFormats.ALL,
+              OrderFormats.ALL,
               SystemFormats.ALL,
               SiteFormats.ALL,
               SiteFormats.OF_JOINS,

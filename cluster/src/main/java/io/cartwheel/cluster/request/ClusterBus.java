@@ -40,6 +40,17 @@ public interface ClusterBus {
   void publish(byte[] channel, byte[] payload, boolean sharded, LongConsumer done);
 
   /**
+   * Waits until the messages of a {@link Publishing} result have arrived. Only a cluster issues
+   * receipts.
+   *
+   * @param done told how many clients each message has reached, or that the publisher has failed
+   */
+  default void awaitPublished(
+      Receipt receipt, List<ChannelMessage> messages, Consumer<Result<List<Integer>>> done) {
+    throw new IllegalStateException("this bus has issued no receipt");
+  }
+
+  /**
    * Says what this node wants to hear of from now on.
    *
    * @param events a bit for the number of each, modulo 64; so the listener may hear of more

@@ -3,21 +3,35 @@ package io.cartwheel.cluster.request;
 import io.cartwheel.cluster.collection.BlockingQueues;
 import io.cartwheel.cluster.ring.EntryId;
 import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Observes the requests that one shard coordinates, for keyspace notifications, client tracking and
- * blocked clients. On the shard's loop only.
+ * Observes the requests that one shard coordinates, for messages, keyspace notifications, client
+ * tracking and blocked clients. On the shard's loop only.
  */
 public interface RequestEvents {
   /** Whether any node subscribes to key events. If not, writes skip creating them. */
   boolean areWanted();
 
   /**
-   * A write has been stamped.
-   *
-   * @return publishes the events; to be run when the write has ended
+   * A name for the messages of a result, which may go unused; null if the front end has to publish
+   * them.
    */
-  Runnable onStamped(List<? extends EntryId> entries, List<Update.Event> events);
+  @Nullable Receipt newReceipt();
+
+  /** A write has changed these keys, as one step at this shard. */
+  Publication onStamped(Publication.Content content, List<? extends EntryId> changed);
+
+  /**
+   * An attempt of this shard has run its transactions, and is going to validate and commit them.
+   */
+  Publication onRun(Publication.Content content, Supplier<List<Publication.ChangedKey>> changed);
+
+  /** Whether anything is still to be published, or a client's node has yet to hear that it was. */
+  default boolean isPublishing() {
+    return false;
+  }
 
   /**
    * A read is about to be answered by fallbacks alone: owners may know better, and will never see a

@@ -1,5 +1,7 @@
 package io.cartwheel.cluster.request;
 
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *     acknowledged; {@link #NOT_WRITTEN} for everything else
  */
 public record Result<T extends @Nullable Object>(
-    @Nullable T value, @Nullable Failure failure, int owners) {
+    @Nullable T value, @Nullable Failure failure, int owners) implements Publishing<Result<T>> {
   /** The request has failed, or has changed nothing. */
   public static final int NOT_WRITTEN = -1;
 
@@ -24,5 +26,17 @@ public record Result<T extends @Nullable Object>(
   @SuppressWarnings("NullAway")
   public T value() {
     return value;
+  }
+
+  /** A write that runs as a transaction has its own outcome as that transaction's result. */
+  @Override
+  public List<ChannelMessage> messages() {
+    return Publishing.messagesOf(value);
+  }
+
+  @Override
+  public Result<T> withReceipt(Receipt receipt) {
+    return new Result<>(
+        Publishing.withReceipt(Objects.requireNonNull(value), receipt), failure, owners);
   }
 }

@@ -47,6 +47,9 @@ public interface Transport {
     if (message instanceof Message.AboutAttempt about) {
       return Message.AboutAttempt.shardOf(about.attemptId(), shards);
     }
+    if (message instanceof Message.AboutPublication about) {
+      return Message.AboutAttempt.shardOf(about.ticket(), shards);
+    }
     return message instanceof Control ? Share.CONTROL : 0;
   }
 

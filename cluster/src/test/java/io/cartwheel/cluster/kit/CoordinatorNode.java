@@ -11,8 +11,9 @@ import io.cartwheel.cluster.message.MergeAll;
 import io.cartwheel.cluster.message.MergeMessages;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.ScanMessages;
+import io.cartwheel.cluster.request.Publication;
+import io.cartwheel.cluster.request.Receipt;
 import io.cartwheel.cluster.request.RequestEvents;
-import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.KeyCount;
@@ -32,6 +33,7 @@ import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** One process of a test cluster; a node that returns is a new one on the same rows. */
 public final class CoordinatorNode extends FakeRing {
@@ -208,8 +210,19 @@ public final class CoordinatorNode extends FakeRing {
     }
 
     @Override
-    public Runnable onStamped(List<? extends EntryId> entries, List<Update.Event> events) {
-      throw new AssertionError("nobody wants " + events);
+    public Receipt newReceipt() {
+      throw new AssertionError("nobody publishes");
+    }
+
+    @Override
+    public Publication onStamped(Publication.Content content, List<? extends EntryId> changed) {
+      throw new AssertionError("nobody wants " + content);
+    }
+
+    @Override
+    public Publication onRun(
+        Publication.Content content, Supplier<List<Publication.ChangedKey>> changed) {
+      throw new AssertionError("nobody wants " + content);
     }
   }
 

@@ -10,10 +10,14 @@ import io.cartwheel.resp.push.EventFilter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** Settings that a test changes as it goes. */
 public class FakeConfig implements ServerConfig {
+  /** The only setting that CONFIG SET can change here. */
+  private static final String EVENTS = "notify-keyspace-events";
+
   public volatile EventFilter keyspaceEvents = new EventFilter("");
   public volatile long scriptTimeLimitMillis = 5_000;
   public volatile long transactionMaxBytes = 100 << 20;
@@ -49,17 +53,21 @@ public class FakeConfig implements ServerConfig {
 
   @Override
   public boolean knows(String name) {
-    return all().containsKey(name);
+    return name.equals(EVENTS) || all().containsKey(name);
   }
 
   @Override
   public String immutable(String name, String value) {
-    return "nothing may be set";
+    return name.equals(EVENTS) ? null : "nothing may be set";
   }
 
   @Override
   public Refusal set(Map<String, String> values) {
-    throw new UnsupportedOperationException("settings are tried on a real node");
+    if (!values.keySet().equals(Set.of(EVENTS))) {
+      throw new UnsupportedOperationException("settings are tried on a real node");
+    }
+    keyspaceEvents = new EventFilter(values.get(EVENTS));
+    return null;
   }
 
   @Override

@@ -40,6 +40,7 @@ final class CombinedRun {
           "blmove",
           "overwrite",
           "tracking",
+          "messages",
           "watch");
 
   /**

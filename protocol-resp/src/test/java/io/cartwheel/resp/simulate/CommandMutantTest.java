@@ -109,6 +109,16 @@ class CommandMutantTest {
     run("takeover", Consistency.EVENTUAL, Fault.ONE_WAY);
   }
 
+  @Test
+  @Tag("long")
+  void messages_passWithPartitions() throws IOException {
+    for (int seed = 0; seed < SEEDS; seed++) {
+      Setup setup = new Setup(seed, Setup.N, 3, Set.of(Fault.CUT), true);
+      WorkloadRun.run(
+          setup, List.of("messages"), Files.createTempDirectory(directory, "seed"), false);
+    }
+  }
+
   private void run(String workload) throws IOException {
     run(workload, Consistency.EVENTUAL);
   }

@@ -17,6 +17,7 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Queue;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +46,9 @@ final class Connection {
 
   /** Takes the keys of each message of CLIENT TRACKING; none stands for all. */
   @Nullable Consumer<List<String>> onInvalidation;
+
+  /** Takes the channel and the payload of each published message. */
+  @Nullable BiConsumer<String, String> onMessage;
 
   private record Pending(Call call, Runnable then) {}
 
@@ -159,6 +163,12 @@ final class Connection {
     for (Reply reply : prefix.replies()) {
       if (open && onInvalidation != null && reply instanceof Reply.Push push) {
         onInvalidation.accept(Call.texts(push.items().get(1)));
+      } else if (open
+          && onMessage != null
+          && reply instanceof Reply.Push push
+          && Call.texts(push.items().get(0)).equals(List.of("message"))) {
+        List<String> words = Call.texts(new Reply.Array(push.items()));
+        onMessage.accept(words.get(1), words.get(2));
       } else if (open) {
         Pending next = pending.remove();
         next.call.onReply(reply, time.monotonicNanos());

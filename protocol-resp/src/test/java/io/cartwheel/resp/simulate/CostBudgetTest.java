@@ -66,6 +66,11 @@ class CostBudgetTest {
     check(3, 1, EVENTUAL, rows);
   }
 
+  @Test
+  void publishingJobQueue_staysWithinItsBudgets() throws IOException {
+    check(3, 1, EVENTUAL, Map.of("publishing-job", JobQueueLoad::publishing));
+  }
+
   private static Simulation withGateway(Simulation cluster) {
     SimulatedNode gateway = cluster.gateways.add();
     gateway.meter = cluster.meter;

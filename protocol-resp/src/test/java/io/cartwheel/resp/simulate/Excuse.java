@@ -39,6 +39,9 @@ enum Excuse {
   CONCURRENT_DOCUMENTS(
       "using/json.md",
       "While nodes fail or lose contact, two writes of a document can be concurrent. The latest document is then shown, without the changes of the other."),
+  MESSAGE_ORDER(
+      "using/pubsub.md",
+      "This order holds within one site, while no node fails or is suspended and the key keeps its coordinator."),
   POPPED_TWICE("concepts/guarantees.md", "An item can be popped once on each side."),
 
   STALE_WAITER(
@@ -69,6 +72,7 @@ enum Excuse {
       case TWO_COORDINATORS, POPPED_TWICE -> setup.losesContact();
       case SIBLINGS, CONCURRENT_DOCUMENTS, IN_DOUBT, PARTIAL_RESULT, STALE_WAITER ->
           setup.losesNodes();
+      case MESSAGE_ORDER -> setup.losesNodes() || setup.hasAny(Fault.LOW_DISK);
       case SEVERAL_FAULTS -> exposure.hasSeveralFaults();
       // While two owners are well, they store every write and answer every read.
       case FALLBACKS, PUSH_ORDER ->
@@ -81,6 +85,7 @@ enum Excuse {
   boolean appliesAt(Consistency level, Exposure exposure) {
     return this == STALE_WAITER
         || this == POP_IN_DOUBT
+        || this == MESSAGE_ORDER
         || level == Consistency.EVENTUAL
         || (level == Consistency.TRANSACTIONAL && exposure.hasSeveralFaults());
   }

@@ -1,12 +1,12 @@
 package io.cartwheel.resp.simulate;
 
-
 import io.cartwheel.cluster.ring.Consistency;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -59,7 +59,10 @@ record GatewayRun(Setup setup, Consistency level) {
   /** Without the import, which only members run. */
   private List<Workload> workloadsOf(Simulation simulation) {
     return level == Consistency.LINEARIZABLE
-        ? WorkloadRun.strictWorkloads(simulation)
+        ? Stream.concat(
+                WorkloadRun.strictWorkloads(simulation).stream(),
+                Stream.of(new MessageWorkload(simulation)))
+            .toList()
         : simulation
             .some(
                 WORKLOADS,

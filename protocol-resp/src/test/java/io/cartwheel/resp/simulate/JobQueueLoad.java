@@ -31,6 +31,15 @@ final class JobQueueLoad implements CostLoad {
       end
       """;
 
+  private static final String PUBLISHING =
+      """
+      local record = emit
+      local function emit(event, id)
+        record(event, id)
+        redis.call('PUBLISH', event, id)
+      end
+      """;
+
   private static final String ADD =
       """
       local id = redis.call('INCR', ids)
@@ -69,6 +78,7 @@ final class JobQueueLoad implements CostLoad {
       """;
 
   private final Simulation simulation;
+  private final String prelude;
   private final List<String> keys;
   private final Connection producer;
   private final Connection workers;
@@ -79,6 +89,16 @@ final class JobQueueLoad implements CostLoad {
   private int lastTaken = KEPT;
 
   JobQueueLoad(Simulation simulation) {
+    this(simulation, COMMON);
+  }
+
+  /** The same queue, whose scripts also publish each event. */
+  static JobQueueLoad publishing(Simulation simulation) {
+    return new JobQueueLoad(simulation, COMMON + PUBLISHING);
+  }
+
+  private JobQueueLoad(Simulation simulation, String prelude) {
+    this.prelude = prelude;
     this.simulation = simulation;
     this.keys = KEYS.stream().map(name -> PREFIX + name).toList();
     this.producer = CostLoad.connect(simulation, 0);
@@ -106,8 +126,8 @@ final class JobQueueLoad implements CostLoad {
       history.add(new Call("HSET", PREFIX + id, "data", DATA));
     }
     simulation.query(history);
-    add = simulation.query("SCRIPT", "LOAD", COMMON + ADD).texts().get(0);
-    finishAndTake = simulation.query("SCRIPT", "LOAD", COMMON + FINISH_AND_TAKE).texts().get(0);
+    add = simulation.query("SCRIPT", "LOAD", prelude + ADD).texts().get(0);
+    finishAndTake = simulation.query("SCRIPT", "LOAD", prelude + FINISH_AND_TAKE).texts().get(0);
     IntStream.range(0, 2 * WORKERS).forEach(job -> addJob());
     simulation.await("first jobs", () -> lastAdded == KEPT + 2 * WORKERS);
     work(2 * WORKERS);

@@ -36,6 +36,7 @@ final class WorkloadRun {
               Map.entry("overwrite", OverwriteWorkload::new),
               Map.entry("takeover", TakeoverWorkload::new),
               Map.entry("tracking", TrackingWorkload::new),
+              Map.entry("messages", MessageWorkload::new),
               Map.entry("watch", WatchWorkload::new)));
 
   private static final long FAULTY_MILLIS = 5_000;

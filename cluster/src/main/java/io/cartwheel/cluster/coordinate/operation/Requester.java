@@ -1,7 +1,13 @@
 package io.cartwheel.cluster.coordinate.operation;
 
+import io.cartwheel.cluster.request.ChannelMessage;
+import io.cartwheel.cluster.request.Publication;
+import io.cartwheel.cluster.request.Publishing;
+import io.cartwheel.cluster.request.Receipt;
+import io.cartwheel.cluster.request.RequestEvents;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.request.WorkingSet;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +57,17 @@ public abstract class Requester<R> {
   public final boolean recallEarlierResult() {
     result = update.earlierResult(result());
     return result != null;
+  }
+
+  /** Puts a receipt into a result that has messages; returns null if it stays as it is. */
+  public final Publication.@Nullable Messages takeMessages(RequestEvents events) {
+    List<ChannelMessage> messages = Publishing.messagesOf(result);
+    Receipt receipt = messages.isEmpty() ? null : events.newReceipt();
+    if (receipt == null) {
+      return null;
+    }
+    result = Publishing.withReceipt(result(), receipt);
+    return new Publication.Messages(receipt, messages);
   }
 
   public final long resultBytes() {

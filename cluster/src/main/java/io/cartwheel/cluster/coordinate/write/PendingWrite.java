@@ -6,11 +6,14 @@ import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.operation.Requester;
 import io.cartwheel.cluster.message.ForwardMessages.Forward;
 import io.cartwheel.cluster.message.ForwardMessages.Write;
+import io.cartwheel.cluster.request.Publication;
 import io.cartwheel.cluster.request.RequestEvents;
 import io.cartwheel.cluster.request.Trait;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.EntryId;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** One attempt of a write at its coordinator, from its admission to its answer. */
@@ -29,7 +32,8 @@ public final class PendingWrite extends PendingRequest {
   private long paddedBytes;
   private boolean isExecuted;
   private boolean hasRows;
-  private @Nullable Runnable publishEvents;
+  private Publication.@Nullable Messages messages;
+  private Publication publication = Publication.NONE;
 
   /**
    * How a write has come to this node.
@@ -157,20 +161,44 @@ public final class PendingWrite extends PendingRequest {
     return hasRows;
   }
 
-  /** Its keyspace events are published when it ends, and not before. */
-  public void publishAtEnd(RequestEvents listeners, @Nullable List<Update.Event> events) {
-    if (events != null) {
-      publishEvents = listeners.onStamped(entries(), events);
+  /** As {@link Requester#reserveReply}, with a receipt for the messages of its result. */
+  public boolean reserveReply(RequestEvents listeners) {
+    messages = requester().takeMessages(listeners);
+    return requester().reserveReply();
+  }
+
+  /** Whether it has messages, or any of these keyspace events. */
+  public boolean publishes(@Nullable List<Update.Event> events) {
+    return messages != null || (events != null && !events.isEmpty());
+  }
+
+  /**
+   * Its messages and keyspace events are published when it ends, and not before.
+   *
+   * @param isChanged takes the index of a key
+   */
+  public void publishAtEnd(
+      RequestEvents listeners, @Nullable List<Update.Event> events, IntPredicate isChanged) {
+    List<EntryId> changed = new ArrayList<>(entries().size());
+    for (int k = 0; k < entries().size(); k++) {
+      if (isChanged.test(k)) {
+        changed.add(entries().get(k));
+      }
     }
+    Publication.Content content =
+        new Publication.Content(
+            entries(),
+            events == null ? List.of() : events,
+            messages == null ? List.of() : List.of(messages));
+    publication = listeners.onStamped(content, changed);
   }
 
   @Override
   public void end(AttemptResult how) {
-    Runnable publish = publishEvents;
-    publishEvents = null;
+    Publication ending = publication;
+    publication = Publication.NONE;
+    messages = null;
     super.end(how);
-    if (publish != null) {
-      publish.run();
-    }
+    ending.end(how.isDone() ? Publication.Outcome.STORED : Publication.Outcome.UNCONFIRMED);
   }
 }

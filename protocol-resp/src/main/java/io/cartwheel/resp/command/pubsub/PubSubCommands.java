@@ -3,6 +3,7 @@ package io.cartwheel.resp.command.pubsub;
 import static io.cartwheel.resp.command.Handler.local;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.cartwheel.cluster.request.ChannelMessage;
 import io.cartwheel.cluster.request.ClusterBus;
 import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
@@ -10,6 +11,7 @@ import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.CommandSpec.Order;
 import io.cartwheel.resp.command.Help;
 import io.cartwheel.resp.command.plan.Plan;
+import io.cartwheel.resp.command.plan.Publish;
 import io.cartwheel.resp.protocol.GlobPattern;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.Channels;
@@ -127,12 +129,7 @@ public final class PubSubCommands {
   private static Plan publish(Call call, Kind kind) {
     ClusterBus notices = call.services().switchboard().notices();
     return new Plan.Task(
-        done ->
-            notices.publish(
-                call.arg(1),
-                call.arg(2),
-                kind == Kind.SHARD,
-                reached -> done.accept(Reply.integer(reached))));
+        new Publish(notices, new ChannelMessage(call.arg(1), call.arg(2), kind == Kind.SHARD)));
   }
 
   private static Plan list(Call call, Kind kind) {

@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command.script;
 
+import io.cartwheel.cluster.request.ChannelMessage;
 import io.cartwheel.cluster.request.ClusterBus;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.plan.Fanout;
@@ -7,7 +8,6 @@ import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.command.update.UpdateResult.Evaluated;
 import io.cartwheel.resp.command.update.UpdateResult.Evaluated.Logged;
-import io.cartwheel.resp.command.update.UpdateResult.Evaluated.Published;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** What a script publishes and logs. The client's node does that, once the step is stored. */
+/**
+ * What a script publishes and logs. Once its writes are stored, the client's node logs, and
+ * publishes the messages that the cluster has not taken over.
+ */
 final class Effects {
   private static final Logger LOG = LoggerFactory.getLogger(Effects.class);
 
@@ -24,11 +27,11 @@ final class Effects {
 
   static final int MAX_LINE_BYTES = 1_024;
 
-  private final List<Published> messages = new ArrayList<>(0);
+  private final List<ChannelMessage> messages = new ArrayList<>(0);
   private final List<Logged> lines = new ArrayList<>(0);
 
   void publish(byte[] channel, byte[] payload, boolean isSharded) {
-    messages.add(new Published(channel, payload, isSharded));
+    messages.add(new ChannelMessage(channel, payload, isSharded));
   }
 
   void log(String line, boolean isWarning) {
@@ -77,7 +80,7 @@ final class Effects {
   }
 
   /** Batch after batch, since only what one thread publishes keeps its order. */
-  private static void sendAll(List<Published> messages, ClusterBus notices, Runnable done) {
+  private static void sendAll(List<ChannelMessage> messages, ClusterBus notices, Runnable done) {
     int most = Plan.Each.AT_ONCE;
     Fanout.Step batch =
         (number, batchDone) ->
@@ -89,7 +92,7 @@ final class Effects {
     Fanout.run((messages.size() + most - 1) / most, 1, batch, done);
   }
 
-  private static void send(Published message, ClusterBus notices, Runnable sent) {
+  private static void send(ChannelMessage message, ClusterBus notices, Runnable sent) {
     notices.publish(
         message.channel(), message.payload(), message.isSharded(), reached -> sent.run());
   }

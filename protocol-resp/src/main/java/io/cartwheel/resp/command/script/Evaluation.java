@@ -3,7 +3,7 @@ package io.cartwheel.resp.command.script;
 import io.cartwheel.cluster.request.SingleStep;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.Call;
-import io.cartwheel.resp.command.plan.Failures;
+import io.cartwheel.resp.command.OrderedMessages;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.command.update.NoLoopUpdate;
@@ -68,7 +68,7 @@ final class Evaluation {
             0,
             result -> {
               call.ledger().note(write.keys(), result);
-              call.client().run(() -> onShortOutcome(Failures.orFailed(result), done));
+              OrderedMessages.await(result, call, outcome -> onShortOutcome(outcome, done));
             });
   }
 

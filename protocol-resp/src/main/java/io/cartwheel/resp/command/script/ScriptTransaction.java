@@ -7,6 +7,7 @@ import io.cartwheel.cluster.request.TransactionRun;
 import io.cartwheel.cluster.request.ValueNeed;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.Call;
+import io.cartwheel.resp.command.OrderedMessages;
 import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.update.ResultSizes;
@@ -131,7 +132,7 @@ final class ScriptTransaction implements Plan.ScriptRun {
   private void onResult(Result<UpdateResult> result, Consumer<UpdateResult> done) {
     thread.release();
     call.ledger().note(written, result);
-    call.client().run(() -> done.accept(Failures.orFailed(result)));
+    OrderedMessages.await(result, call, done);
   }
 
   private void runOnThread(TransactionRun<UpdateResult> run) {

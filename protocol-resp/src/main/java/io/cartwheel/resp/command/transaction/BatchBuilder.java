@@ -10,6 +10,7 @@ import io.cartwheel.resp.command.plan.AtomicStep;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.PlanExecutor;
 import io.cartwheel.resp.command.update.CommandUpdate;
+import io.cartwheel.resp.command.update.MessageStep;
 import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
@@ -45,7 +46,7 @@ public final class BatchBuilder extends TransactionBuilder {
   private static final int MAX_BYTES_OF_ONE_READ = 32 << 10;
 
   private final Call first;
-  private final Runnable onScriptThread;
+  private final Runnable onDetached;
 
   /** As in {@link Plan.ScriptRunner#run}. */
   private final BitSet innerSteps = new BitSet();
@@ -63,12 +64,13 @@ public final class BatchBuilder extends TransactionBuilder {
 
   /**
    * @param requestBytes of all its commands
-   * @param onScriptThread run if it goes on there, as {@link Call#detach}
+   * @param onDetached run if it goes on at a script thread or waits for subscribers, as {@link
+   *     Call#detach}
    */
-  public BatchBuilder(Call first, long requestBytes, Runnable onScriptThread) {
+  public BatchBuilder(Call first, long requestBytes, Runnable onDetached) {
     super(first, requestBytes);
     this.first = first;
-    this.onScriptThread = onScriptThread;
+    this.onDetached = onDetached;
   }
 
   /** Adds a command that only reads keys. */
@@ -167,7 +169,7 @@ public final class BatchBuilder extends TransactionBuilder {
 
   @Override
   void runScripts(Plan.ScriptRunner runner, List<Plan.Write> all, Consumer<UpdateResult> done) {
-    onScriptThread.run();
+    onDetached.run();
     mayGrow = true;
     scriptRun =
         runner.run(
@@ -178,6 +180,11 @@ public final class BatchBuilder extends TransactionBuilder {
               mayGrow = false;
               done.accept(outcome);
             });
+  }
+
+  @Override
+  void onAwaitingSubscribers() {
+    onDetached.run();
   }
 
   @Override
@@ -239,7 +246,12 @@ public final class BatchBuilder extends TransactionBuilder {
     }
 
     public boolean mayWrite() {
-      return steps.stream().anyMatch(step -> !step.update().isQuery());
+      // A coordinator may have published an EXEC's messages, so it cannot be repeated either.
+      return steps.stream()
+          .anyMatch(
+              step ->
+                  !step.update().isQuery()
+                      || (isTransaction && step.update() instanceof MessageStep));
     }
 
     /** Whether it is no MULTI, and what it writes does not depend on what is there. */

@@ -70,6 +70,10 @@ final class Execution {
     while (!remaining.isEmpty() && !isFlush(remaining.peek())) {
       Transaction.Command command = remaining.remove();
       isSequential |= command.isAdministrative();
+      if (command.isAdministrative() || command.name().endsWith("subscribe")) {
+        // It runs after the commit, and may change who gets the later messages.
+        transaction.deferMessages();
+      }
       Plan.Task ending =
           command.isAdministrative() ? plannedInTurn(command) : add(command, transaction);
       if (command.coversAllKeys() && !transaction.mayWrite()) {

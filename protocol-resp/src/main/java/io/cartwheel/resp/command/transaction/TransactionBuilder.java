@@ -10,12 +10,15 @@ import io.cartwheel.cluster.request.TransactionRun;
 import io.cartwheel.cluster.request.ValueNeed;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.Call;
+import io.cartwheel.resp.command.OrderedMessages;
 import io.cartwheel.resp.command.plan.AtomicExecutor;
 import io.cartwheel.resp.command.plan.AtomicStep;
 import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.plan.Plan;
+import io.cartwheel.resp.command.plan.Publish;
 import io.cartwheel.resp.command.plan.WriteLedger;
 import io.cartwheel.resp.command.update.CommandUpdate;
+import io.cartwheel.resp.command.update.MessageStep;
 import io.cartwheel.resp.command.update.NoLoopUpdate;
 import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
@@ -73,6 +76,7 @@ public class TransactionBuilder extends AtomicExecutor {
 
   private boolean mayWrite;
   private boolean wasTooLarge;
+  private boolean defersMessages;
 
   /** The greatest W that a command asks for, and the greatest of those that ask for none. */
   private int w;
@@ -102,10 +106,15 @@ public class TransactionBuilder extends AtomicExecutor {
    */
   public Plan.Task addCommand(Plan plan, List<Key> keys) {
     if (plan instanceof Plan.Task task && keys.isEmpty()) {
-      return task;
+      return task.begin() instanceof Publish publish && ordersMessages() && !defersMessages
+          ? addMessage(publish)
+          : task;
     }
     if (plan instanceof Plan.Script script) {
       scriptRunner = script.runner();
+      if (defersMessages && ordersMessages()) {
+        steps.add(messageStep(new UpdateResult.MessagesDeferred()));
+      }
       // One without keys goes along with some key, so that the limits of the step hold for it too.
       Supplier<UpdateResult> result =
           !script.write().keys().isEmpty() && accepts(script.write())
@@ -122,6 +131,35 @@ public class TransactionBuilder extends AtomicExecutor {
     }
     Supplier<Reply> reply = add(plan);
     return new Plan.Task(done -> done.accept(reply.get()));
+  }
+
+  /**
+   * The messages of the commands that follow are published by their endings, after the earlier
+   * endings.
+   */
+  public void deferMessages() {
+    defersMessages = true;
+  }
+
+  private boolean ordersMessages() {
+    return Feature.ORDERED_MESSAGES.isActiveAt(call.clusterVersion());
+  }
+
+  private Plan.Task addMessage(Publish publish) {
+    Supplier<UpdateResult> result =
+        addStep(messageStep(new UpdateResult.Unpublished(publish.message())));
+    return new Plan.Task(
+        done -> {
+          if (result.get() instanceof UpdateResult.Unpublished) {
+            publish.accept(done);
+          } else {
+            done.accept(result.get().reply());
+          }
+        });
+  }
+
+  private static AtomicStep messageStep(UpdateResult result) {
+    return new AtomicStep.Write(new int[1], new MessageStep(result));
   }
 
   /** As {@link #add(Plan)}, with each update of the plan wrapped. */
@@ -176,6 +214,8 @@ public class TransactionBuilder extends AtomicExecutor {
       indexOf(Key.EMPTY);
     }
     if (indices.isEmpty()) {
+      // All other steps have keys.
+      results = steps.stream().map(step -> ((MessageStep) step.update()).result()).toList();
       onCommitted.run();
       return;
     }
@@ -319,9 +359,15 @@ public class TransactionBuilder extends AtomicExecutor {
     WriteLedger ledger = call.ledger();
     return result -> {
       ledger.note(written, result);
-      call.client().run(() -> done.accept(Failures.orFailed(result)));
+      if (result.value() instanceof UpdateResult.Receipted) {
+        call.client().run(this::onAwaitingSubscribers);
+      }
+      OrderedMessages.await(result, call, done);
     };
   }
+
+  /** It has committed, and waits for its messages to arrive. */
+  void onAwaitingSubscribers() {}
 
   private void onResult(
       UpdateResult result, Runnable onCommitted, Consumer<UpdateResult> onFailed) {

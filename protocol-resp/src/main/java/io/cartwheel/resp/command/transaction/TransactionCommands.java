@@ -10,6 +10,7 @@ import io.cartwheel.resp.command.Handler;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.Plan.Join;
 import io.cartwheel.resp.command.session.Transaction;
+import io.cartwheel.resp.command.update.MessageStep;
 import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.command.update.SliceQuery;
 import io.cartwheel.resp.command.update.VersionedQuery;
@@ -69,7 +70,8 @@ public final class TransactionCommands {
         Comparison.OPCODE,
         VersionedQuery.OPCODE,
         SliceQuery.OPCODE,
-        InstantQuery.OPCODE);
+        InstantQuery.OPCODE,
+        MessageStep.OPCODE);
   }
 
   private static CommandSpec.Builder transaction(String name, int arity, String since) {

@@ -1,6 +1,9 @@
 package io.cartwheel.resp.command.update;
 
+import io.cartwheel.cluster.request.ChannelMessage;
+import io.cartwheel.cluster.request.Receipt;
 import io.cartwheel.cluster.request.Update;
+import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.Dot;
@@ -15,14 +18,18 @@ import io.cartwheel.resp.command.update.UpdateResult.Blocked;
 import io.cartwheel.resp.command.update.UpdateResult.Continued;
 import io.cartwheel.resp.command.update.UpdateResult.Done;
 import io.cartwheel.resp.command.update.UpdateResult.Evaluated;
+import io.cartwheel.resp.command.update.UpdateResult.MessagesDeferred;
 import io.cartwheel.resp.command.update.UpdateResult.NeedsSource;
 import io.cartwheel.resp.command.update.UpdateResult.NeedsTransaction;
 import io.cartwheel.resp.command.update.UpdateResult.Paged;
 import io.cartwheel.resp.command.update.UpdateResult.Partial;
 import io.cartwheel.resp.command.update.UpdateResult.Read;
+import io.cartwheel.resp.command.update.UpdateResult.Receipted;
 import io.cartwheel.resp.command.update.UpdateResult.Sequence;
 import io.cartwheel.resp.command.update.UpdateResult.Unmet;
+import io.cartwheel.resp.command.update.UpdateResult.Unpublished;
 import io.cartwheel.resp.command.update.UpdateResult.WithKeys;
+import io.cartwheel.resp.command.update.UpdateResult.WithMessages;
 import java.util.BitSet;
 import java.util.List;
 
@@ -68,6 +75,10 @@ final class ResultCodec implements Update.Codec<UpdateResult> {
       }
       List<ValueSlice> slices = read.reading().slices();
       return bytes + (slices == null ? 0 : ValueSlice.sizeBytes(slices));
+    } else if (result instanceof Receipted it) {
+      return FIELD_BYTES + it.receipt().publisher().value().length() + sizeOf(it.result());
+    } else if (result instanceof Unpublished it) {
+      return (long) FIELD_BYTES + it.message().channel().length + it.message().payload().length;
     }
     // The others are rare.
     return write(new ByteWriter(), result).size();
@@ -100,10 +111,7 @@ final class ResultCodec implements Update.Codec<UpdateResult> {
       return out.writeByte('u');
     } else if (result instanceof Evaluated it) {
       ReplyCodec.write(out.writeByte(it.report() == null ? 'e' : 'E'), it.reply())
-          .writeList(
-              it.messages(),
-              (to, m) ->
-                  to.writeBytes(m.channel()).writeBytes(m.payload()).writeBoolean(m.isSharded()))
+          .writeList(it.messages(), ResultCodec::writeMessage)
           .writeList(
               it.lines(), (to, line) -> to.writeString(line.line()).writeBoolean(line.isWarning()));
       return it.report() == null ? out : it.report().write(out);
@@ -124,6 +132,17 @@ final class ResultCodec implements Update.Codec<UpdateResult> {
       return out.writeByte('s').writeList(it.results(), ResultCodec::write);
     } else if (result instanceof WithKeys it) {
       return write(out.writeByte('k'), it.result()).writeBytes(it.flags().toByteArray());
+    } else if (result instanceof Receipted it) {
+      // This tag and the next two need Feature.ORDERED_MESSAGES.
+      RequestId ticket = it.receipt().ticket();
+      return write(out.writeByte('R'), it.result())
+          .writeString(it.receipt().publisher().value())
+          .writeLong(ticket.process())
+          .writeVarint(ticket.sequence());
+    } else if (result instanceof Unpublished it) {
+      return writeMessage(out.writeByte('m'), it.message());
+    } else if (result instanceof MessagesDeferred) {
+      return out.writeByte('D');
     }
     throw new IllegalArgumentException("no update yields " + result);
   }
@@ -143,8 +162,7 @@ final class ResultCodec implements Update.Codec<UpdateResult> {
       case 'e', 'E' ->
           new Evaluated(
               ReplyCodec.read(in),
-              in.readList(
-                  m -> new Evaluated.Published(m.readBytes(), m.readBytes(), m.readBoolean())),
+              in.readList(ResultCodec::readMessage),
               in.readList(line -> new Evaluated.Logged(line.readString(), line.readBoolean())),
               tag == 'E' ? ScriptReport.read(in) : null);
       case 'r' ->
@@ -161,8 +179,30 @@ final class ResultCodec implements Update.Codec<UpdateResult> {
                   in.readList(ResultCodec::readSibling)));
       case 's' -> new Sequence(in.readList(ResultCodec::read));
       case 'k' -> new WithKeys(read(in), BitSet.valueOf(in.readBytes()));
+      case 'R' -> readReceipted(in);
+      case 'm' -> new Unpublished(readMessage(in));
+      case 'D' -> new MessagesDeferred();
       default -> throw new MalformedException("a result of the type " + tag);
     };
+  }
+
+  private static Receipted readReceipted(ByteReader in) {
+    if (!(read(in) instanceof WithMessages result)) {
+      throw new MalformedException("a receipt for a result without messages");
+    }
+    NodeName publisher = new NodeName(in.readString());
+    return new Receipted(
+        result, new Receipt(publisher, new RequestId(in.readLong(), in.readVarint())));
+  }
+
+  private static ByteWriter writeMessage(ByteWriter out, ChannelMessage message) {
+    return out.writeBytes(message.channel())
+        .writeBytes(message.payload())
+        .writeBoolean(message.isSharded());
+  }
+
+  private static ChannelMessage readMessage(ByteReader in) {
+    return new ChannelMessage(in.readBytes(), in.readBytes(), in.readBoolean());
   }
 
   private static byte[][] readArgv(ByteReader in) {

@@ -1,9 +1,14 @@
 package io.cartwheel.resp.command.update;
 
+import io.cartwheel.cluster.request.ChannelMessage;
 import io.cartwheel.cluster.request.Failure;
+import io.cartwheel.cluster.request.Publishing;
+import io.cartwheel.cluster.request.Receipt;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.resp.protocol.Reply;
+import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -75,18 +80,54 @@ public sealed interface UpdateResult {
   record NeedsSource() implements UpdateResult {}
 
   /**
-   * A script has ended. The client's node publishes and logs for it, once its writes are stored.
+   * A result that can have messages. The client's node publishes those that the cluster does not.
+   */
+  sealed interface WithMessages extends UpdateResult, Publishing<UpdateResult> {
+    /** The result without its {@link #messages}, for each of which it takes one count. */
+    UpdateResult published(Iterator<Integer> receivers);
+
+    @Override
+    default UpdateResult withReceipt(Receipt receipt) {
+      return new Receipted(this, receipt);
+    }
+  }
+
+  /** The cluster publishes the result's messages, and the reply has to wait for that. */
+  record Receipted(WithMessages result, Receipt receipt) implements UpdateResult {}
+
+  /** The PUBLISH of a transaction or a batch. */
+  record Unpublished(ChannelMessage message) implements WithMessages {
+    @Override
+    public List<ChannelMessage> messages() {
+      return List.of(message);
+    }
+
+    @Override
+    public UpdateResult published(Iterator<Integer> receivers) {
+      return new Done(Reply.integer(receivers.next()));
+    }
+  }
+
+  /** The messages of the later steps are left to the client's node. */
+  record MessagesDeferred() implements UpdateResult {}
+
+  /**
+   * A script has ended. Its messages and lines leave once its writes are stored.
    *
    * @param report null unless the client's node has asked for it
    */
   record Evaluated(
-      Reply reply, List<Published> messages, List<Logged> lines, @Nullable ScriptReport report)
-      implements UpdateResult {
+      Reply reply, List<ChannelMessage> messages, List<Logged> lines, @Nullable ScriptReport report)
+      implements WithMessages {
+    @Override
+    public UpdateResult published(Iterator<Integer> receivers) {
+      messages.forEach(message -> receivers.next());
+      return new Evaluated(reply, List.of(), lines, report);
+    }
+
     public Evaluated with(ScriptReport made) {
       return new Evaluated(reply, messages, lines, made);
     }
-
-    public record Published(byte[] channel, byte[] payload, boolean isSharded) {}
 
     public record Logged(String line, boolean isWarning) {}
   }
@@ -99,9 +140,32 @@ public sealed interface UpdateResult {
    *
    * @param times null if they ran as one step at a coordinator; they never travel
    */
-  record Sequence(List<UpdateResult> results, @Nullable StepTimes times) implements UpdateResult {
+  record Sequence(List<UpdateResult> results, @Nullable StepTimes times) implements WithMessages {
     public Sequence(List<UpdateResult> results) {
       this(results, null);
+    }
+
+    @Override
+    public List<ChannelMessage> messages() {
+      List<ChannelMessage> all = List.of();
+      for (int i = 0; i < results.size() && !(results.get(i) instanceof MessagesDeferred); i++) {
+        if (results.get(i) instanceof WithMessages step && !step.messages().isEmpty()) {
+          all = all.isEmpty() ? new ArrayList<>() : all;
+          all.addAll(step.messages());
+        }
+      }
+      return all;
+    }
+
+    @Override
+    public UpdateResult published(Iterator<Integer> receivers) {
+      List<UpdateResult> after = new ArrayList<>(results);
+      after.replaceAll(
+          one ->
+              receivers.hasNext() && one instanceof WithMessages step
+                  ? step.published(receivers)
+                  : one);
+      return new Sequence(after, times);
     }
 
     /** How long the steps from one index up to another took. A coordinator times only scripts. */

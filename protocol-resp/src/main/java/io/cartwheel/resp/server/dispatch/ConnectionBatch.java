@@ -142,9 +142,23 @@ final class ConnectionBatch {
   }
 
   private void send() {
+    if (!hasMemberOf(Order.SCRIPT)) {
+      // A plain PUBLISH needs a step only to keep its place among the messages of scripts and
+      // EXECs.
+      builder.deferMessages();
+    }
     members.forEach(member -> parts.add(member.addTo(builder)));
     builder.execute(this::onCommitted, this::onFailed);
     admitScripts();
+  }
+
+  private boolean hasMemberOf(Order order) {
+    for (BatchMember member : members) {
+      if (member.call().order() == order) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /**
@@ -175,7 +189,7 @@ final class ConnectionBatch {
   }
 
   private void onCommitted() {
-    if (weight > 0 && members.stream().allMatch(one -> one.call().order() != Order.SCRIPT)) {
+    if (weight > 0 && !hasMemberOf(Order.SCRIPT)) {
       scheduler.onTook(weight, 1, begunNanos, scheduler.time.nanos());
     }
     leaveWindow();

@@ -10,6 +10,7 @@ import io.cartwheel.cluster.coordinate.transaction.commit.WitnessMerges;
 import io.cartwheel.cluster.message.Attempt;
 import io.cartwheel.cluster.message.ForwardMessages.Forwarded.Outcome;
 import io.cartwheel.cluster.message.TransactionMessages.ForgetRecord;
+import io.cartwheel.cluster.request.Publication;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.ValueNeed;
 import io.cartwheel.cluster.ring.Key;
@@ -62,6 +63,7 @@ final class BatchAttempt implements Run.Host {
   private boolean isInRunLoop;
   private boolean isUnlocked;
   private boolean isRecordSent;
+  private Publication publication = Publication.NONE;
 
   /**
    * @param age as {@link Attempt#age}
@@ -188,7 +190,17 @@ final class BatchAttempt implements Run.Host {
     }
     // The last rows may have exceeded the memory limit.
     if (workspace.aborted() == null) {
-      loader.validate(this::finish);
+      // What the members publish gets its place during the validation's round trip.
+      publication = workspace.beginPublication(shard.events(), members);
+      loader.validate(this::onValidated);
+    } else {
+      finish();
+    }
+  }
+
+  private void onValidated() {
+    if (workspace.aborted() == null) {
+      publication.whenPlaced(this::finish);
     } else {
       finish();
     }
@@ -245,6 +257,7 @@ final class BatchAttempt implements Run.Host {
   private void unlock() {
     if (!isUnlocked) {
       isUnlocked = true;
+      publication.end(Publication.Outcome.ABANDONED);
       RecordDelivery.unlock(shard, attempt.id(), asked.build());
     }
   }
@@ -326,14 +339,14 @@ final class BatchAttempt implements Run.Host {
   private void onSent(CommitRecord record, RecordSender.Decision decision) {
     boolean isCommitted = decision == RecordSender.Decision.COMMITTED;
     if (isCommitted && record.hasRows()) {
-      workspace.publishEvents(shard.events());
       shard.metrics().transactions.batchSize.update(members.size());
       deliver(record);
-      listener.onDecided();
+      publication.whenBacklogAllows(listener::onDecided);
     } else if (isCommitted) {
       shard.metrics().transactions.batchSize.update(members.size());
       onRead();
     } else if (decision == RecordSender.Decision.IN_DOUBT) {
+      publication.end(Publication.Outcome.ABANDONED);
       // The locks are left to recovery, which knows whether a witness has the record.
       failInDoubt();
       close();
@@ -347,9 +360,9 @@ final class BatchAttempt implements Run.Host {
 
   /** Nothing has changed. */
   private void onRead() {
+    publication.end(Publication.Outcome.STORED);
     unlock();
     close();
-    workspace.publishEvents(shard.events());
     members.forEach(member -> member.succeed(shard, Result.NOT_WRITTEN));
     listener.onDecided();
   }
@@ -359,11 +372,13 @@ final class BatchAttempt implements Run.Host {
         new RecordDelivery.Listener() {
           @Override
           public void onQuorum(int owners) {
+            publication.end(Publication.Outcome.STORED);
             members.forEach(member -> member.succeed(shard, owners));
           }
 
           @Override
           public void onEnded(boolean isDelivered) {
+            publication.end(Publication.Outcome.UNCONFIRMED);
             close();
             if (isDelivered) {
               attempt

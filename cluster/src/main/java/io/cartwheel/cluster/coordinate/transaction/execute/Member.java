@@ -1,10 +1,17 @@
 package io.cartwheel.cluster.coordinate.transaction.execute;
 
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.request.ChannelMessage;
 import io.cartwheel.cluster.request.Failure;
+import io.cartwheel.cluster.request.Publication;
+import io.cartwheel.cluster.request.Publishing;
+import io.cartwheel.cluster.request.Receipt;
+import io.cartwheel.cluster.request.RequestEvents;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.TransactionRequest;
 import io.cartwheel.cluster.version.RequestId;
+import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +62,17 @@ final class Member<R> {
     executedTime = hybridTime;
     result = outcome;
     hasChanges = withChanges;
+  }
+
+  /** Puts a receipt into a result that has messages; returns null if it stays as it is. */
+  Publication.@Nullable Messages takeMessages(RequestEvents events) {
+    List<ChannelMessage> messages = Publishing.messagesOf(result);
+    Receipt receipt = isAnswered || messages.isEmpty() ? null : events.newReceipt();
+    if (receipt == null) {
+      return null;
+    }
+    result = Publishing.withReceipt(Objects.requireNonNull(result), receipt);
+    return new Publication.Messages(receipt, messages);
   }
 
   /** Whether keys may be loaded that its body only expects to use. */

@@ -3,6 +3,7 @@ package io.cartwheel.cluster.coordinate.transaction.execute;
 import io.cartwheel.cluster.collection.Excerpt;
 import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.message.TransactionMessages;
+import io.cartwheel.cluster.request.Publication;
 import io.cartwheel.cluster.request.RequestEvents;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.request.ValueNeed;
@@ -264,10 +265,24 @@ final class Workspace {
     return locked;
   }
 
-  /** The attempt has committed: a client that hears of an event and reads waits for the locks. */
-  void publishEvents(RequestEvents listeners) {
-    if (!events.isEmpty()) {
-      listeners.onStamped(eventKeys, events).run();
+  /** Hands over its keyspace events and the members' messages, once all of them have run. */
+  Publication beginPublication(RequestEvents listeners, List<Member<?>> members) {
+    List<Publication.Messages> messages = new ArrayList<>();
+    for (Member<?> member : members) {
+      Publication.Messages own = member.takeMessages(listeners);
+      if (own != null) {
+        messages.add(own);
+      }
     }
+    if (events.isEmpty() && messages.isEmpty()) {
+      return Publication.NONE;
+    }
+    return listeners.onRun(
+        new Publication.Content(eventKeys, events, messages),
+        () ->
+            keys.values().stream()
+                .filter(WorkspaceKey::isChanged)
+                .map(WorkspaceKey::asChanged)
+                .toList());
   }
 }

@@ -9,11 +9,13 @@ import io.cartwheel.cluster.collection.SharedDraft;
 import io.cartwheel.cluster.collection.SharedSnapshot;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.message.TransactionMessages.Granted;
+import io.cartwheel.cluster.request.Publication;
 import io.cartwheel.cluster.request.ValueNeed;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.version.Dot;
+import io.cartwheel.cluster.version.Lifetimes;
 import io.cartwheel.cluster.version.Row;
 import java.util.List;
 import java.util.Objects;
@@ -63,6 +65,7 @@ final class WorkspaceKey {
   private long loadedMillis;
   private boolean isValueOmitted;
   private long originalBytes;
+  private long originalExpiryMillis;
   private long countedBytes;
 
   WorkspaceKey(KeyReplicas replicas, NodeName coordinator, Source source) {
@@ -188,6 +191,7 @@ final class WorkspaceKey {
   private void onHead(Row head) {
     originalBytes = head.sizeBytes();
     isValueOmitted = !head.isWhole();
+    originalExpiryMillis = head.mayExpire() ? Lifetimes.lastMillis(head) : Lifetimes.NEVER;
   }
 
   private RemoteKey copyOf(Granted granted) {
@@ -272,7 +276,7 @@ final class WorkspaceKey {
 
   /** Whether a command has changed the key. */
   boolean isChanged() {
-    return copy().isChanged() || (sharedDraft != null && sharedDraft.isChanged());
+    return (copy != null && copy.isChanged()) || (sharedDraft != null && sharedDraft.isChanged());
   }
 
   /** As {@link RemoteKey#nextExpiryAfter}; it may be too early once the key {@link #isChanged}. */
@@ -305,6 +309,10 @@ final class WorkspaceKey {
       original = null;
     }
     return countedBytes - beforeBytes;
+  }
+
+  Publication.ChangedKey asChanged() {
+    return new Publication.ChangedKey(key(), coordinator, originalExpiryMillis);
   }
 
   /** As {@link RemoteKey#hasNewValue}. */

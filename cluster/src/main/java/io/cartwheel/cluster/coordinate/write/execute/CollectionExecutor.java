@@ -13,6 +13,7 @@ import io.cartwheel.cluster.message.ForwardMessages.Forwarded.Outcome;
 import io.cartwheel.cluster.message.ForwardMessages.Write;
 import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.request.Trait;
+import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.version.RequestId;
@@ -97,8 +98,11 @@ final class CollectionExecutor extends CollectionOperation<PendingWrite> {
       if (execution.isQuiet()) {
         shard.events().lines().onQuietWrite(execution.request());
       }
+      List<Update.Event> events = execution.isAbandoned() ? null : workingSet.events();
+      if (write.publishes(events)) {
+        write.publishAtEnd(shard.events(), events, k -> !made.get(k).isEmpty());
+      }
       write.onExecuted(stage(write, made));
-      write.publishAtEnd(shard.events(), execution.isAbandoned() ? null : workingSet.events());
     }
     return refusal;
   }
@@ -155,7 +159,7 @@ final class CollectionExecutor extends CollectionOperation<PendingWrite> {
     AttemptResult noSpace = takesSpace ? operation.noSpace(write) : null;
     if (noSpace != null
         || (sharedBytes > 0 && !operation.mayPad(write, bytesBeforeEdits, sharedBytes))
-        || !write.requester().reserveReply()) {
+        || !write.reserveReply(shard.events())) {
       return noSpace != null ? noSpace : AttemptResult.BUSY;
     }
     // A message has a key's own row once, however many writes of the step have replaced it.

@@ -170,7 +170,7 @@ final class WriteVersioner {
     if (found && !pending.requester().recallEarlierResult()) {
       return onResultLost(write);
     }
-    if (!pending.requester().reserveReply()) {
+    if (!pending.reserveReply(ports.events)) {
       return AttemptResult.BUSY;
     }
     return stored.length == 1 ? stampAll(pending, changes) : stampAllOrNone(pending, changes);
@@ -303,7 +303,10 @@ final class WriteVersioner {
       return AttemptResult.UNKNOWN;
     }
     pending.onExecuted(stampedAny || foundAny);
-    pending.publishAtEnd(ports.events, stampedAny ? changes.events() : null);
+    List<Update.Event> events = stampedAny ? changes.events() : null;
+    if (pending.publishes(events)) {
+      pending.publishAtEnd(ports.events, events, k -> !leavesAsItIs(write, changes.change(k), k));
+    }
     return null;
   }
 
