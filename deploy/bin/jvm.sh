@@ -99,8 +99,10 @@ enlarge_old_generation() {
 }
 
 # A gateway shares its machine with an application. Its heap starts small, and grows only for large values.
+gateway_start_heap=(-Xms48m -Xmn16m)
 keep_memory_small() {
-  user_sets '-(Xm[snx]|XX:(MaxHeapSize|MaxRAM|NewRatio|NewSize|MaxNewSize))' || java_flags+=(-Xms48m -Xmn16m -Xmx512m)
+  user_sets '-(Xm[snx]|XX:(MaxHeapSize|MaxRAM|NewRatio|NewSize|MaxNewSize))' ||
+    java_flags+=("${gateway_start_heap[@]}" -Xmx512m)
   if has_large_pages; then
     java_flags+=(-XX:-UseTransparentHugePages)
   fi

@@ -93,6 +93,15 @@ class ContainerTest {
         .awaitOutput(expected);
   }
 
+  @ParameterizedTest
+  @CsvSource({"268435456, -XX:MaxHeapSize=134217728", "134217728, a gateway needs 256 MiB"})
+  void gatewaysHeap_followsASmallMemoryLimit(String limit, String expected) throws Exception {
+    Map<String, String> environment = Map.of("CARTWHEEL_JAVA_OPTS", "-XX:+PrintCommandLineFlags");
+    containers
+        .start(single(environment, Map.of("memory.max", limit), List.of("gateway", "--help")))
+        .awaitOutput(expected);
+  }
+
   @Test
   void composeFile_formsACluster() throws Exception {
     Map<String, Manifest> services =
