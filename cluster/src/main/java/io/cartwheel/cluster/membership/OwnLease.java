@@ -154,13 +154,38 @@ public final class OwnLease {
 
   /** Whether a heartbeat may go to the peer, which takes it as a request for a lease. */
   boolean mayAsk(NodeName peer) {
-    boolean hasOldRequests = state == State.DRAINING || (state == State.HELD && !isUsable());
-    return !host.view().isOutside() || !hasOldRequests || isGrantedBy(peer);
+    if (!host.view().isOutside() || isGrantedBy(peer)) {
+      return true;
+    }
+    return switch (state) {
+      case HELD -> isUsable() && isRenewedSinceLinkTo(peer);
+      case DRAINING -> false;
+      case ASKING, CATCHING_UP -> true;
+    };
+  }
+
+  /**
+   * The clock of a suspended machine stands still, so a lease can look fresh long after its end.
+   * Only a renewal proves that the requests under way are recent enough for a new link.
+   */
+  private boolean isRenewedSinceLinkTo(NodeName peer) {
+    Long linkNanos = connectedNanos.get(peer);
+    Long since = renewedNanos;
+    return linkNanos != null && since != null && since - linkNanos >= 0;
+  }
+
+  private long linksAwaitingRenewal() {
+    return host.view().isOutside() && state == State.HELD
+        ? connectedNanos.keySet().stream().filter(peer -> !isRenewedSinceLinkTo(peer)).count()
+        : 0;
   }
 
   void onConnected(NodeName peer) {
     onDisconnected(peer);
     connectedNanos.put(peer, timing.clock.monotonicNanos());
+    if (linksAwaitingRenewal() > 0) {
+      onAsking.run();
+    }
   }
 
   void onDisconnected(NodeName peer) {
@@ -183,8 +208,12 @@ public final class OwnLease {
     if (isFirst) {
       grantors = new NodeNames(grants.keySet());
     }
+    long awaiting = linksAwaitingRenewal();
     Long before = renewedNanos;
     renewedNanos = before == null ? echo : Math.max(before, echo);
+    if (linksAwaitingRenewal() < awaiting) {
+      onAsking.run();
+    }
     return isFirst && host.view().isOutside();
   }
 
