@@ -39,7 +39,7 @@ public final class Liveness {
   private final KeyspaceAgreement keyspaces;
   private final Leases leases;
   private final VersionAgreement versions;
-  private final MinorityMembers minority = new MinorityMembers();
+  private final MemberContacts contacts = new MemberContacts();
   private final ControlLinks links;
   private final EventLoop loop;
   private final Clock clock;
@@ -104,14 +104,25 @@ public final class Liveness {
       sendHeartbeats(new TreeSet<>(Set.of(from)));
     }
     checkEcho(from, heartbeat.clock());
+    contacts.onHeartbeat(from);
     boolean isAvoided =
-        minority.onHeartbeat(from, views.current()) || heartbeats.clocks().isOutOfStep(from);
+        contacts.isAvoided(from, views.current()) || heartbeats.clocks().isOutOfStep(from);
     announce(reachability.onClock(from, isAvoided, clock.monotonicNanos()));
     renewLease(from, heartbeat);
   }
 
-  void onInMinority(NodeName member) {
-    minority.onNotice(member);
+  void onMissingPeers(NodeName member, Control.MissingPeers notice) {
+    contacts.onNotice(member, notice.peers());
+  }
+
+  /** As {@link io.cartwheel.cluster.shard.Ring#isReachedByMembers}; from any thread. */
+  boolean isReachedByMembers(NodeName member) {
+    MembershipView view = views.current();
+    return view.isOutside() && areContactsReported() && contacts.isReachedByOthers(member, view);
+  }
+
+  private boolean areContactsReported() {
+    return Feature.GATEWAYS.isActiveAt(versions.own().stored().active());
   }
 
   private void renewLease(NodeName peer, Heartbeat heartbeat) {
@@ -292,15 +303,14 @@ public final class Liveness {
     Control.KeyspaceReport report = keyspaces.report();
     byte[] handingOn = held.handingOn();
     MembershipView view = views.current();
-    boolean warnsGateways =
-        MinorityMembers.isInMinority(view)
-            && Feature.GATEWAYS.isActiveAt(versions.own().stored().active());
+    boolean warnsGateways = !view.isWhole() && areContactsReported();
     for (NodeName peer : peers) {
       if (!leases.allowHeartbeatTo(peer)) {
         continue;
       }
       if (warnsGateways && leases.granted().hasLease(peer) && !view.hasMember(peer)) {
-        links.send(peer, new Control.InMinority());
+        links.send(
+            peer, new Control.MissingPeers(MemberContacts.missingIn(view, members.self().name())));
       }
       links.send(
           peer,

@@ -95,6 +95,11 @@ public final class MemberRing implements Ring {
   }
 
   @Override
+  public boolean isReachedByMembers(NodeName member) {
+    return membership.liveness().isReachedByMembers(member);
+  }
+
+  @Override
   public boolean isRecovering(NodeName node) {
     // A new process can answer before the control loop has noted its connection.
     return !isReachable(node) || !membership.heartbeats().hasBeenInSync(node);

@@ -319,8 +319,8 @@ public final class Membership {
       links.send(from, new Control.TellConfigured(configured.get()));
     } else if (message instanceof Control.TellConfigured told) {
       configured.onTold(from, told);
-    } else if (message instanceof Control.InMinority) {
-      liveness.onInMinority(from);
+    } else if (message instanceof Control.MissingPeers notice) {
+      liveness.onMissingPeers(from, notice);
     } else if (message instanceof Control.TellKeyspaces told) {
       keyspaces.onTold(told);
     } else if (message instanceof Control.TellVersion told) {

@@ -106,7 +106,7 @@ final class Reachability {
 
   /**
    * A peer is unreachable while the two hybrid clocks are too far apart to exchange rows, and while
-   * a gateway avoids it ({@link MinorityMembers}).
+   * a gateway avoids it ({@link MemberContacts}).
    */
   List<Change> onClock(NodeName name, boolean isOutOfStep, long nowNanos) {
     Peer peer = peers.get(name);

@@ -92,8 +92,8 @@ public sealed interface Control extends Message {
    */
   record TellSettings(SharedSettings settings, boolean wantsAnswer) implements Control {}
 
-  /** Precedes each heartbeat to a gateway from a member that reaches no majority of the members. */
-  record InMinority() implements Control {}
+  /** Precedes each heartbeat to a gateway from a member that cannot reach these members. */
+  record MissingPeers(List<NodeName> peers) implements Control {}
 
   /** A gateway asks for the keyspaces in a member's configuration file. */
   record AskConfigured() implements Control {}

@@ -10,7 +10,10 @@ final class GatewayFormats {
   static final List<Format<?>> ALL =
       List.of(
           new Format<>(
-                  190, Control.InMinority.class, (out, m) -> {}, in -> new Control.InMinority())
+                  190,
+                  Control.MissingPeers.class,
+                  (out, m) -> Fields.names(out, m.peers()),
+                  in -> new Control.MissingPeers(Fields.names(in)))
               .since(Feature.GATEWAYS),
           new Format<>(
                   191,

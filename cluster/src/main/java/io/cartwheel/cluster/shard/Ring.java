@@ -134,6 +134,14 @@ public interface Ring {
     return false;
   }
 
+  /**
+   * At a gateway, whether the members that it reaches report no failure of this one. Always false
+   * at a member.
+   */
+  default boolean isReachedByMembers(NodeName member) {
+    return false;
+  }
+
   /** Whether a node, perhaps this one, may have restarted and not been in sync since. */
   default boolean isRecovering(NodeName node) {
     return false;

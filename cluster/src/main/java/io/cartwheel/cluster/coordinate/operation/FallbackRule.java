@@ -48,6 +48,11 @@ public record FallbackRule(RequestShard shard, Consistency level, boolean isForL
   /** Whether a request may go on without this owner. */
   public boolean hasFailed(NodeName owner) {
     Ring ring = shard.ring();
+    if (!isForLock && ring.isReachedByMembers(owner)) {
+      // At worst this gateway's link has failed, so the fallbacks hold none of the owner's rows. A
+      // commit cannot wait for that link, because its locks would hold up all other clients.
+      return false;
+    }
     if (ring.isReachable(owner)) {
       // A storage engine that has made no progress for seconds still serves reads.
       return isForLock && ring.isStalled(owner);
