@@ -180,6 +180,21 @@ class GatewayClientsTest extends GatewayFixture {
   }
 
   @Test
+  void randomKey_passesOverAPausedMember() {
+    start(3, Consistency.TRANSACTIONAL);
+    SimulatedNode gateway = startGateway();
+    at(gateway).expect("SET k v", "+OK");
+
+    member(0).setPaused(true);
+    List<InlineClient> clients =
+        Stream.generate(() -> at(gateway).send("RANDOMKEY")).limit(12).toList();
+
+    pass(800);
+    assertTrue(clients.stream().allMatch(InlineClient::hasReply));
+    clients.forEach(client -> assertEquals("$1 k", client.reply()));
+  }
+
+  @Test
   void memberThatIsCutFromTheOthers_isAvoidedUntilItReturns() {
     start(3, Consistency.EVENTUAL);
     SimulatedNode gateway = startGateway();

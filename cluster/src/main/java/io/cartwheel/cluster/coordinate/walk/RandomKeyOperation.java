@@ -45,6 +45,8 @@ public final class RandomKeyOperation extends Operation implements Calls.Answer 
   /** The scan picks one of about this many keys. */
   private static final int PAGE_KEYS = 16;
 
+  private record Question(long id, NodeName node) {}
+
   private final Coordinator coordinator;
   private final int database;
   private final List<Integer> partitions;
@@ -56,6 +58,8 @@ public final class RandomKeyOperation extends Operation implements Calls.Answer 
 
   /** The partitions in which some node has said that it may hold live keys. */
   private final Set<Integer> occupied = new HashSet<>();
+
+  private @Nullable Question awaited;
 
   public RandomKeyOperation(
       RequestShard shard,
@@ -93,13 +97,17 @@ public final class RandomKeyOperation extends Operation implements Calls.Answer 
       scanFrom(0, inDoubt());
     } else if (deadline.hasPassed()) {
       giveUp();
-    } else if (!shard.ring().isReachable(node)
-        || shard.ring().isStalled(node)
-        || call(node, this, id -> new ScanMessages.RandomKey(id, database, partitions)) == 0) {
+    } else if (!shard.ring().isReachable(node) || shard.ring().isStalled(node) || !tryAsk(node)) {
       skip(node);
     } else {
       awaitAnswer();
     }
+  }
+
+  private boolean tryAsk(NodeName node) {
+    long id = call(node, this, callId -> new ScanMessages.RandomKey(callId, database, partitions));
+    awaited = id == 0 ? null : new Question(id, node);
+    return id != 0;
   }
 
   /** The partitions that are occupied, or of which no owner has answered. */
@@ -167,6 +175,7 @@ public final class RandomKeyOperation extends Operation implements Calls.Answer 
 
   @Override
   public void onReply(NodeName from, Message.Reply reply) {
+    awaited = null;
     if (reply instanceof ScanMessages.RandomKeyFound found) {
       answered.add(from);
       occupied.addAll(found.occupied());
@@ -195,6 +204,11 @@ public final class RandomKeyOperation extends Operation implements Calls.Answer 
     // The node, or the read of the key that it named, is slow; the read has a deadline of its own.
     if (deadline.hasPassed()) {
       giveUp();
+    } else if (awaited != null
+        && !awaited.node.equals(shard.self())
+        && !shard.time().isBusy(awaited.node)) {
+      // The failure detector's verdict on a silent node can come after the deadline.
+      onDisconnected(awaited.id, awaited.node);
     } else {
       awaitAnswer();
     }
