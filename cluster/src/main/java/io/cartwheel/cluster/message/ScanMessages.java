@@ -140,7 +140,8 @@ public final class ScanMessages {
   public record Count(long id, List<Integer> partitions) implements Message {}
 
   /**
-   * @param isComplete false while the sender has not finished counting
+   * @param isComplete false while the sender has not finished counting, or if it does not own one
+   *     of the partitions
    * @param counts of the databases of clients that have keys
    */
   public record Counted(long id, boolean isComplete, List<KeyCount> counts) implements Reply {}

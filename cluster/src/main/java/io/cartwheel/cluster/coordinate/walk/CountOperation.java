@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Counts live keys. Asks the first reachable owner of each wanted partition, with one message per
- * node. Asks another owner if one fails, is silent, misses writes because of its disk, or is still
- * counting after its start.
+ * node. Asks another owner if one fails, is silent, misses writes because of its disk, has given a
+ * partition away, or is still counting after its start.
  */
 public final class CountOperation extends Operation implements Calls.TimedAnswer {
   private record Question(NodeName node, List<Integer> partitions) {}

@@ -9,6 +9,7 @@ import io.cartwheel.cluster.message.ScanMessages.RandomKeyFound;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.ring.KeyCount;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.shard.ShardService;
 import java.util.ArrayList;
@@ -76,11 +77,20 @@ public final class LiveKeys {
       askShards(
           ofShard -> ofShard.sum(asked.partitions(), nowMillis()),
           all -> {
-            boolean isComplete = all.stream().allMatch(Optional::isPresent);
+            boolean isComplete =
+                all.stream().allMatch(Optional::isPresent) && !hasGivenAway(asked.partitions());
             List<KeyCount> sums =
                 all.stream().flatMap(Optional::stream).flatMap(List::stream).toList();
             shard.send(from, new Counted(asked.id(), isComplete, KeyCount.byDatabase(sums)));
           });
+    }
+
+    /** A count carries no epoch, so its sender may follow a table from before a move. */
+    private boolean hasGivenAway(List<Integer> asked) {
+      Ring ring = shard.ring();
+      return ring.table() != null
+          && asked.stream()
+              .anyMatch(p -> p >= 0 && p < partitions && !ring.owners(p).isSelfKeeper());
     }
 
     /** Asks each shard's counts on their loop, and hands over all answers on this shard's. */
