@@ -3,6 +3,8 @@ package io.cartwheel.resp.simulate;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.cartwheel.cluster.kit.VirtualNetwork;
+import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.ring.Consistency;
 import java.util.ArrayList;
@@ -41,6 +43,43 @@ class StaleGatewayTest extends GatewayFixture {
     assertEquals(Set.of("$3 new"), repliesOf(readers));
     assertEquals(Set.of("+OK"), repliesOf(writers));
     assertEquals(Set.of("$1 v"), repliesOf(sendForEachKey(member(0), "GET w#")));
+  }
+
+  @Test
+  void gatewayWithAnOldTable_countsNoKeysAtFormerOwners() {
+    prepare(4);
+    simulation.nodes.forEach(node -> node.founders = 3);
+    simulation.nodes.subList(0, 3).forEach(SimulatedNode::start);
+    pass(2_000);
+    member(3).start();
+    pass(1_000);
+    SimulatedNode gateway = startGateway();
+    simulation.network.setWeather(
+        (from, to, message, nanos) -> {
+          boolean isLost = to.equals(gateway.address) && message instanceof Control.TellRing;
+          return new VirtualNetwork.Passage(isLost ? List.of() : List.of(nanos), false);
+        });
+    at(member(0)).expect("RING JOIN n3", "+OK").expect("RING COMMIT", "+OK");
+    pass(3_000);
+    assertEquals(Set.of("+OK"), repliesOf(sendForEachKey(member(0), "MSET a# v b# v")));
+
+    simulation.network.heal();
+
+    assertEquals(":" + 2 * KEYS, at(gateway).send("DBSIZE").reply());
+  }
+
+  @Test
+  void gatewayThatReachesFewOwners_repeatsNoTransactionalCount() {
+    start(5, Consistency.TRANSACTIONAL);
+    SimulatedNode gateway = startGateway();
+    IntStream.range(0, 3).forEach(i -> simulation.network.cut(gateway.address, member(i).address));
+    pass(3_000);
+
+    for (int count = 1; count < 8; count += 2) {
+      // The witnesses deliver the commits that the gateway cannot.
+      assertEquals(Set.of(":" + count, "-NOQUORUM"), repliesOf(sendForEachKey(gateway, "INCR k#")));
+      assertEquals(Set.of(":" + (count + 1)), repliesOf(sendForEachKey(member(0), "INCR k#")));
+    }
   }
 
   @Test

@@ -248,6 +248,17 @@ public final class RecordDelivery extends Operation {
       return !rule().countsFallbacks(owners.committed(), owner -> !isMissing(owner));
     }
 
+    /**
+     * Whether only this gateway's link keeps the rows from an owner. If fallbacks counted, the
+     * record would be deleted, and that owner would go on serving without the rows.
+     */
+    private boolean isLeftToWitnesses() {
+      return rule().level().isTransactional()
+          && owners.committed().stream()
+              .filter(owner -> lacksRows(owner) && !shard.ring().isReachable(owner))
+              .anyMatch(shard.ring()::isReachedByMembers);
+    }
+
     private FallbackRule rule() {
       if (rule == null) {
         rule = new FallbackRule(shard, share.consistency(shard.ring().keyspaces()), true);
@@ -282,7 +293,7 @@ public final class RecordDelivery extends Operation {
           && isAwaitingOwners()) {
         return;
       }
-      if (!hasQuorum && meets(w)) {
+      if (!hasQuorum && meets(w) && (storedOwners() >= w.size() || !isLeftToWitnesses())) {
         hasQuorum = true;
         fewestOwners = Math.min(fewestOwners, storedOwners());
         if (--belowQuorum == 0) {
