@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.format.VersionRange;
+import io.cartwheel.cluster.kit.CacheWrite;
 import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.request.Coordinator.ScanPage;
@@ -13,8 +14,11 @@ import io.cartwheel.cluster.request.Coordinator.ScanRequest;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.storage.StorageEngine;
+import io.cartwheel.storage.StorageEngines;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
@@ -83,6 +87,35 @@ class ScanCostTest extends ClusterWithRows {
 
     int stepsPerCopy = (sum(disk -> disk.rowSteps.get()) - before) / (2 * keys.size());
     assertTrue(stepsPerCopy < (canSeek ? 25 : 60), stepsPerCopy + " steps for each copy of a key");
+  }
+
+  @Test
+  void elements_areSkipped_inTheWriteBufferAndInRocksDbsFiles() {
+    create();
+    List<StorageEngine> engines = new ArrayList<>();
+    for (int at = 0; at < 3; at++) {
+      engines.add(
+          StorageEngines.open("rocksdb", directory.resolve("rocksdb" + at), Node.TABLES, Map.of()));
+      cluster.machine(at).disk.close();
+      cluster.machine(at).disk = new StallingEngine(engines.get(at));
+    }
+    start();
+    List<Key> keys = writeAll(8, "host/", 50, TestUpdates.set("v"));
+    int hashes = 100;
+    for (int i = 0; i < hashes; i++) {
+      write("entity/" + i, new CacheWrite(120, 4));
+      if (i == hashes / 2) {
+        engines.forEach(StorageEngine::flush);
+      }
+    }
+    int before = sum(disk -> disk.rowSteps.get());
+
+    assertEquals(keys, scan(8, "host/", 500));
+    assertEquals(keys, scan(8, "host/", 500));
+    assertEquals(hashes, scan(0, "", 500).size());
+
+    int stepsPerCopy = (sum(disk -> disk.rowSteps.get()) - before) / (2 * hashes);
+    assertTrue(stepsPerCopy < 30, stepsPerCopy + " steps for each copy of a hash, in three walks");
   }
 
   private List<Key> writeAll(int database, String prefix, int count, TestUpdate update) {

@@ -20,8 +20,10 @@ import org.junit.jupiter.api.io.TempDir;
 class ScanSimulationTest {
   private static final int FEW_SEEDS = 4;
 
+  @TempDir private Path directory;
+
   @Test
-  void walks_returnLastingKeysExactlyOnce(@TempDir Path directory) {
+  void walks_returnLastingKeysExactlyOnce() {
     int first = Tier.firstSeed(0);
     int runs = Integer.getInteger("cartwheel.runs", Tier.size(FEW_SEEDS, 100, 500));
     Map<String, Long> counts = new TreeMap<>();
