@@ -13,6 +13,7 @@ import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.SiteMessages;
 import io.cartwheel.cluster.replica.ReplicaService;
 import io.cartwheel.cluster.replica.elements.ElementUpkeep;
+import io.cartwheel.cluster.replica.rows.RowListener;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.request.ChannelMessage;
 import io.cartwheel.cluster.request.ClusterBus;
@@ -184,7 +185,7 @@ public final class NodeBus implements ClusterBus {
     }
   }
 
-  private final class ShardNotices implements ShardService, RowStore.Listener {
+  private final class ShardNotices implements ShardService, RowListener {
     private final Shard shard;
     private final EventStreams streams;
     private final Publications publications;
@@ -244,6 +245,11 @@ public final class NodeBus implements ClusterBus {
       } else {
         tracked.onElementStaged(id, before.row(), after.row());
       }
+    }
+
+    @Override
+    public boolean needsElements(Key key) {
+      return tracked.isWatched(key);
     }
 
     @Override

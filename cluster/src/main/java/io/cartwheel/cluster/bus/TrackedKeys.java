@@ -184,12 +184,15 @@ final class TrackedKeys implements TrackingSweep.Table {
    * repair may bring one alone, long after that head.
    */
   void onElementStaged(EntryId element, Row before, Row after) {
-    boolean isWanted =
-        (interests.isAnyPrefixWanted() && !interests.inChanges(element.key()).isEmpty())
-            || (!tracked.isEmpty() && tracked.containsKey(Key.of(element)));
-    if (isWanted && !before.context().covers(after.context())) {
+    if (isWatched(element) && !before.context().covers(after.context())) {
       onChanging(Key.of(element), true);
     }
+  }
+
+  /** Whether any client tracks the entry's key, by its name or by a prefix. */
+  boolean isWatched(EntryId id) {
+    return (interests.isAnyPrefixWanted() && !interests.inChanges(id.key()).isEmpty())
+        || (!tracked.isEmpty() && tracked.containsKey(Key.of(id)));
   }
 
   private void onChanging(EntryId key, boolean isUntold) {

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.collection;
 
 import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.ElementContext;
 import io.cartwheel.cluster.version.Frontier;
 import io.cartwheel.cluster.version.Row;
@@ -9,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * All rows of a small collection, tombstones included, which a replica stores as one record ({@link
@@ -20,8 +22,6 @@ import java.util.Map;
 public record Pack(StoredRow head, List<Entry> entries) {
 
   public static final Pack EMPTY = new Pack(StoredRow.ABSENT, List.of());
-
-  private static final int ENTRY_OVERHEAD_BYTES = 240;
 
   /**
    * The row of one element.
@@ -62,7 +62,11 @@ public record Pack(StoredRow head, List<Entry> entries) {
     }
 
     public boolean admit(Pack pack) {
-      return elements > 0 && pack.entries.size() <= elements && pack.contentBytes() <= bytes;
+      return admit(pack.entries.size(), pack.contentBytes());
+    }
+
+    public boolean admit(int rows, long contentBytes) {
+      return elements > 0 && rows <= elements && contentBytes <= bytes;
     }
 
     /**
@@ -77,6 +81,19 @@ public record Pack(StoredRow head, List<Entry> entries) {
   public StoredRow find(byte[] name) {
     int index = search(entries, name);
     return index < 0 ? StoredRow.ABSENT : entries.get(index).row;
+  }
+
+  /** The row of an element or of the head; null for a head that is stored by itself, if at all. */
+  public @Nullable StoredRow find(EntryId id) {
+    if (id instanceof Key) {
+      return head.isAbsent() ? null : head;
+    }
+    return find(id.element());
+  }
+
+  /** The place of an element among the entries; negative if it has no row. */
+  int indexOf(byte[] name) {
+    return search(entries, name);
   }
 
   /** With other rows for the head or for elements; an absent row removes its element. */
@@ -108,6 +125,11 @@ public record Pack(StoredRow head, List<Entry> entries) {
       }
     }
     return new Pack(nextHead, next);
+  }
+
+  /** Without what lies below the floor. */
+  public Pack sifted() {
+    return after(head, List.of());
   }
 
   private static void put(List<Entry> entries, Entry entry) {
@@ -178,11 +200,6 @@ public record Pack(StoredRow head, List<Entry> entries) {
       first = Math.min(first, Items.expiryMillisOf(entries.get(i).name, entries.get(i).row.row()));
     }
     return first;
-  }
-
-  /** About what its objects take on the heap. */
-  public long heapBytes() {
-    return contentBytes() + (long) ENTRY_OVERHEAD_BYTES * entries.size();
   }
 
   /** The bytes of all names and values. */

@@ -4,7 +4,6 @@ import com.dynatrace.hash4j.hashing.Hashing;
 import io.cartwheel.cluster.collection.tree.Pages;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
-import io.cartwheel.cluster.version.Frontier;
 import io.cartwheel.cluster.version.MalformedException;
 import io.cartwheel.cluster.version.RowCodec;
 import io.cartwheel.cluster.version.StoredRow;
@@ -15,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A record that holds all rows of its key: a pack, or a short row of a key that has never had
- * elements. It is decoded on first use. For one thread.
+ * elements. It is encoded or decoded on first use, and never changes. For one thread.
  *
  * <p>Its <em>fingerprint</em> is a hash of its bytes without the node's own fields. {@link
  * PackCodec} is canonical, so replicas have the same fingerprint exactly if they have the same
@@ -38,52 +37,67 @@ public final class PackRecord {
 
   private static final int ELEMENT_BYTES = 8;
 
-  private final byte[] bytes;
-  private final long fingerprint;
+  /** About what the objects of a decoded element take. */
+  private static final int ENTRY_OVERHEAD_BYTES = 240;
+
+  private static final byte[] ABSENT = RowCodec.encode(StoredRow.ABSENT);
+
+  /** The fingerprint of a key without any row. */
+  static final long OF_ABSENT_KEY = fingerprintOf(ABSENT, 0, ABSENT.length);
+
+  private final StoredRow head;
+  private final int sizeBytes;
+
+  // At least one of these two is set.
+  private byte @Nullable [] bytes;
   private @Nullable Pack pack;
+
+  private long fingerprint = UNKNOWN;
   private @Nullable ElementIndex index;
 
-  private PackRecord(byte[] bytes, long fingerprint, @Nullable Pack pack) {
+  private PackRecord(StoredRow head, byte[] bytes, long fingerprint, @Nullable Pack pack) {
+    this.head = head;
+    this.sizeBytes = bytes.length;
     this.bytes = bytes;
     this.fingerprint = fingerprint;
     this.pack = pack;
   }
 
-  private PackRecord(byte[] bytes, Pack pack) {
-    this(bytes, fingerprintOf(bytes, 0, bytes.length), pack);
+  private PackRecord(Pack pack) {
+    this.head = pack.head();
+    this.sizeBytes = HEAD_BYTES + ELEMENT_BYTES * pack.entries().size() + (int) pack.contentBytes();
+    this.pack = pack;
   }
 
   public static PackRecord of(Pack pack) {
-    return new PackRecord(encode(pack), pack);
-  }
-
-  static byte[] encode(Pack pack) {
-    ByteWriter out =
-        new ByteWriter(
-            HEAD_BYTES + ELEMENT_BYTES * pack.entries().size() + (int) pack.contentBytes());
-    PackCodec.write(out, pack);
-    return out.finish();
+    return new PackRecord(pack);
   }
 
   /**
-   * Takes over the bytes of a peer's pack.
+   * Takes over the bytes of a peer's pack, and decodes only its head.
    *
-   * @throws MalformedException if they are no pack that a node could store
+   * @throws MalformedException if they do not begin like a pack
    */
   static PackRecord received(byte[] bytes) {
-    Pack pack = PackCodec.decode(bytes, 0, bytes.length);
-    if (!pack.implies(Frontier.EMPTY) || !pack.isSifted()) {
-      throw new MalformedException("a pack that disagrees with its head");
+    StoredRow head = RowCodec.decode(bytes);
+    if (!PackCodec.isPack(bytes, 0, bytes.length) || head.row().elements().isEmpty()) {
+      throw new MalformedException("a record that is no pack");
     }
-    return new PackRecord(bytes, pack);
+    return new PackRecord(head, bytes, UNKNOWN, null);
   }
 
-  /** Copies a stored record; null if it has no fingerprint. */
+  /** Copies and decodes a stored record; null if it has no fingerprint. */
   public static @Nullable PackRecord copyOf(byte[] bytes, int from, int length) {
     long fingerprint = fingerprintOf(bytes, from, length);
-    return fingerprint == UNKNOWN
-        ? null
-        : new PackRecord(Arrays.copyOfRange(bytes, from, from + length), fingerprint, null);
+    if (fingerprint == UNKNOWN) {
+      return null;
+    }
+    Pack pack =
+        isOfPack(fingerprint)
+            ? PackCodec.decode(bytes, from, length)
+            : new Pack(RowCodec.decode(bytes, from, length), List.of());
+    return new PackRecord(
+        pack.head(), Arrays.copyOfRange(bytes, from, from + length), fingerprint, pack);
   }
 
   /** The fingerprint of a stored record, or {@link #UNKNOWN}. */
@@ -104,25 +118,48 @@ public final class PackRecord {
   }
 
   public long fingerprint() {
+    if (fingerprint == UNKNOWN) {
+      fingerprint = fingerprintOf(bytes(), 0, bytes().length);
+    }
     return fingerprint;
+  }
+
+  public StoredRow head() {
+    return head;
+  }
+
+  /** About the length of its {@link #bytes}. */
+  public int sizeBytes() {
+    return sizeBytes;
+  }
+
+  /** About what it takes on the heap, once it is both encoded and decoded. */
+  public long heapBytes() {
+    return 2L * sizeBytes + (long) ENTRY_OVERHEAD_BYTES * pack().entries().size();
   }
 
   /** Not to be changed. */
   public byte[] bytes() {
+    if (bytes == null) {
+      ByteWriter out = new ByteWriter(sizeBytes);
+      PackCodec.write(out, Objects.requireNonNull(pack));
+      bytes = out.finish();
+    }
     return bytes;
   }
 
   /** Whether a stored record is this one, with the same local fields. */
   public boolean matches(byte[] other, int from, int length) {
-    return Arrays.equals(bytes, 0, bytes.length, other, from, from + length);
+    return Arrays.equals(bytes(), 0, bytes().length, other, from, from + length);
+  }
+
+  public boolean isDecoded() {
+    return pack != null;
   }
 
   public Pack pack() {
     if (pack == null) {
-      pack =
-          isOfPack(fingerprint)
-              ? PackCodec.decode(bytes, 0, bytes.length)
-              : new Pack(RowCodec.decode(bytes), List.of());
+      pack = PackCodec.decode(bytes(), 0, bytes().length);
     }
     return pack;
   }
@@ -137,13 +174,14 @@ public final class PackRecord {
 
   /** The same pack with another node's local fields. */
   PackRecord withMint(StoredRow.@Nullable Mint mint) {
-    StoredRow own = pack().head();
-    if (Objects.equals(mint, own.mint())) {
+    if (Objects.equals(mint, head.mint())) {
       return this;
     }
+    StoredRow own = new StoredRow(head.row(), mint);
     return new PackRecord(
-        RowCodec.packWithMint(bytes, mint),
+        own,
+        RowCodec.packWithMint(bytes(), mint),
         fingerprint,
-        new Pack(new StoredRow(own.row(), mint), pack().entries()));
+        pack == null ? null : new Pack(own, pack.entries()));
   }
 }

@@ -1,72 +1,81 @@
 package io.cartwheel.cluster.collection;
 
 import io.cartwheel.cluster.ring.ElementId;
-import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
+import io.cartwheel.cluster.version.MalformedException;
+import io.cartwheel.cluster.version.RowCodec;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A write of a pack as a compare-and-swap of its record. A replica whose record has the fingerprint
- * {@link #base} stores the new bytes, and needs nothing else of its old record. Any other replica
- * merges the changed rows. For one thread.
+ * A {@link PackChange} as it travels: a compare-and-swap of the key's record. A replica whose
+ * record has the fingerprint {@link #base} stores the new bytes. Any other replica merges the
+ * written rows.
  *
  * <pre>
- * swap = base (8 bytes), length (varint), new pack, length (varint), replaced rows as a pack
+ * swap       = base (8 bytes), length (varint), new pack, summarized or itemized
+ * summarized = the new pack's fingerprint (8), old head as a row, summary,
+ *              length (varint), a bit for each entry of the new pack: whether it was written
+ * itemized   = length (varint), old head and replaced rows as a pack
  * </pre>
  *
- * The replaced rows are for hash trees, counts and all else that follows a replica's rows.
+ * The receiver of an itemized swap decodes both packs, and derives the summary.
  */
 public final class PackSwap {
+  /** About what the fixed fields of a swap and its summary take. */
+  private static final int FIXED_BYTES = 48;
+
   private final long base;
-  private final PackRecord next;
-  private final List<Draft.Made> changes;
+  private final PackChange change;
+  private final BitSet written;
 
-  /** Encoded once for all replicas. */
-  private byte @Nullable [] replaced;
+  /** The replaced rows, encoded once for all replicas; null if the swap is summarized. */
+  private final byte @Nullable [] replaced;
 
-  private PackSwap(long base, PackRecord next, List<Draft.Made> changes) {
+  private PackSwap(long base, PackChange change, BitSet written, byte @Nullable [] replaced) {
     this.base = base;
-    this.next = next;
-    this.changes = changes;
+    this.change = change;
+    this.written = written;
+    this.replaced = replaced;
   }
 
-  /** The swap from one record of a key to a pack that writes have made of it. */
-  public static PackSwap between(Key key, PackRecord base, PackRecord next) {
-    List<Pack.Entry> before = base.pack().entries();
-    List<Pack.Entry> after = next.pack().entries();
-    List<Draft.Made> changes = new ArrayList<>();
-    changes.add(new Draft.Made(key, base.pack().head(), next.pack().head()));
-    for (int b = 0, a = 0; b < before.size() || a < after.size(); ) {
-      int order = order(before, b, after, a);
-      byte[] name = (order < 0 ? before.get(b) : after.get(a)).name();
-      StoredRow was = order <= 0 ? before.get(b++).row() : StoredRow.ABSENT;
-      StoredRow is = order >= 0 ? after.get(a++).row() : StoredRow.ABSENT;
-      if (!Objects.equals(was, is)) {
-        changes.add(new Draft.Made(ElementId.of(key, name), was, is));
+  /**
+   * @param change derived at this node
+   * @param isSummarized only if {@code Feature.PACK_SUMMARY} is active
+   */
+  public static PackSwap of(long base, PackChange change, boolean isSummarized) {
+    // This encodes the record, before any other thread can see it.
+    change.next().fingerprint();
+    PackChange shared = change.withMints(null, null);
+    return new PackSwap(base, shared, writtenBy(shared), isSummarized ? null : replacedBy(shared));
+  }
+
+  private static BitSet writtenBy(PackChange change) {
+    BitSet written = new BitSet();
+    for (Draft.Made element : change.requireElements()) {
+      if (!element.after().isAbsent()) {
+        written.set(change.next().pack().indexOf(element.id().element()));
       }
     }
-    return new PackSwap(base.fingerprint(), next, changes);
+    return written;
   }
 
-  /** Compares the names at two indexes; the end of a list comes after every name. */
-  private static int order(List<Pack.Entry> before, int b, List<Pack.Entry> after, int a) {
-    if (b == before.size()) {
-      return 1;
+  private static byte[] replacedBy(PackChange change) {
+    List<Pack.Entry> entries = new ArrayList<>(change.requireElements().size());
+    for (Draft.Made element : change.requireElements()) {
+      entries.add(new Pack.Entry(element.id().element(), element.before()));
     }
-    return a == after.size()
-        ? -1
-        : Arrays.compareUnsigned(before.get(b).name(), after.get(a).name());
+    return PackRecord.of(new Pack(change.headBefore(), entries)).bytes();
   }
 
   public Key key() {
-    return (Key) changes.get(0).id();
+    return change.key();
   }
 
   /** The fingerprint of the record that it replaces. */
@@ -74,92 +83,110 @@ public final class PackSwap {
     return base;
   }
 
-  public PackRecord next() {
-    return next;
+  /** The change, without any node's local fields. */
+  public PackChange change() {
+    return change;
   }
 
-  /** The head, and then the changed elements by name. One that the floor has passed is absent. */
-  public List<Draft.Made> changes() {
-    return changes;
+  public boolean isSummarized() {
+    return replaced == null;
   }
 
-  /** The ids of the {@link #changes}. */
-  public List<EntryId> ids() {
-    List<EntryId> ids = new ArrayList<>(changes.size());
-    for (int i = 0; i < changes.size(); i++) {
-      ids.add(changes.get(i).id());
-    }
-    return ids;
+  public int writtenCount() {
+    return written.cardinality();
   }
 
-  /** The same swap for a node that has, and keeps, these local fields. */
-  public PackSwap withMint(StoredRow.@Nullable Mint mint) {
-    Draft.Made head = changes.get(0);
-    if (Objects.equals(mint, head.before().mint()) && Objects.equals(mint, head.after().mint())) {
-      return this;
-    }
-    PackRecord own = next.withMint(mint);
-    List<Draft.Made> ownChanges = new ArrayList<>(changes);
-    ownChanges.set(
-        0, new Draft.Made(head.id(), new StoredRow(head.before().row(), mint), own.pack().head()));
-    return new PackSwap(base, own, ownChanges);
+  /**
+   * The elements with new rows; it decodes the record. The head's floor stands for dropped ones.
+   */
+  public List<Pack.Entry> written() {
+    return written.stream().mapToObj(change.next().pack().entries()::get).toList();
   }
 
   /** About how many bytes it takes in a message. */
   public long sizeBytes() {
-    return 2L * Long.BYTES + key().bytes().length + next.bytes().length + replaced().length;
-  }
-
-  private byte[] replaced() {
-    if (replaced == null) {
-      List<Pack.Entry> entries = new ArrayList<>(changes.size() - 1);
-      for (int i = 1; i < changes.size(); i++) {
-        entries.add(new Pack.Entry(changes.get(i).id().element(), changes.get(i).before()));
-      }
-      replaced = PackRecord.encode(new Pack(changes.get(0).before(), entries));
-    }
-    return replaced;
+    long rest =
+        replaced != null
+            ? replaced.length
+            : change.headBefore().row().sizeBytes()
+                + (long) Long.BYTES * change.summary().addedIds().size();
+    return rest + FIXED_BYTES + key().bytes().length + change.next().bytes().length;
   }
 
   public void write(ByteWriter out) {
-    out.writeLong(base).writeBytes(next.bytes()).writeBytes(replaced());
+    out.writeLong(base).writeBytes(change.next().bytes());
+    if (replaced != null) {
+      out.writeBytes(replaced);
+      return;
+    }
+    RowCodec.write(out.writeLong(change.next().fingerprint()), change.headBefore().row());
+    change.summary().write(out);
+    out.writeBytes(written.toByteArray());
   }
 
   /**
-   * @throws MalformedException if the bytes are not a swap
+   * Decodes no element. The fingerprint serves as a checksum of the record.
+   *
+   * @throws MalformedException if the bytes are not a summarized swap
    */
-  public static PackSwap read(Key key, ByteReader in) {
+  public static PackSwap readSummarized(Key key, ByteReader in) {
     long base = in.readLong();
     PackRecord next = PackRecord.received(in.readBytes());
+    if (in.readLong() != next.fingerprint()) {
+      throw new MalformedException("a pack that disagrees with its fingerprint");
+    }
+    StoredRow headBefore = new StoredRow(RowCodec.read(in), null);
+    PackSummary summary = PackSummary.read(in);
+    BitSet written = BitSet.valueOf(in.readBytes());
+    if (written.length() > summary.rows()) {
+      throw new MalformedException("a written element beyond the end of its pack");
+    }
+    return new PackSwap(base, new PackChange(key, headBefore, next, summary, null), written, null);
+  }
+
+  /**
+   * @throws MalformedException if the bytes are not an itemized swap
+   */
+  public static PackSwap readItemized(Key key, ByteReader in) {
+    long base = in.readLong();
+    PackRecord next = PackRecord.received(in.readBytes());
+    if (!next.pack().isSifted()) {
+      throw new MalformedException("a pack with rows below its floor");
+    }
     byte[] replaced = in.readBytes();
     Pack before = PackCodec.decode(replaced, 0, replaced.length);
-    List<Draft.Made> changes = new ArrayList<>(1 + before.entries().size());
-    changes.add(new Draft.Made(key, before.head(), next.pack().head()));
+    List<Draft.Made> elements = new ArrayList<>(before.entries().size());
     for (Pack.Entry entry : before.entries()) {
-      changes.add(
+      elements.add(
           new Draft.Made(
               ElementId.of(key, entry.name()), entry.row(), next.pack().find(entry.name())));
     }
-    PackSwap swap = new PackSwap(base, next, changes);
-    swap.replaced = replaced;
-    return swap;
+    PackChange change = PackChange.of(key, before.head(), next, elements);
+    return new PackSwap(base, change, writtenBy(change), replaced);
   }
 
   @Override
   public boolean equals(Object other) {
     return other instanceof PackSwap that
         && base == that.base
-        && next.fingerprint() == that.next.fingerprint()
-        && changes.equals(that.changes);
+        && key().equals(that.key())
+        && change.next().fingerprint() == that.change.next().fingerprint()
+        && change.headBefore().equals(that.change.headBefore())
+        && change.summary().equals(that.change.summary())
+        && written.equals(that.written)
+        && Arrays.equals(replaced, that.replaced);
   }
 
   @Override
   public int hashCode() {
-    return Long.hashCode(base ^ next.fingerprint());
+    return Long.hashCode(base ^ change.next().fingerprint());
   }
 
   @Override
   public String toString() {
-    return "swap " + Long.toHexString(base) + " for " + Long.toHexString(next.fingerprint());
+    return "swap "
+        + Long.toHexString(base)
+        + " for "
+        + Long.toHexString(change.next().fingerprint());
   }
 }

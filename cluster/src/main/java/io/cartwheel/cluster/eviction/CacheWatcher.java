@@ -3,7 +3,7 @@ package io.cartwheel.cluster.eviction;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.replica.elements.ElementShard;
 import io.cartwheel.cluster.replica.eviction.SegmentStore;
-import io.cartwheel.cluster.replica.rows.RowStore;
+import io.cartwheel.cluster.replica.rows.RowListener;
 import io.cartwheel.cluster.replica.rows.RowSurvey;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
@@ -22,7 +22,7 @@ import java.util.function.Consumer;
  * Follows the rows of one shard: counts their bytes, and hands the keys to the home shard for their
  * queues. A survey finds the rows that were stored before a cache began. On the shard's loop only.
  */
-final class CacheWatcher implements RowStore.Listener {
+final class CacheWatcher implements RowListener {
   /**
    * The clock is divided into periods of this length. A key's writes in one period are one use, and
    * none in the period of its creation: these fill a collection and set its expiry.
@@ -65,6 +65,11 @@ final class CacheWatcher implements RowStore.Listener {
     if (id instanceof Key key) {
       onKeyChanged(cache, key, before.row(), after.row());
     }
+  }
+
+  @Override
+  public boolean needsElements(Key key) {
+    return home.caches.of(key) != null;
   }
 
   private void onKeyChanged(Cache cache, Key key, Row before, Row after) {

@@ -132,6 +132,8 @@ public enum Feature {
 
   /** A witness stores the fences of all attempts, most of them only for seconds. */
   BRIEF_FENCES(5),
+  /** A swap carries a summary in place of the replaced rows, and commit records carry swaps. */
+  PACK_SUMMARY(5),
 
   /** Questions to all members and gateways, about subscribers and about the last use of keys. */
   CENSUS(5),

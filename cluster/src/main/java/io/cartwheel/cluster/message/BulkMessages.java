@@ -106,7 +106,7 @@ public final class BulkMessages {
     }
 
     public boolean hasRows() {
-      return parts.stream().anyMatch(part -> !part.slice.rows().isEmpty());
+      return parts.stream().anyMatch(part -> !part.slice.isEmpty());
     }
 
     @Override

@@ -1,11 +1,12 @@
 package io.cartwheel.cluster.message;
 
-import io.cartwheel.cluster.collection.Draft;
+import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.collection.PackSwap;
+import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StringPatch;
-import java.util.ArrayList;
+import java.util.AbstractList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -20,16 +21,29 @@ public record KeyedRow(EntryId entry, Row row, @Nullable StringPatch patch) {
   }
 
   /**
-   * The rows whose merge has the effect of a swap. The head's floor stands for dropped elements.
+   * The rows whose merge has the effect of a swap, the head first. Elements are decoded on demand.
    */
   public static List<KeyedRow> of(PackSwap swap) {
-    List<KeyedRow> rows = new ArrayList<>(swap.changes().size());
-    for (Draft.Made change : swap.changes()) {
-      if (!change.after().isAbsent()) {
-        rows.add(new KeyedRow(change.id(), change.after().row()));
+    return new AbstractList<>() {
+      private @Nullable List<Pack.Entry> written;
+
+      @Override
+      public KeyedRow get(int index) {
+        if (index == 0) {
+          return new KeyedRow(swap.key(), swap.change().next().head().row());
+        }
+        if (written == null) {
+          written = swap.written();
+        }
+        Pack.Entry entry = written.get(index - 1);
+        return new KeyedRow(ElementId.of(swap.key(), entry.name()), entry.row().row());
       }
-    }
-    return rows;
+
+      @Override
+      public int size() {
+        return 1 + swap.writtenCount();
+      }
+    };
   }
 
   /** About how many bytes it takes in a message, or slightly more. */

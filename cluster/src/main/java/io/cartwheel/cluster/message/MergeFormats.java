@@ -29,6 +29,9 @@ final class MergeFormats {
   /** Each row is followed by whether it has a patch, and by that. */
   private static final int PATCHES = 8;
 
+  /** The swap is summarized, which needs {@link Feature#PACK_SUMMARY}. */
+  private static final int SUMMARY = 16;
+
   private static final Format<PatchRefused> PATCH_REFUSED =
       new Format<>(
               127,
@@ -100,12 +103,14 @@ final class MergeFormats {
   private static int flagsOf(Merge part, boolean isVersion4) {
     return (part.passesOver() ? PASSES_OVER : 0)
         | (part.toDisk() ? TO_DISK : 0)
-        | (isVersion4 && part.swap() != null ? SWAP : 0)
+        | (isVersion4 && part.swap() != null
+            ? SWAP | (part.swap().isSummarized() ? SUMMARY : 0)
+            : 0)
         | (isVersion4 && part.hasPatches() ? PATCHES : 0);
   }
 
   private static int readFlags(ByteReader in, boolean isVersion4) {
-    return in.readVarint(PASSES_OVER | TO_DISK | (isVersion4 ? SWAP | PATCHES : 0));
+    return in.readVarint(PASSES_OVER | TO_DISK | (isVersion4 ? SWAP | PATCHES | SUMMARY : 0));
   }
 
   private static void writeBody(ByteWriter out, Merge part, boolean isVersion4) {
@@ -140,7 +145,7 @@ final class MergeFormats {
   private static Merge readBody(ByteReader in, int flags, long id) {
     int partition = Fields.partition(in);
     long epoch = in.readVarint();
-    PackSwap swap = (flags & SWAP) != 0 ? PackSwap.read(Fields.key(in), in) : null;
+    PackSwap swap = (flags & SWAP) != 0 ? readSwap(in, flags) : null;
     return new Merge(
         id,
         partition,
@@ -152,6 +157,13 @@ final class MergeFormats {
         (flags & TO_DISK) != 0,
         in.readList(RowFormats::readForwarded),
         swap);
+  }
+
+  private static PackSwap readSwap(ByteReader in, int flags) {
+    Key key = Fields.key(in);
+    return (flags & SUMMARY) != 0
+        ? PackSwap.readSummarized(key, in)
+        : PackSwap.readItemized(key, in);
   }
 
   private static void writePatched(ByteWriter out, KeyedRow row) {

@@ -85,8 +85,13 @@ public final class MergeMessages {
           otherId, partition, epoch, rows, readTime, passesOver, hintFor, toDisk, replies, swap);
     }
 
+    /** The rows that are at hand without decoding a pack: all, or the head of a swap. */
+    public List<KeyedRow> decodedRows() {
+      return swap == null ? rows : List.of(rows.get(0));
+    }
+
     public boolean hasPatches() {
-      for (int i = 0; i < rows.size(); i++) {
+      for (int i = 0; swap == null && i < rows.size(); i++) {
         if (rows.get(i).patch() != null) {
           return true;
         }
@@ -96,7 +101,7 @@ public final class MergeMessages {
 
     /** Of the first row. */
     public EntryId entry() {
-      return rows.get(0).entry();
+      return swap != null ? swap.key() : rows.get(0).entry();
     }
 
     /** The first row. */
@@ -112,11 +117,10 @@ public final class MergeMessages {
     /** The same for a message that is yet to be made. */
     public static long batchedBytes(
         List<KeyedRow> rows, List<Forwarded> replies, @Nullable PackSwap swap) {
-      long rowBytes = 0;
-      for (int i = 0; i < rows.size(); i++) {
-        rowBytes += rows.get(i).sizeBytes();
+      long bytes = HEADER_BYTES + (swap == null ? 0 : swap.sizeBytes());
+      for (int i = 0; swap == null && i < rows.size(); i++) {
+        bytes += rows.get(i).sizeBytes();
       }
-      long bytes = HEADER_BYTES + Math.max(rowBytes, swap == null ? 0 : swap.sizeBytes());
       for (int i = 0; i < replies.size(); i++) {
         bytes += replies.get(i).batchedBytes();
       }

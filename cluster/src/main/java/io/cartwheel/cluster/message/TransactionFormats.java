@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.message;
 
 import io.cartwheel.cluster.collection.Excerpt;
+import io.cartwheel.cluster.collection.PackSwap;
 import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.TransactionMessages.Apply;
 import io.cartwheel.cluster.message.TransactionMessages.Fetch;
@@ -128,6 +129,10 @@ public final class TransactionFormats {
               (out, m) -> out.writeLong(m.id()).writeBoolean(m.yes()),
               in -> new Verdict(in.readLong(), in.readBoolean())));
 
+  // The flags of a slice. Swaps need Feature.PACK_SUMMARY.
+  private static final int LAST_SLICE = 1;
+  private static final int HAS_SWAPS = 2;
+
   private TransactionFormats() {}
 
   /** Witnesses store this form, so a change to it is a change to the stored format. */
@@ -163,11 +168,22 @@ public final class TransactionFormats {
   public static void writeSlice(ByteWriter out, Slice slice) {
     Fields.nullableName(out.writeVarint(slice.copies()), slice.coordinator());
     Fields.rows(out, slice.rows());
-    out.writeBoolean(slice.isLast());
+    out.writeVarint((slice.isLast() ? LAST_SLICE : 0) | (slice.swaps().isEmpty() ? 0 : HAS_SWAPS));
+    if (!slice.swaps().isEmpty()) {
+      out.writeList(slice.swaps(), (to, swap) -> swap.write(Fields.entry(to, swap.key())));
+    }
   }
 
   public static Slice readSlice(ByteReader in) {
-    return new Slice(count(in), Fields.nullableName(in), Fields.rows(in), in.readBoolean());
+    int copies = count(in);
+    NodeName coordinator = Fields.nullableName(in);
+    List<KeyedRow> rows = Fields.rows(in);
+    int flags = in.readVarint(LAST_SLICE | HAS_SWAPS);
+    List<PackSwap> swaps =
+        (flags & HAS_SWAPS) == 0
+            ? List.of()
+            : in.readList(swap -> PackSwap.readSummarized(Fields.key(swap), swap));
+    return new Slice(copies, coordinator, rows, swaps, (flags & LAST_SLICE) != 0);
   }
 
   static ByteWriter id(ByteWriter out, RequestId id) {

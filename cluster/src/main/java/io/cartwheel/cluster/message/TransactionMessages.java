@@ -1,16 +1,20 @@
 package io.cartwheel.cluster.message;
 
 import io.cartwheel.cluster.collection.Excerpt;
+import io.cartwheel.cluster.collection.PackSwap;
 import io.cartwheel.cluster.message.Message.AboutAttempt;
 import io.cartwheel.cluster.message.Message.TransactionReply;
 import io.cartwheel.cluster.message.Message.TransactionRequest;
+import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.version.Dot;
 import io.cartwheel.cluster.version.Frontier;
 import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.cluster.version.Row;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What executors, owners and witnesses of transactions say to each other. */
@@ -113,12 +117,40 @@ public final class TransactionMessages {
    *
    * @param copies that their keyspaces keep
    * @param coordinator of one of their locks, if that was not the first owner; else null
+   * @param swaps summarized writes of further keys, which are packs
    * @param isLast whether the locks on the keys with these owners end with it
    */
   public record Slice(
-      int copies, @Nullable NodeName coordinator, List<KeyedRow> rows, boolean isLast) {
+      int copies,
+      @Nullable NodeName coordinator,
+      List<KeyedRow> rows,
+      List<PackSwap> swaps,
+      boolean isLast) {
+    /** Whether it only ends locks. */
+    public boolean isEmpty() {
+      return rows.isEmpty() && swaps.isEmpty();
+    }
+
+    /** The entries of its rows, and the keys of its swaps. */
+    public Stream<EntryId> entries() {
+      return Stream.concat(rows.stream().map(KeyedRow::entry), swaps.stream().map(PackSwap::key));
+    }
+
+    /** With the rows of its swaps, which takes decoding them. */
+    public List<KeyedRow> allRows() {
+      if (swaps.isEmpty()) {
+        return rows;
+      }
+      List<KeyedRow> all = new ArrayList<>(rows);
+      swaps.forEach(swap -> all.addAll(KeyedRow.of(swap)));
+      return all;
+    }
+
     public long sizeBytes() {
       long bytes = 0;
+      for (int i = 0; i < swaps.size(); i++) {
+        bytes += swaps.get(i).sizeBytes();
+      }
       for (int i = 0; i < rows.size(); i++) {
         bytes += rows.get(i).sizeBytes();
       }

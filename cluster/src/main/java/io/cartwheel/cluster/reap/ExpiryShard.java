@@ -3,7 +3,7 @@ package io.cartwheel.cluster.reap;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.replica.expiry.Due;
 import io.cartwheel.cluster.replica.expiry.ExpiryIndex;
-import io.cartwheel.cluster.replica.rows.RowStore;
+import io.cartwheel.cluster.replica.rows.RowListener;
 import io.cartwheel.cluster.replica.rows.VersionReader;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
@@ -32,7 +32,7 @@ import java.util.function.BiConsumer;
  * number of expiring keys written since the last one. So expiry is not background work that yields:
  * under load it takes the share of the loop that it needs, and writers slow down.
  */
-public final class ExpiryShard implements ShardService, RowStore.Listener {
+public final class ExpiryShard implements ShardService, RowListener {
   /** The expiry clock may jump, so it is polled rather than trusted to a timer. */
   private static final int TICK_MILLIS = 50;
 

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.reap;
 
-import io.cartwheel.cluster.replica.rows.RowStore;
+import io.cartwheel.cluster.collection.PackSummary;
+import io.cartwheel.cluster.replica.rows.RowListener;
 import io.cartwheel.cluster.replica.rows.RowSurvey;
 import io.cartwheel.cluster.replica.rows.RowWalk;
 import io.cartwheel.cluster.replica.rows.Summarizer;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * only its index tells whether it needs care, and again when a field expires. Strings that expire
  * are left to the expiry index. On the shard's loop only.
  */
-final class SweepSchedule implements RowStore.Listener, Summarizer {
+final class SweepSchedule implements RowListener, Summarizer {
   private static final long NOW = 0;
 
   private static final class OfPartition {
@@ -103,6 +104,15 @@ final class SweepSchedule implements RowStore.Listener, Summarizer {
     if (isOfCollection) {
       of.tendMillis = NOW;
     }
+  }
+
+  @Override
+  public void onPackStaged(Key key, PackSummary summary) {
+    wasWritten = true;
+    OfPartition of = of(key.partition(partitions));
+    count(of, summary.moreDeadRows());
+    // The walk that tends the collection also finds out when its tombstones are due.
+    of.tendMillis = NOW;
   }
 
   private void count(OfPartition of, long moreDead) {

@@ -35,9 +35,9 @@ final class ContextRepair {
   void afterMerge(NodeName from, MergeMessages.Merge asked, PackSwap swap) {
     Key key = swap.key();
     PackedRecords records = rows.lookup().records();
-    Pack theirs = swap.next().pack();
+    Pack theirs = swap.change().next().pack();
     Pack ours =
-        records.fingerprint(key) == swap.next().fingerprint() || !rows.isCommitted(key)
+        records.fingerprint(key) == swap.change().next().fingerprint() || !rows.isCommitted(key)
             ? null
             : records.findCached(key);
     if (ours == null || !ours.head().row().sameDots(theirs.head().row())) {

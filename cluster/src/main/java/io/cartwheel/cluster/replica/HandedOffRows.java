@@ -1,7 +1,8 @@
 package io.cartwheel.cluster.replica;
 
-import io.cartwheel.cluster.replica.rows.RowStore;
+import io.cartwheel.cluster.replica.rows.RowListener;
 import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.version.RowCodec;
 import io.cartwheel.cluster.version.StoredRow;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * taking their snapshots for a backup. Such a row can reach its owner after that node's snapshot,
  * and leave this node before its own. Safe for use by all threads.
  */
-public final class HandedOffRows implements RowStore.Listener {
+public final class HandedOffRows implements RowListener {
   /** Beyond this the recording fails, and the backup tries again. */
   private static final long MAX_BYTES = 16 << 20;
 
@@ -50,6 +51,11 @@ public final class HandedOffRows implements RowStore.Listener {
     if (rows != null && after.isAbsent() && isForeign.test(id)) {
       record(StorageKey.bytesOf(id), before);
     }
+  }
+
+  @Override
+  public boolean needsElements(Key key) {
+    return rows != null && isForeign.test(key);
   }
 
   private synchronized void record(byte[] key, StoredRow row) {

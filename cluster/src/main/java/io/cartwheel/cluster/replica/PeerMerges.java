@@ -99,8 +99,9 @@ final class PeerMerges {
   }
 
   private boolean hasForeignRow(Merge asked) {
-    for (int i = 0; i < asked.rows().size(); i++) {
-      if (ring.isForeign(asked.rows().get(i).entry())) {
+    List<KeyedRow> rows = asked.decodedRows();
+    for (int i = 0; i < rows.size(); i++) {
+      if (ring.isForeign(rows.get(i).entry())) {
         return true;
       }
     }

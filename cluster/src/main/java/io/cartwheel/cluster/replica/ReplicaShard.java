@@ -323,8 +323,9 @@ public final class ReplicaShard implements ShardService, LocalRows {
     if (refusal != null || asked.rows().isEmpty()) {
       return;
     }
-    for (int i = 0; i < asked.rows().size(); i++) {
-      KeyedRow row = asked.rows().get(i);
+    List<KeyedRow> decoded = asked.decodedRows();
+    for (int i = 0; i < decoded.size(); i++) {
+      KeyedRow row = decoded.get(i);
       if (!belongs(row.entry(), asked, from)
           || (row.patch() == null && !isWhole(row.row(), from))) {
         return;

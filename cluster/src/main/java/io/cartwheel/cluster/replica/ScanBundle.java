@@ -2,7 +2,6 @@ package io.cartwheel.cluster.replica;
 
 import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.message.ScanMessages.Scan;
-import io.cartwheel.cluster.replica.hashtree.HashTree;
 import io.cartwheel.cluster.replica.hashtree.OccupiedLeaves;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.replica.rows.disk.KeyIterator;
@@ -12,6 +11,7 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
+import io.cartwheel.cluster.version.TreeHash;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -160,13 +160,13 @@ final class ScanBundle {
       ScanFilter filter = part.filter;
       if (filter.matches(key)) {
         Row row = decodeRow();
-        if (filter.omitsDead() && !HashTree.includes(row)) {
+        if (filter.omitsDead() && !TreeHash.includes(row)) {
           return false;
         }
         KeyedRow versions = new KeyedRow(key, row.versionsOnly());
         rows.add(versions);
         bytes += versions.sizeBytes();
-      } else if (filter.decodesMismatches() && !HashTree.includes(decodeRow())) {
+      } else if (filter.decodesMismatches() && !TreeHash.includes(decodeRow())) {
         return false;
       } else {
         mismatches++;

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.replica;
 
 import io.cartwheel.cluster.message.KeyedRow;
+import io.cartwheel.cluster.message.TransactionMessages;
 import io.cartwheel.cluster.replica.hints.Hints;
 import io.cartwheel.cluster.replica.rows.PeerUpdates;
 import io.cartwheel.cluster.replica.rows.RowStore;
@@ -12,6 +13,7 @@ import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.WriteBatch;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +46,23 @@ final class TransactionRows implements TransactionStorage, SecondaryIndex {
         theirs,
         merge,
         () -> hints.whenTaken(theirs.stream().map(KeyedRow::entry).toList(), stored));
+  }
+
+  @Override
+  public boolean trySwap(
+      TransactionMessages.Slice slice,
+      BiFunction<List<KeyedRow>, List<StoredRow>, List<StoredRow>> merge,
+      Runnable stored) {
+    return updates.trySwap(
+        slice,
+        merge,
+        () -> {
+          if (hints.isDeparting(slice.swaps().get(0).key())) {
+            hints.whenTaken(slice.allRows().stream().map(KeyedRow::entry).toList(), stored);
+          } else {
+            stored.run();
+          }
+        });
   }
 
   @Override

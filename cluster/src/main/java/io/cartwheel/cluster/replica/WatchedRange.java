@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.replica;
 
 import io.cartwheel.cluster.message.KeyedRow;
+import io.cartwheel.cluster.replica.rows.RowListener;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.replica.rows.disk.RecordDecoder;
 import io.cartwheel.cluster.replica.rows.disk.UnpackingIterator;
@@ -46,7 +47,7 @@ public final class WatchedRange {
 
   private final RowStore rows;
   private final StorageKey from;
-  private final RowStore.Listener listener = (id, before, after) -> onChanged(id);
+  private final RowListener listener = (id, before, after) -> onChanged(id);
   private final Map<EntryId, StoredRow> found = new HashMap<>();
 
   /** The keys of which the walk does not tell enough. */

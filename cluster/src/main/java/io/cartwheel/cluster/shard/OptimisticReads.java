@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.shard;
 
 import io.cartwheel.cluster.collection.Pack;
+import io.cartwheel.cluster.collection.PackBase;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.function.ObjLongConsumer;
@@ -16,7 +17,10 @@ public interface OptimisticReads {
    *
    * @return null if the key has to be opened on its shard's loop
    */
-  @Nullable Pack peek(Key key);
+  @Nullable PackBase peek(Key key);
+
+  /** Which collections this node packs; from any thread. */
+  Pack.Limits packing();
 
   /**
    * Tells the key's head, perhaps without values, and its {@link

@@ -1,8 +1,10 @@
 package io.cartwheel.cluster.shard;
 
 import io.cartwheel.cluster.message.KeyedRow;
+import io.cartwheel.cluster.message.TransactionMessages;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +20,18 @@ public interface TransactionStorage {
    * @return false if too much is waiting already; nothing is called then
    */
   boolean tryMerge(List<KeyedRow> rows, UnaryOperator<List<StoredRow>> merge, Runnable stored);
+
+  /**
+   * Like {@link #tryMerge}, for a slice with swaps. Of a swap whose base is here, {@code merge}
+   * gets only the head, and may change only its mint.
+   *
+   * @param merge gets the transaction's rows and ours
+   * @return false if the slice cannot be stored at once; nothing is called then
+   */
+  boolean trySwap(
+      TransactionMessages.Slice slice,
+      BiFunction<List<KeyedRow>, List<StoredRow>, List<StoredRow>> merge,
+      Runnable stored);
 
   /**
    * Whether this node is about to give the partition to another, and waits for its locks to end.

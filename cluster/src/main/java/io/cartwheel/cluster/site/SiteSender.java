@@ -2,9 +2,11 @@ package io.cartwheel.cluster.site;
 
 import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.SiteMessages;
 import io.cartwheel.cluster.message.SiteMessages.Progress;
-import io.cartwheel.cluster.replica.rows.RowStore;
+import io.cartwheel.cluster.replica.rows.RowListener;
 import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.shard.ShardService;
@@ -23,7 +25,7 @@ import java.util.function.IntToLongFunction;
  * Ships every change of the replicas that this shard leads, whatever made it: a write, a
  * transaction, a hint or a repair. On the shard's loop only, except for {@link #state}.
  */
-final class SiteSender implements RowStore.Listener, ShardService {
+final class SiteSender implements RowListener, ShardService {
   static final int TICK_MILLIS = 100;
 
   /** Rows wait this long for others, so that a hot key crosses once for many writes. */
@@ -126,6 +128,11 @@ final class SiteSender implements RowStore.Listener, ShardService {
         queue(feed, row);
       }
     }
+  }
+
+  @Override
+  public boolean needsElements(Key key) {
+    return !sites.isEmpty();
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.message;
 
 import io.cartwheel.cluster.collection.Pack;
+import io.cartwheel.cluster.collection.PackChange;
 import io.cartwheel.cluster.collection.PackRecord;
 import io.cartwheel.cluster.collection.PackSwap;
 import io.cartwheel.cluster.format.StoredVersion;
@@ -228,7 +229,11 @@ final class RandomMessages {
       // Only some layouts of a merge have one; StringPatchTest covers those.
       return null;
     } else if (type == PackSwap.class) {
-      return random.nextBoolean() ? null : PackSwap.between(key(), pack(), pack());
+      boolean isOfSlice = name.equals("swaps");
+      PackChange change = PackChange.between(key(), pack().pack(), pack());
+      return isOfSlice || random.nextBoolean()
+          ? PackSwap.of(random.nextLong(), change, isOfSlice || random.nextBoolean())
+          : null;
     } else if (type == Frontier.class) {
       return Frontier.of(random.nextLong(), random.nextInt(9));
     } else if (type == Dot.class) {

@@ -2,20 +2,26 @@ package io.cartwheel.cluster.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Pack;
+import io.cartwheel.cluster.collection.PackSummary;
+import io.cartwheel.cluster.format.VersionRange;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.message.ForwardMessages;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.ReadMessages;
 import io.cartwheel.cluster.node.SimulatedCluster.Machine;
+import io.cartwheel.cluster.replica.rows.RowListener;
+import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.cluster.version.VersionVector;
 import io.cartwheel.storage.Durability;
@@ -69,6 +75,41 @@ class PackSwapTest extends OneCollection {
   }
 
   @Test
+  void replica_decodesASwap_onlyWhileAListenerNeedsItsElements() {
+    startFilled(3);
+    Observer observer = observe(1);
+    assertSwapped(() -> write(key -> key.expireAt(cluster.time.wallMillis() + 60_000)));
+    assertSwapped(() -> fill(2, 4));
+    assertEquals(List.of(false, false), observer.wereDecoded);
+    assertEquals(0, observer.elements);
+
+    observer.isInUse = true;
+    assertSwapped(() -> fill(3, 5));
+    assertEquals(2, observer.elements);
+
+    evictEverywhere();
+    fill(4, 6);
+    cluster.time.advanceMillis(20);
+    assertEquals(4, observer.elements);
+    assertTrue(holds(1, 5));
+  }
+
+  @Test
+  void clusterAtVersion4_swapsWithTheReplacedRows() {
+    SimulatedCluster mixed = new SimulatedCluster(directory, 1, 3, 1);
+    mixed.machine(0).build = new VersionRange(1, 4);
+    startFilled(mixed);
+    Observer observer = observe(1);
+
+    evictEverywhere();
+    assertSwapped(() -> fill(2, 4));
+    assertSwapped(() -> remove(0));
+
+    assertEquals(List.of(true, true), observer.wereDecoded);
+    assertNull(NodeProbe.treeDifference(nodes.stream().map(node -> node.node).toList()));
+  }
+
+  @Test
   void evictedPack_isKnownByItsLatestFingerprint() {
     startFilled(3);
     evictEverywhere();
@@ -85,7 +126,7 @@ class PackSwapTest extends OneCollection {
 
     assertSwapped(
         () -> {
-          begin(key -> put(key, 7));
+          IntStream.range(7, 17).forEach(field -> begin(key -> put(key, field)));
           begin(key -> fields(key).remove(name(0)));
         });
 
@@ -230,6 +271,38 @@ class PackSwapTest extends OneCollection {
     nodes.forEach(node -> NodeProbe.evictRecords(node.node, 0, CACHE_BYTES));
   }
 
+  private Observer observe(int node) {
+    Observer observer = new Observer(NodeProbe.rows(nodes.get(node).node, 0));
+    observer.rows.listen(observer);
+    return observer;
+  }
+
+  private static final class Observer implements RowListener {
+    final RowStore rows;
+    final List<Boolean> wereDecoded = new ArrayList<>();
+    boolean isInUse;
+    int elements;
+
+    Observer(RowStore rows) {
+      this.rows = rows;
+    }
+
+    @Override
+    public void onStaged(EntryId id, StoredRow before, StoredRow after) {
+      elements += id instanceof ElementId ? 1 : 0;
+    }
+
+    @Override
+    public void onPackStaged(Key key, PackSummary summary) {
+      wereDecoded.add(rows.lookup().records().findStaged(key).isDecoded());
+    }
+
+    @Override
+    public boolean needsElements(Key key) {
+      return isInUse;
+    }
+  }
+
   private void purge(int node, int field) {
     EntryId id = ElementId.of(TestUpdates.key(KEY), ElementKind.FIELD.stored(name(field)));
     Machine machine = nodes.get(node);
@@ -248,7 +321,10 @@ class PackSwapTest extends OneCollection {
   }
 
   private void startFilled(int size) {
-    SimulatedCluster unstarted = new SimulatedCluster(directory, 1, size, 1);
+    startFilled(new SimulatedCluster(directory, 1, size, 1));
+  }
+
+  private void startFilled(SimulatedCluster unstarted) {
     unstarted.limits = new NodeSettings.Limits(1 << 20, 10, 100, GRACE_MILLIS, 1_000, CACHE_BYTES);
     unstarted.repair = new NodeSettings.Repair(1 << 20, 60_000, 60_000, 6_000);
     start(unstarted);

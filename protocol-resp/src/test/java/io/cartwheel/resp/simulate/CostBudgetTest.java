@@ -4,6 +4,7 @@ import static io.cartwheel.cluster.ring.Consistency.EVENTUAL;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.node.NodeProbe;
 import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.resp.simulate.CostMeter.Cost;
 import java.io.IOException;
@@ -119,7 +120,7 @@ class CostBudgetTest {
 
   @Test
   void budgets_failInBothDirections_andAreNeverRaised() throws IOException {
-    Path table = Files.writeString(directory.resolve("table"), "set 10 10 10 10 10 10");
+    Path table = Files.writeString(directory.resolve("table"), "set 10 10 10 10 10 10 10");
     Map<Cost, Double> counts = Map.of(Cost.MESSAGES, 11.0, Cost.BYTES, 9.5, Cost.READS, 5.0);
     assertEquals(2, new CostBudgets(table).violations("set", counts).size());
 
@@ -136,6 +137,7 @@ class CostBudgetTest {
     try {
       CostLoad load = row.apply(cluster);
       load.warmUp();
+      long stagedBefore = stagedRows(cluster);
       AtomicInteger operations = new AtomicInteger();
       Map<Cost, Double> counts =
           cluster.meter.measure(
@@ -147,6 +149,7 @@ class CostBudgetTest {
       double excused =
           Math.min(cluster.meter.emptyReads(), load.falsePositives() * operations.get());
       counts.merge(Cost.READS, -excused, Double::sum);
+      counts.put(Cost.STAGED, (double) (stagedRows(cluster) - stagedBefore));
       counts.replaceAll((cost, total) -> total / operations.get());
       counts.put(Cost.ROUNDS, counts.get(Cost.ROUNDS) * load.independentOperations());
       return counts;
@@ -154,6 +157,16 @@ class CostBudgetTest {
       cluster.nodes.forEach(SimulatedNode::close);
       cluster.gateways.all.forEach(SimulatedNode::close);
     }
+  }
+
+  private static long stagedRows(Simulation cluster) {
+    long rows = 0;
+    for (SimulatedNode node : cluster.nodes) {
+      for (int shard = 0; shard < cluster.setup.loops(); shard++) {
+        rows += NodeProbe.rows(node.process().node(), shard).stagedTotal();
+      }
+    }
+    return rows;
   }
 
   /** The median of each column, for an odd number of samples. */

@@ -25,6 +25,8 @@ final class CostMeter {
     BYTES,
     ROUNDS,
     READS,
+    /** Counted by the row stores, and added by {@link CostBudgetTest}. */
+    STAGED,
     ALLOCATED
   }
 

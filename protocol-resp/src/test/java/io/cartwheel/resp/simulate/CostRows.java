@@ -15,6 +15,10 @@ final class CostRows {
   private static final String LIMITER =
       "local n = redis.call('INCR', KEYS[1]) redis.call('EXPIRE', KEYS[1], 600) return n";
 
+  private static final String ENQUEUE =
+      "redis.call('HSET', KEYS[1], 'data', ARGV[1], 'state', 'waiting')"
+          + " redis.call('RPUSH', KEYS[2], KEYS[1]) return redis.call('LPOP', KEYS[2])";
+
   private CostRows() {}
 
   /** The loads for a consistency level, by name. SET and HSET write new keys. */
@@ -31,6 +35,8 @@ final class CostRows {
     rows.put("job", JobQueueLoad::new);
     if (!level.isTransactional()) {
       rows.put("full-cache", FullCacheLoad::new);
+      rows.put("hset-expiring", CostRows::hsetExpiring);
+      rows.put("two-key-script", CostRows::twoKeyScript);
     }
     for (ChainedPipeline chained : ChainedPipeline.values()) {
       rows.put(chained.row, cluster -> chained.at(cluster, 0));
@@ -67,6 +73,25 @@ final class CostRows {
 
   private static Operation hgetall(int i) {
     return Operation.of(new Call("HGETALL", "hash:" + i), FIELDS);
+  }
+
+  /** Overwrites the fields of hashes that have a time to live. */
+  private static CostLoad hsetExpiring(Simulation cluster) {
+    new PipelinedLoad(cluster, CostRows::hset).run();
+    new PipelinedLoad(cluster, i -> Operation.of(new Call("EXPIRE", "hash:" + i, 600), "1")).run();
+    return new PipelinedLoad(
+        cluster,
+        i ->
+            Operation.of(
+                new Call("HSET", key("hash:", i), "name", i, "visits", i, "token", VALUE + i),
+                "0"));
+  }
+
+  private static CostLoad twoKeyScript(Simulation cluster) {
+    String sha = cluster.query("SCRIPT", "LOAD", ENQUEUE).texts().get(0);
+    return new PipelinedLoad(
+        cluster,
+        i -> Operation.of(new Call("EVALSHA", sha, 2, "job:" + i, "queue", VALUE), "job:" + i));
   }
 
   private static CostLoad rateLimiter(Simulation cluster) {

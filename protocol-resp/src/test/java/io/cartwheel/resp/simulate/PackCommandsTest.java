@@ -2,8 +2,10 @@ package io.cartwheel.resp.simulate;
 
 import static io.cartwheel.cluster.ring.Consistency.EVENTUAL;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.node.NodeProbe;
 import io.cartwheel.resp.push.EventFilter;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -70,6 +72,28 @@ class PackCommandsTest {
     cluster.time.advanceMillis(2_000);
 
     assertAllSwapped(cluster, CacheFixture.PREFIX);
+  }
+
+  @Test
+  void transactions_areSwappedAtAllOwners() {
+    cluster = Simulation.startSteady(3, 1, EVENTUAL, directory);
+    for (String write : CREATIONS) {
+      cluster.query(List.of(call(write, "", 0), call(write, "", 1)));
+    }
+    cluster.time.advanceMillis(50);
+
+    for (int i = 0; i < WRITES.size(); i++) {
+      String write = WRITES.get(i);
+      long before = total(cluster, SWAPPED);
+      cluster.query(
+          new Connection(cluster, cluster.nodes.get(i % 3)),
+          Call.transaction(List.of(call(write, "", 0), call(write, "", 1))));
+      cluster.time.advanceMillis(50);
+
+      assertEquals(6, total(cluster, SWAPPED) - before, write);
+    }
+    assertEquals(0, total(cluster, DIFFERING));
+    assertNull(NodeProbe.treeDifference(cluster.servers().toList()));
   }
 
   @Test

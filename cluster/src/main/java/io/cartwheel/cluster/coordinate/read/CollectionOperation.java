@@ -33,8 +33,6 @@ import org.slf4j.LoggerFactory;
  * @param <T> a request
  */
 public abstract class CollectionOperation<T extends PendingRequest> extends Operation {
-  /** Each write of a copy encodes the whole record, so a larger group is cheaper on an open key. */
-  public static final int MAX_WRITES_ON_COPY = 4;
 
   /** After so many elements, or bytes of new rows, the loop's other work has its turn. */
   private static final int STEP_ELEMENTS = 16_384;
@@ -103,8 +101,7 @@ public abstract class CollectionOperation<T extends PendingRequest> extends Oper
     boolean mayUseCopy =
         keys.replicas().size() == 1
             && purpose != ReadCheck.Purpose.EXACT_READ
-            && purpose != ReadCheck.Purpose.READ_ALL_OWNERS
-            && (isReadOnly() || left.size() <= MAX_WRITES_ON_COPY);
+            && purpose != ReadCheck.Purpose.READ_ALL_OWNERS;
     LocalElements.Copy copy = mayUseCopy ? PackCheck.copyOf(shard, key, !isReadOnly()) : null;
     if (copy == null) {
       checkOpenKeys(purpose);

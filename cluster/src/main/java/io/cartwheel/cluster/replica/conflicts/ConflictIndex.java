@@ -1,7 +1,7 @@
 package io.cartwheel.cluster.replica.conflicts;
 
 import io.cartwheel.cluster.environment.EventLoop;
-import io.cartwheel.cluster.replica.rows.RowStore;
+import io.cartwheel.cluster.replica.rows.RowListener;
 import io.cartwheel.cluster.replica.rows.RowSurvey;
 import io.cartwheel.cluster.replica.rows.Summarizer;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
@@ -36,7 +36,7 @@ import java.util.function.IntPredicate;
  *
  * <p>Safe for use by all threads. Only a row with several siblings takes the lock when it changes.
  */
-public final class ConflictIndex implements RowStore.Listener, Summarizer {
+public final class ConflictIndex implements RowListener, Summarizer {
   /** The most keys or rows that are looked at for one page. */
   private static final int MAX_VISITS = 4_096;
 

@@ -1,6 +1,6 @@
 package io.cartwheel.cluster.replica.count;
 
-import io.cartwheel.cluster.replica.rows.RowStore;
+import io.cartwheel.cluster.replica.rows.RowListener;
 import io.cartwheel.cluster.replica.rows.RowSurvey;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Counts the keys of one shard whose values have all lost to concurrent writes. That depends on the
  * setting {@code conflicts}, so they are counted again when it changes. On the shard's loop only.
  */
-final class HiddenCounts implements RowStore.Listener, RowSurvey.Surveyor {
+final class HiddenCounts implements RowListener, RowSurvey.Surveyor {
   record Counts(Keyspaces keyspaces, PartitionCounts keys) {
     void change(EntryId key, Row before, Row after) {
       long wasUntil = hiddenUntil(key, before);

@@ -1,7 +1,7 @@
 package io.cartwheel.cluster.replica.count;
 
 import io.cartwheel.cluster.environment.EventLoop;
-import io.cartwheel.cluster.replica.rows.RowStore;
+import io.cartwheel.cluster.replica.rows.RowListener;
 import io.cartwheel.cluster.replica.rows.RowSurvey;
 import io.cartwheel.cluster.replica.rows.Summarizer;
 import io.cartwheel.cluster.ring.Database;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * however its keyspace reads it; the entries of its elements do not count. The sums leave out
  * {@linkplain HiddenCounts hidden keys}. On the shard's loop only.
  */
-public final class LiveCounts implements RowStore.Listener, Summarizer {
+public final class LiveCounts implements RowListener, Summarizer {
   private final Share share;
   private final int partitions;
   private final EventLoop loop;

@@ -2,6 +2,7 @@ package io.cartwheel.cluster.replica.elements;
 
 import io.cartwheel.cluster.collection.KeyDigest;
 import io.cartwheel.cluster.collection.Pack;
+import io.cartwheel.cluster.collection.PackBase;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.shard.OptimisticReads;
 import io.cartwheel.cluster.version.StoredRow;
@@ -12,13 +13,21 @@ import org.jspecify.annotations.Nullable;
 record CachedKeys(ElementPorts ports, KeyStates states, ResidentKeys keys)
     implements OptimisticReads {
   @Override
-  public @Nullable Pack peek(Key key) {
-    Pack pack = ports.rows().lookup().tryLocalReadWhole(key);
-    if (pack == null || !pack.isSifted() || PeerDigests.needsHigherFloor(pack)) {
+  public @Nullable PackBase peek(Key key) {
+    PackBase base = ports.rows().lookup().tryLocalReadWhole(key);
+    if (base == null || !base.pack().isSifted() || PeerDigests.needsHigherFloor(base.pack())) {
       return null;
     }
+    Pack pack = base.pack();
     StoredRow head = withUsableMint(key, pack.head());
-    return head == pack.head() ? pack : new Pack(head, pack.entries());
+    return head == pack.head()
+        ? base
+        : new PackBase(new Pack(head, pack.entries()), base.fingerprint());
+  }
+
+  @Override
+  public Pack.Limits packing() {
+    return ports.packing();
   }
 
   private StoredRow withUsableMint(Key key, StoredRow head) {
@@ -35,8 +44,7 @@ record CachedKeys(ElementPorts ports, KeyStates states, ResidentKeys keys)
     if (plain != null
         && plain.row().elements().isEmpty()
         && !ports.indexes().mayHave(key)
-        && !keys.isOpen(key)
-        && keys.closed.findChanged(key) == null) {
+        && !keys.isOpen(key)) {
       tell(key, plain, 0, reader);
     } else {
       states.read(key, (head, state) -> tell(key, head, state.digest(), reader), onOverloaded);

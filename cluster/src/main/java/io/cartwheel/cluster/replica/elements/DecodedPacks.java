@@ -1,6 +1,8 @@
 package io.cartwheel.cluster.replica.elements;
 
+import io.cartwheel.cluster.collection.PackCodec;
 import io.cartwheel.cluster.collection.PackRecord;
+import io.cartwheel.cluster.replica.rows.PackedRecords;
 import io.cartwheel.cluster.ring.Key;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +21,7 @@ final class DecodedPacks {
 
   private final @Nullable PackRecord[] records = new PackRecord[SLOTS];
   private final long[] sizes = new long[SLOTS];
+  private final PackedRecords stored;
   private final long maxBytes;
   private final LongConsumer onResized;
   private long sizeBytes;
@@ -26,13 +29,32 @@ final class DecodedPacks {
   /**
    * @param onResized told by how many bytes the cache has grown
    */
-  DecodedPacks(long maxBytes, LongConsumer onResized) {
+  DecodedPacks(PackedRecords stored, long maxBytes, LongConsumer onResized) {
+    this.stored = stored;
     this.maxBytes = maxBytes;
     this.onResized = onResized;
   }
 
-  /** As {@link PackRecord#copyOf}. */
-  @Nullable PackRecord get(Key key, byte[] bytes, int from, int length) {
+  /** As {@link PackedRecords#read}; null also if the record has no fingerprint. */
+  @Nullable PackRecord find(Key key) {
+    PackRecord staged = stored.findStaged(key);
+    return staged != null
+        ? staged
+        : stored.read(key, (bytes, from, length) -> get(key, bytes, from, length));
+  }
+
+  /** The same, but null for a record that is no pack. */
+  @Nullable PackRecord findPack(Key key) {
+    PackRecord staged = stored.findStaged(key);
+    return staged != null
+        ? staged
+        : stored.read(
+            key,
+            (bytes, from, length) ->
+                PackCodec.isPack(bytes, from, length) ? get(key, bytes, from, length) : null);
+  }
+
+  private @Nullable PackRecord get(Key key, byte[] bytes, int from, int length) {
     PackRecord cached = records[slotOf(key)];
     if (cached != null && cached.matches(bytes, from, length)) {
       return cached;
@@ -46,16 +68,12 @@ final class DecodedPacks {
 
   void put(Key key, PackRecord record) {
     int slot = slotOf(key);
-    long bytes = OVERHEAD_BYTES + record.bytes().length + record.pack().heapBytes();
+    long bytes = OVERHEAD_BYTES + record.heapBytes();
     if (sizeBytes - sizes[slot] + bytes <= maxBytes) {
       set(slot, record, bytes);
     } else {
-      remove(key);
+      set(slot, null, 0);
     }
-  }
-
-  void remove(Key key) {
-    set(slotOf(key), null, 0);
   }
 
   private void set(int slot, @Nullable PackRecord record, long bytes) {

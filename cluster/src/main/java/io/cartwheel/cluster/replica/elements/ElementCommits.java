@@ -1,6 +1,9 @@
 package io.cartwheel.cluster.replica.elements;
 
+import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.ElementIndex;
+import io.cartwheel.cluster.collection.Pack;
+import io.cartwheel.cluster.collection.PackChange;
 import io.cartwheel.cluster.collection.PackSwap;
 import io.cartwheel.cluster.replica.rows.ElementIndexes;
 import io.cartwheel.cluster.replica.rows.commit.SecondaryIndex;
@@ -11,6 +14,7 @@ import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.WriteBatch;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,13 +24,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class ElementCommits implements ElementIndexes, SecondaryIndex {
   private final ResidentKeys keys;
-  private final ClosedKeys closed;
+
   private final ElementUpkeep upkeep;
   private final WholePacks packs;
 
   ElementCommits(ResidentKeys keys, ElementUpkeep upkeep, WholePacks packs) {
     this.keys = keys;
-    this.closed = keys.closed;
+
     this.upkeep = upkeep;
     this.packs = packs;
   }
@@ -40,24 +44,35 @@ final class ElementCommits implements ElementIndexes, SecondaryIndex {
       upkeep.onHeadStaged(key, after.row());
     }
 
-    ClosedKey packed = isString ? closed.findChanged(key) : keys.closedOrOpen(key);
-    if (packed != null && packed.accepts(before, after)) {
-      closed.stage(packed, id, after);
-      return true;
-    }
-
-    PinnedKey held = !isString || packed != null ? keys.open(key) : keys.ifOpen(key);
+    PinnedKey held = isString ? keys.ifOpen(key) : keys.open(key);
     if (held == null) {
       return false;
     }
-    boolean isTaken = held.open.take(id, after, isString);
+    boolean isDeferred = held.open.defer(id, after, isString);
     if (held.onStaged(id, before, after) && !isString) {
       keys.onDeparture(key);
     }
     if (!isString && id instanceof Key && deletes(before.row(), after.row())) {
       held.isDeleted = true;
     }
-    return isTaken;
+    return isDeferred;
+  }
+
+  @Override
+  public void onStaging(PackChange change) {
+    upkeep.onPackStaged(change);
+    PinnedKey held = keys.ifOpen(change.key());
+    if (held != null) {
+      held.onPackStaged(change);
+      keys.count(held);
+    } else if (change.next().isDecoded()) {
+      keys.decoded.put(change.key(), change.next());
+    }
+  }
+
+  @Override
+  public boolean tryStagePacked(List<Draft.Made> rows) {
+    return packs.tryStage(rows);
   }
 
   /** Whether a change of a key's row ends a collection other than by removing its last element. */
@@ -71,19 +86,13 @@ final class ElementCommits implements ElementIndexes, SecondaryIndex {
 
   @Override
   public @Nullable StoredRow findPacked(EntryId id) {
-    Key key = Key.of(id);
-    ClosedKey packed = keys.closedOrOpen(key);
-    if (packed != null) {
-      return packed.layout.find(id);
-    }
-    OpenKey opened = keys.openUncounted(key).open;
-    opened.load();
-    return opened.layout.find(id);
+    Pack pack = keys.findPack(Key.of(id));
+    return pack == null ? null : pack.find(id);
   }
 
   @Override
-  public boolean tryTake(PackSwap swap) {
-    return packs.tryTake(swap);
+  public @Nullable PackChange accept(PackSwap swap) {
+    return packs.accept(swap);
   }
 
   @Override
@@ -93,7 +102,7 @@ final class ElementCommits implements ElementIndexes, SecondaryIndex {
   }
 
   @Override
-  public boolean isUnpacked(ElementId id) {
+  public boolean isUnpacked(EntryId id) {
     return keys.isUnpacked(Key.of(id));
   }
 
@@ -123,22 +132,22 @@ final class ElementCommits implements ElementIndexes, SecondaryIndex {
 
   @Override
   public boolean catchUp() {
-    closed.prepareCommit(keys::open);
+
     boolean hasCaughtUp = true;
     for (PinnedKey held : keys.changed()) {
-      hasCaughtUp &= held.open.prepareCommit();
+      hasCaughtUp &= held.open.layout.isPacked() || held.open.catchUp();
     }
     return hasCaughtUp;
   }
 
   @Override
   public boolean hasChanged() {
-    return !keys.changed().isEmpty() || closed.hasChanged();
+    return !keys.changed().isEmpty();
   }
 
   @Override
   public void addChangesTo(WriteBatch batch) {
-    closed.write();
+
     for (PinnedKey held : keys.changed()) {
       held.open.addChangesTo(batch);
     }
@@ -146,20 +155,16 @@ final class ElementCommits implements ElementIndexes, SecondaryIndex {
 
   @Override
   public void onCommitted() {
-    for (ClosedKey key : closed.onCommitted()) {
-      upkeep.onPackStored(key.layout);
-    }
+
     if (keys.changed().isEmpty()) {
       return;
     }
     for (PinnedKey held : keys.takeChanged()) {
       held.onCommitted();
-      if (held.open.hasIndex()) {
+      if (held.open.layout.isUnpacked()) {
         ElementIndex index = held.open.index();
         upkeep.scheduleWork(held, index, held.isDeleted);
         held.repacker.onCommitted(index);
-      } else {
-        upkeep.onPackStored(held.open.layout);
       }
       held.isDeleted = false;
       keys.count(held);

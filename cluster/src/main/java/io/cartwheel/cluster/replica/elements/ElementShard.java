@@ -30,7 +30,7 @@ public final class ElementShard implements LocalElements {
     this.upkeep = new ElementUpkeep(ports, this::open);
     this.keys = new ResidentKeys(ports, partitions, cacheBytes, caches, upkeep::onUnsettled);
     this.states = new KeyStates(ports, keys);
-    this.packs = new WholePacks(ports, keys, upkeep);
+    this.packs = new WholePacks(ports, keys);
   }
 
   /** Makes the indexes and packs follow the row store's changes. Call once. */

@@ -2,7 +2,7 @@ package io.cartwheel.cluster.replica.elements;
 
 import io.cartwheel.cluster.collection.CollectionMetadata;
 import io.cartwheel.cluster.collection.ElementIndex;
-import io.cartwheel.cluster.collection.Pack;
+import io.cartwheel.cluster.collection.PackChange;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.version.Frontier;
@@ -152,13 +152,11 @@ public final class ElementUpkeep {
     return isQueued ? dead : 0;
   }
 
-  void onPackStored(KeyLayout layout) {
-    onNextExpiry(layout.key(), layout.committed().nextExpiryMillis());
-  }
-
-  void onSwapped(Key key, Pack pack) {
-    onHeadStaged(key, pack.head().row());
-    onNextExpiry(key, pack.nextExpiryMillis());
+  void onPackStaged(PackChange change) {
+    if (change.changesHead()) {
+      onHeadStaged(change.key(), change.next().head().row());
+    }
+    onNextExpiry(change.key(), change.summary().nextExpiryMillis());
   }
 
   /** The head of a key that is, or has been, a collection. */

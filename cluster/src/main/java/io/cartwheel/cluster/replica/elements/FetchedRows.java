@@ -1,5 +1,7 @@
 package io.cartwheel.cluster.replica.elements;
 
+import io.cartwheel.cluster.collection.PackRecord;
+import io.cartwheel.cluster.collection.StoredKey;
 import io.cartwheel.cluster.collection.StoredKey.Use;
 import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.ring.EntryId;
@@ -53,7 +55,8 @@ final class FetchedRows {
   @Nullable StoredRow find(EntryId id, Use use) {
     StoredRow row = null;
     if (!ports.rows().lookup().isAwaited(id)) {
-      row = layout.find(id);
+      PackRecord pack = layout.pack();
+      row = pack == null ? null : pack.pack().find(id);
       row = row != null ? row : findKept(id);
       if (row == null && use == Use.OVERWRITE) {
         row = ports.rows().lookup().findToOverwrite(id);

@@ -93,7 +93,7 @@ final class IndexRevalidator {
     UnaryOperator<List<StoredRow>> step =
         rows -> {
           for (int i = 0; i < rows.size(); i++) {
-            open.layout.sift(ids.get(i), rows.get(i), by);
+            open.sift(ids.get(i), rows.get(i), by);
           }
           return rows;
         };

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.replica.elements;
 
 import io.cartwheel.cluster.collection.KeyDigest;
+import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.message.ElementState;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.ErasedValues;
@@ -24,40 +25,41 @@ final class KeyStates {
 
   /** Calls one of the two, at once if the key is in memory. The head may lack its values. */
   void read(Key key, BiConsumer<StoredRow, ElementState> reader, Runnable onOverloaded) {
-    ClosedKey closed = keys.closedOrOpen(key);
-    if (closed != null) {
-      StoredRow head = headOf(closed.layout);
-      ElementState state = closed.state();
-      if (head != null && state != null) {
-        reader.accept(head, state);
-        return;
-      }
+    Pack pack = findSifted(key);
+    StoredRow head = pack == null ? null : headOf(key, pack);
+    if (pack != null && head != null) {
+      reader.accept(head, ChangeRun.stateOf(pack));
+    } else {
+      readOpen(key, reader, onOverloaded);
     }
-    readOpen(key, reader, onOverloaded);
+  }
+
+  private @Nullable Pack findSifted(Key key) {
+    Pack pack = keys.findPack(key);
+    return pack != null && pack.isSifted() ? pack : null;
   }
 
   /** Both as one {@link KeyDigest}; empty if the key is not in memory. */
   OptionalLong digestIfResident(Key key) {
-    ClosedKey closed = keys.closedOrOpen(key);
-    if (closed != null) {
-      ElementState state = closed.state();
-      return state == null ? OptionalLong.empty() : digestOf(closed.layout, state.digest());
+    Pack pack = findSifted(key);
+    if (pack != null) {
+      return digestOf(headOf(key, pack), pack.digest());
     }
     OpenKey open = keys.open(key).open;
-    return open.catchUp() ? digestOf(open.layout, open.index().digest()) : OptionalLong.empty();
+    return open.catchUp()
+        ? digestOf(ports.rows().lookup().latestVersions(key), open.index().digest())
+        : OptionalLong.empty();
   }
 
-  private OptionalLong digestOf(KeyLayout layout, long elements) {
-    StoredRow head = headOf(layout);
+  private OptionalLong digestOf(@Nullable StoredRow head, long elements) {
     return head == null || ErasedValues.areIn(head.row(), ports.shard().hybrid().expiry())
         ? OptionalLong.empty()
         : OptionalLong.of(KeyDigest.of(head.row(), elements));
   }
 
   /** Null if the head is not in memory, or if earlier merges are queued for it. */
-  private @Nullable StoredRow headOf(KeyLayout layout) {
-    Key key = layout.key();
-    StoredRow packed = ports.rows().lookup().isAwaited(key) ? null : layout.find(key);
+  private @Nullable StoredRow headOf(Key key, Pack pack) {
+    StoredRow packed = ports.rows().lookup().isAwaited(key) ? null : pack.find(key);
     return packed != null ? packed : ports.rows().lookup().latestVersions(key);
   }
 

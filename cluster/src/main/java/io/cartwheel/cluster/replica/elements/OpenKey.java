@@ -2,12 +2,15 @@ package io.cartwheel.cluster.replica.elements;
 
 import io.cartwheel.cluster.collection.ElementIndex;
 import io.cartwheel.cluster.collection.Pack;
+import io.cartwheel.cluster.collection.PackChange;
+import io.cartwheel.cluster.collection.PackRecord;
 import io.cartwheel.cluster.collection.RowChange;
 import io.cartwheel.cluster.collection.tree.CacheMiss;
 import io.cartwheel.cluster.replica.rows.ElementIndexes;
 import io.cartwheel.cluster.replica.rows.cache.RecordCache;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.shard.LocalElements;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ElementContext;
 import io.cartwheel.cluster.version.Row;
@@ -25,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A key whose index is in memory, as far as it is needed. Changes of its rows are noted as they are
  * staged, and the index {@linkplain #catchUp catches up} before anybody reads it, and before the
- * commit. A pack whose tree nobody has needed is committed without its index. On the shard's loop
- * only.
+ * commit. A pack is only read from here: it brings its own index, and {@code WholePacks} replaces
+ * both. On the shard's loop only.
  */
 final class OpenKey {
   /** About what the objects for an open key cost. */
@@ -41,6 +44,9 @@ final class OpenKey {
     void onIdle();
   }
 
+  /** What the open keys of a shard share. */
+  record Caches(RecordCache roots, DecodedPacks decoded, PageJournal.Budget journals) {}
+
   /** A row that the index has not followed yet. */
   private record Change(EntryId id, Row indexed, StoredRow now) {}
 
@@ -51,8 +57,9 @@ final class OpenKey {
   final KeyLayout layout;
   private final Owner owner;
   private final IndexRoot root;
+  private final DecodedPacks decoded;
 
-  /** Null until it is needed and has been read. */
+  /** Null while the key is packed, and until it has been read. */
   private @Nullable ElementIndex index;
 
   /** Set while the index is not to be used yet. */
@@ -67,8 +74,10 @@ final class OpenKey {
 
   private boolean isChanged;
 
-  /** Whether the pending commit writes a pack that the index has not followed. */
-  private boolean skipsIndex;
+  /** Whether this turn has packed the key, whose stored root must go. */
+  private boolean isRepacked;
+
+  private boolean isSifting;
 
   private boolean isCatchingUp;
   private List<Runnable> waiting = new ArrayList<>();
@@ -78,32 +87,20 @@ final class OpenKey {
   /** Whether one of those who hold it has had to wait. */
   private boolean isRetried;
 
-  OpenKey(
-      ElementPorts ports,
-      KeyLayout layout,
-      RecordCache roots,
-      PageJournal.Budget journals,
-      Owner owner) {
+  OpenKey(ElementPorts ports, Key key, Caches caches, Owner owner) {
 
     this.ports = ports;
-    this.key = layout.key();
+    this.key = key;
+    this.decoded = caches.decoded;
     this.owner = owner;
-    this.pages = new PageFile(ports, key, journals, this::onFetched, this::onChanged);
-    this.layout = layout;
+    this.pages = new PageFile(ports, key, caches.journals, this::onFetched, this::onChanged);
+    this.layout = new KeyLayout(ports, key);
     this.fetched = new FetchedRows(ports, layout, this::onFetched);
-    this.root = new IndexRoot(key, pages, roots, ports.indexes());
+    this.root = new IndexRoot(key, pages, caches.roots, ports.indexes());
   }
 
-  /**
-   * Takes over the rows that were staged while the key was closed, or else a cached root. Once,
-   * before any other use.
-   */
+  /** Takes over a cached root. Once, before any other use. */
   void start() {
-    if (layout.hasStagedRows()) {
-      layout.replayStaged((id, before, after) -> onStaged(id, before.row(), after));
-      onChanged();
-      return;
-    }
     ByteReader cached = root.findCached();
     if (cached != null) {
       onRead(cached);
@@ -115,13 +112,13 @@ final class OpenKey {
     listener = next;
   }
 
-  /** As {@link KeyLayout#take}. */
-  boolean take(EntryId id, StoredRow row, boolean isString) {
-    boolean isTaken = layout.take(id, row, isString);
-    if (isTaken) {
+  /** As {@link KeyLayout#defer}. */
+  boolean defer(EntryId id, StoredRow row, boolean isString) {
+    boolean isDeferred = layout.defer(id, row, isString);
+    if (isDeferred) {
       onChanged();
     }
-    return isTaken;
+    return isDeferred;
   }
 
   /** A row of the key has been staged. */
@@ -130,7 +127,7 @@ final class OpenKey {
     if (listener != null) {
       listener.accept(id);
     }
-    if (isCatchingUp) {
+    if (isCatchingUp || layout.isPacked()) {
       return;
     }
     if (!(id instanceof Key)) {
@@ -161,15 +158,12 @@ final class OpenKey {
     return isChanged;
   }
 
-  /** Reads the pack, or else the root of the index, or begins to; it stages nothing. */
+  /** Reads the pack, or else the root of the index, or begins to. */
   void load() {
-    if (index != null) {
-      return;
+    if (layout.isUnread()) {
+      layout.lookUp(decoded, this::onRecordFetched);
     }
-    layout.lookUp();
-    if (layout.isCold()) {
-      layout.fetch(this::onRecordFetched);
-    } else if (layout.hasNoPack()) {
+    if (layout.hasNoPack()) {
       pages.fetch(0, this::onRootFetched);
     }
   }
@@ -181,19 +175,46 @@ final class OpenKey {
 
   private void onRootFetched(byte @Nullable [] stored) {
     if (stored == null) {
-      layout.onRoot(false);
+      layout.onNoElements();
     } else {
       onRead(new ByteReader(stored));
       root.cache(stored);
     }
   }
 
+  private void placeDeferred() {
+    if (layout.tryPackDeferred(news.floor())) {
+      changes = Map.of();
+      news = ElementContext.NONE;
+    } else {
+      unpack();
+    }
+  }
+
+  /** Turns the pack into rows and an index. */
+  void unpack() {
+    Pack all = Objects.requireNonNull(layout.pack()).pack();
+    root.onStoredHead(!all.head().isAbsent());
+    index = ElementIndex.of(all, 0, pages);
+    index.keepInOnePage(0);
+    layout.unpack();
+    onChanged();
+  }
+
   /** Has the index follow the rows; returns false if it waits for the disk. */
   boolean catchUp() {
     load();
-    if (index == null && layout.isPacked()) {
-      root.onStoredHead(!layout.committed().head().isAbsent());
-      index = ElementIndex.of(layout.committed(), ports.packing().elements(), pages);
+    PackRecord pack = layout.pack();
+    if (pack != null) {
+      if (!pack.index().isSwept()) {
+        // Earlier releases could store a pack with rows below its floor.
+        ports
+            .rows()
+            .stager()
+            .stage(PackChange.between(key, pack.pack(), PackRecord.of(pack.pack().sifted())));
+        ports.rows().onIndexChanged();
+      }
+      return true;
     }
     ElementIndex known = index;
     if (known == null || replay != null) {
@@ -204,29 +225,7 @@ final class OpenKey {
       news = ElementContext.NONE;
     }
     followChanges(known);
-    if (!known.isSwept() && changes.isEmpty() && layout.mayStayPacked()) {
-      ElementContext context = known.context();
-      if (layout.siftPack(context)) {
-        known.onSifted();
-        known.onSwept(context.floor(), 0);
-      }
-      followChanges(known);
-    }
     return changes.isEmpty();
-  }
-
-  /** Returns false if the commit has to wait for the disk. */
-  boolean prepareCommit() {
-    load();
-    skipsIndex =
-        (index == null || !index.hasTree())
-            && layout.canWriteWithoutIndex()
-            && layout.current().implies(news.floor());
-    return skipsIndex || catchUp();
-  }
-
-  boolean hasIndex() {
-    return index != null;
   }
 
   private void followChanges(ElementIndex known) {
@@ -251,11 +250,27 @@ final class OpenKey {
     boolean hasFollowed = known.tryFollow(rows);
     for (Change change : some) {
       if (hasFollowed) {
-        layout.sift(change.id, change.now, context);
+        sift(change.id, change.now, context);
       } else {
         note(change);
       }
     }
+  }
+
+  /** Removes from an element's current row what is below a floor. */
+  @SuppressWarnings("ReferenceEquality") // siftedBy returns the row itself if all stays.
+  void sift(EntryId id, StoredRow stored, ElementContext by) {
+    Row rest = stored.row().siftedBy(by);
+    if (rest != stored.row()) {
+      isSifting = true;
+      ports.rows().stage(id, stored, rest.isEmpty() ? StoredRow.ABSENT : new StoredRow(rest, null));
+      isSifting = false;
+    }
+  }
+
+  /** Whether what is being staged is only the work of {@link #sift}. */
+  boolean isSifting() {
+    return isSifting;
   }
 
   /**
@@ -264,10 +279,11 @@ final class OpenKey {
    * @throws CacheMiss if it waits for the disk
    */
   ElementIndex index() {
-    if (!catchUp() || index == null) {
+    if (!catchUp()) {
       throw new CacheMiss();
     }
-    return index;
+    PackRecord pack = layout.pack();
+    return pack != null ? pack.index() : Objects.requireNonNull(index);
   }
 
   /** As {@link ElementIndexes#lack}: where all rows live, the index has them all. */
@@ -312,6 +328,9 @@ final class OpenKey {
   }
 
   private void onFetched() {
+    if (layout.isPacked() && layout.hasDeferred()) {
+      placeDeferred();
+    }
     if (replay != null) {
       if (!pages.isFetching()) {
         replay.goOn();
@@ -367,15 +386,16 @@ final class OpenKey {
   }
 
   long sizeBytes() {
+    PackRecord pack = layout.pack();
     return OVERHEAD_BYTES
         + 2L * key.bytes().length
-        + layout.sizeBytes()
+        + (pack == null ? 0 : pack.heapBytes())
         + pages.sizeBytes()
         + (index == null ? 0 : index.rootBytes());
   }
 
   private void onRead(ByteReader in) {
-    layout.onRoot(true);
+    layout.unpack();
     IndexRoot.Contents stored = root.read(in);
     index = stored.index();
     PageJournal.Range journal = stored.journal();
@@ -391,41 +411,31 @@ final class OpenKey {
     onFetched();
   }
 
-  /** As {@link KeyLayout#repack}. */
+  /** As {@link KeyLayout#repack}; the index must be a single page. */
   void repack(Pack all) {
-    index().keepInOnePage(ports.packing().elements());
-    layout.repack(all);
+    layout.repack(PackRecord.of(all));
+    pages.onCleared();
+    index = null;
+    isRepacked = true;
     onChanged();
   }
 
-  /** Only after {@link #prepareCommit}. */
+  /** Only after {@link #catchUp}. */
   void addChangesTo(WriteBatch batch) {
-    if (skipsIndex) {
-      layout.writePack();
-      return;
-    }
-    ElementIndex known = index();
     PageJournal.Range journal = pages.addChangesTo(batch);
-    boolean isRootAlone =
-        known.tree().isOnePage() && journal == null && known.abandonedPages() == 0;
-    if (!layout.write(isRootAlone, known.context().floor())) {
-      known.keepInOnePage(0);
-      root.write(batch, known, journal);
-    } else if (layout.isRepacking()) {
+    if (index != null) {
+      root.write(batch, index, journal);
+    } else if (isRepacked) {
       root.delete(batch);
     }
   }
 
   void onCommitted() {
-    layout.onCommitted();
-    if (skipsIndex) {
-      index = null;
-      changes = Map.of();
-      news = ElementContext.NONE;
-    } else {
-      pages.onCommitted();
-      root.onCommitted(Objects.requireNonNull(index));
+    pages.onCommitted();
+    if (index != null) {
+      root.onCommitted(index);
     }
+    isRepacked = false;
     isChanged = false;
     onMaybeIdle();
   }

@@ -3,19 +3,21 @@ package io.cartwheel.cluster.replica.elements;
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.ElementIndex;
 import io.cartwheel.cluster.collection.Pack;
+import io.cartwheel.cluster.collection.PackChange;
 import io.cartwheel.cluster.collection.PackRecord;
 import io.cartwheel.cluster.collection.PackSwap;
 import io.cartwheel.cluster.collection.StoredKey;
 import io.cartwheel.cluster.collection.tree.CacheMiss;
 import io.cartwheel.cluster.collection.tree.Page;
 import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.ReadMessages;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.shard.LocalElements;
+import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.Durability;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -31,7 +33,9 @@ final class PackCopy implements LocalElements.Copy {
   private @Nullable PackRecord base;
 
   /** The last write, if it has left a pack. */
-  private @Nullable PackSwap lastSwap;
+  private @Nullable PackChange lastChange;
+
+  private int changes;
 
   /** The last write, if the key has never had elements. */
   private @Nullable StoredRow lastPlainRow;
@@ -62,7 +66,7 @@ final class PackCopy implements LocalElements.Copy {
   }
 
   private PackRecord record() {
-    return lastSwap != null ? lastSwap.next() : Objects.requireNonNull(base);
+    return lastChange != null ? lastChange.next() : Objects.requireNonNull(base);
   }
 
   @Override
@@ -171,35 +175,33 @@ final class PackCopy implements LocalElements.Copy {
       lastPlainRow = head.after();
       return true;
     }
-    Pack.Limits limits = packs.ports.packing();
-    if (lastPlainRow != null || rows.size() > 1 + limits.elements()) {
+    PackChange change =
+        lastPlainRow != null
+            ? null
+            : PackChange.tryApply(key, record().pack(), rows, packs.ports.packing());
+    if (change == null || !packs.tryPrepare(change)) {
       return false;
     }
-    List<Pack.Entry> written = new ArrayList<>(rows.size() - 1);
-    for (int i = 1; i < rows.size(); i++) {
-      written.add(new Pack.Entry(rows.get(i).id().element(), rows.get(i).after()));
-    }
-    Pack next = record().pack().after(head.after(), written);
-    PackSwap swap =
-        limits.admit(next) ? PackSwap.between(key, record(), PackRecord.of(next)) : null;
-    if (swap == null || !packs.trySwap(swap)) {
-      return false;
-    }
-    packs.keys.decoded.put(key, swap.next());
-    lastSwap = swap;
+    packs.ports.rows().stager().stage(change);
+    lastChange = change;
+    changes++;
     return true;
   }
 
   @Override
   public @Nullable PackSwap swap() {
-    if (lastSwap == null) {
+    if (lastChange == null) {
       return null;
     }
-    PackSwap all =
-        lastSwap.base() == fingerprint
-            ? lastSwap
-            : PackSwap.between(key, Objects.requireNonNull(base), lastSwap.next());
-    return all.withMint(null);
+    PackChange all =
+        changes == 1
+            ? lastChange
+            : PackChange.between(key, Objects.requireNonNull(base).pack(), lastChange.next());
+    // A cache or a link needs the replaced rows at every replica, which may have evicted them.
+    Ring ring = packs.ports.ring();
+    boolean isSummarized =
+        ring.isActive(Feature.PACK_SUMMARY) && !ring.isCached(key) && !ring.sites().isLinked();
+    return PackSwap.of(fingerprint, all, isSummarized);
   }
 
   @Override

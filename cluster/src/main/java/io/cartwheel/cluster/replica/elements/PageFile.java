@@ -270,8 +270,9 @@ final class PageFile implements Pages {
       journal.shorten(isResting ? REST_BYTES : 0);
       journal.forEachWrite((number, bytes) -> write(batch, number, bytes));
     }
-    resident.forEachDue(page -> write(batch, page.number(), page.bytes()));
+    // Deletes come first: a key that is packed and unpacked in one turn uses its numbers again.
     gone.forEach(number -> write(batch, number, null));
+    resident.forEachDue(page -> write(batch, page.number(), page.bytes()));
     return journal == null ? null : journal.range();
   }
 

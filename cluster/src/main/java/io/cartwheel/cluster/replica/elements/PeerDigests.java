@@ -3,10 +3,13 @@ package io.cartwheel.cluster.replica.elements;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementIndex;
 import io.cartwheel.cluster.collection.Pack;
+import io.cartwheel.cluster.collection.PackRecord;
+import io.cartwheel.cluster.collection.StoredKey;
 import io.cartwheel.cluster.message.ElementState;
 import io.cartwheel.cluster.message.ReadMessages;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
+import io.cartwheel.cluster.shard.LocalElements;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.version.Frontier;
 import io.cartwheel.cluster.version.Row;
@@ -99,7 +102,8 @@ final class PeerDigests {
   }
 
   ElementState state(ElementIndex index) {
-    return run.state(index.digest());
+    PackRecord pack = open.layout.pack();
+    return pack != null ? ChangeRun.stateOf(pack.pack()) : run.state(index.digest());
   }
 
   /** As {@link LocalElements.Held#knows}, without the head. */

@@ -3,12 +3,12 @@ package io.cartwheel.cluster.replica.elements;
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementIndex;
+import io.cartwheel.cluster.collection.PackChange;
 import io.cartwheel.cluster.collection.StoredKey;
 import io.cartwheel.cluster.collection.tree.CacheMiss;
 import io.cartwheel.cluster.collection.tree.LeafRun;
 import io.cartwheel.cluster.collection.tree.Page;
 import io.cartwheel.cluster.message.ReadMessages;
-import io.cartwheel.cluster.replica.rows.cache.RecordCache;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
@@ -76,19 +76,13 @@ final class PinnedKey implements LocalElements.Held {
   /** Until then none begins for a few thousand either, unless it is eager. */
   long justSweptUntilNanos = Long.MIN_VALUE;
 
-  PinnedKey(
-      ElementPorts ports,
-      ClosedKey closed,
-      RecordCache roots,
-      PageJournal.Budget journals,
-      Common common) {
+  PinnedKey(ElementPorts ports, Key key, OpenKey.Caches caches, Common common) {
     this.common = common;
     this.open =
         new OpenKey(
             ports,
-            closed.layout,
-            roots,
-            journals,
+            key,
+            caches,
             new OpenKey.Owner() {
               @Override
               public void onChanged() {
@@ -100,7 +94,7 @@ final class PinnedKey implements LocalElements.Held {
                 common.onIdle(PinnedKey.this);
               }
             });
-    this.peers = new PeerDigests(open, closed.run);
+    this.peers = new PeerDigests(open, new ChangeRun(common::nextName));
     this.sifter = new IndexRevalidator(open);
     this.snapshots = new Snapshots(open);
     this.repacker = new Repacker(open);
@@ -110,7 +104,7 @@ final class PinnedKey implements LocalElements.Held {
   boolean onStaged(EntryId id, StoredRow before, StoredRow after) {
     open.onStaged(id, before.row(), after);
     snapshots.onStaged(id, before, after.row());
-    if (open.layout.isSifting()) {
+    if (open.isSifting()) {
       return false;
     }
     if (!(id instanceof Key)) {
@@ -129,6 +123,18 @@ final class PinnedKey implements LocalElements.Held {
       peers.onLetGo();
     }
     return isLetGo;
+  }
+
+  /**
+   * The key's pack is being replaced. Its written rows have been {@linkplain #onStaged reported}.
+   */
+  void onPackStaged(PackChange change) {
+    // Readers must also learn of the rows that the floor has dropped.
+    for (Draft.Made element : change.requireElements()) {
+      open.onStaged(element.id(), element.before().row(), element.after());
+      snapshots.onStaged(element.id(), element.before(), element.after().row());
+    }
+    open.layout.hold(change.next());
   }
 
   void onCommitted() {
@@ -227,9 +233,7 @@ final class PinnedKey implements LocalElements.Held {
   @Override
   public void stage(List<Draft.Made> rows) {
     isStamping = true;
-    for (Draft.Made made : rows) {
-      open.ports.rows().stage(made.id(), made.before(), made.after());
-    }
+    open.ports.rows().stager().stage(rows);
     isStamping = false;
   }
 

@@ -1,5 +1,7 @@
 package io.cartwheel.cluster.replica.elements;
 
+import io.cartwheel.cluster.collection.Pack;
+import io.cartwheel.cluster.collection.PackRecord;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.memory.CacheMemory;
 import io.cartwheel.cluster.replica.rows.cache.RecordCache;
@@ -14,8 +16,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cache of one shard's collections, bounded in bytes. A key is either open, with an index, or
- * among the {@link ClosedKeys}, as a pack without one. On the shard's loop only.
+ * The cache of one shard's open keys and decoded packs, bounded in bytes. On the shard's loop only.
  */
 final class ResidentKeys implements PinnedKey.Common {
   /**
@@ -26,7 +27,6 @@ final class ResidentKeys implements PinnedKey.Common {
 
   private static final int BUSY_USES = 16;
 
-  final ClosedKeys closed;
   final DecodedPacks decoded;
   final IndexCacheSize size;
 
@@ -41,7 +41,7 @@ final class ResidentKeys implements PinnedKey.Common {
   /** Encoded roots of indexes, which take much less memory than open keys. */
   private final RecordCache roots;
 
-  private final PageJournal.Budget journals;
+  private final OpenKey.Caches shared;
 
   /** By partition, because the time must outlast the open key. */
   private final long[] departureTimes;
@@ -61,9 +61,8 @@ final class ResidentKeys implements PinnedKey.Common {
     this.onUnsettled = onUnsettled;
     this.roots = new RecordCache(cacheBytes / 2);
     this.size = new IndexCacheSize(cacheBytes, roots, caches);
-    this.journals = new PageJournal.Budget(cacheBytes / 2);
-    this.closed = new ClosedKeys(ports, cacheBytes / 8, size::add);
-    this.decoded = new DecodedPacks(cacheBytes / 8, size::add);
+    this.decoded = new DecodedPacks(ports.rows().lookup().records(), cacheBytes / 8, size::add);
+    this.shared = new OpenKey.Caches(roots, decoded, new PageJournal.Budget(cacheBytes / 2));
     this.departureTimes = new long[partitions];
     this.lastName = ports.shard().incarnation() >>> 1;
   }
@@ -82,18 +81,8 @@ final class ResidentKeys implements PinnedKey.Common {
     if (held != null) {
       return held;
     }
-    ClosedKey known = closed.remove(key);
-    return openFrom(known != null ? known : unread(key));
-  }
-
-  private ClosedKey unread(Key key) {
-    return new ClosedKey(new KeyLayout(ports, key), new ChangeRun(this::nextName));
-  }
-
-  private PinnedKey openFrom(ClosedKey key) {
-    PinnedKey held = new PinnedKey(ports, key, roots, journals, this);
+    held = new PinnedKey(ports, key, shared, this);
     held.open.start();
-    decoded.remove(held.key());
     young.add(held);
     openedSinceTrim++;
     open.put(held.key(), held);
@@ -101,26 +90,27 @@ final class ResidentKeys implements PinnedKey.Common {
     return held;
   }
 
-  /** Returns the key if it can stay closed. Otherwise opens it, and returns null. */
-  @Nullable ClosedKey closedOrOpen(Key key) {
-    if (isOpen(key)) {
-      return null;
+  /**
+   * The key's current pack, {@link Pack#EMPTY} if it has neither a pack nor elements. The key is
+   * opened only if the row cache does not tell.
+   *
+   * @return null if the key is unpacked, or is being read; it is open then
+   */
+  @Nullable Pack findPack(Key key) {
+    PinnedKey held = ifOpen(key);
+    if (held == null) {
+      PackRecord cached = decoded.findPack(key);
+      if (cached != null) {
+        return cached.pack();
+      }
+      if (!ports.rows().lookup().records().mayBePacked(key) && !ports.indexes().mayHave(key)) {
+        return Pack.EMPTY;
+      }
+      held = openUncounted(key);
     }
-    ClosedKey known = closed.find(key);
-    if (known != null) {
-      return known;
-    }
-    ClosedKey read = unread(key);
-    // A cached root shows that the key is unpacked, without a read of its record.
-    if (roots.get(key, (bytes, from, length) -> true) == null) {
-      read.layout.lookUp();
-    }
-    if (!read.layout.isPacked()) {
-      openFrom(read);
-      return null;
-    }
-    closed.add(read);
-    return read;
+    held.open.load();
+    PackRecord read = held.open.layout.pack();
+    return read == null ? null : read.pack();
   }
 
   boolean isOpen(Key key) {
@@ -137,10 +127,10 @@ final class ResidentKeys implements PinnedKey.Common {
     return held != null && held.open.layout.isUnpacked();
   }
 
-  /** Whether the next commit takes rows of the key from here. */
+  /** Whether the next commit writes the key's index, or waits for its form. */
   boolean isChanged(Key key) {
     PinnedKey held = changed.isEmpty() ? null : open.get(key);
-    return (held != null && held.open.isChanged()) || closed.findChanged(key) != null;
+    return held != null && held.open.isChanged();
   }
 
   /** Whether nobody needs the key to stay open. */
@@ -159,7 +149,7 @@ final class ResidentKeys implements PinnedKey.Common {
     if (held != null) {
       size.add(-held.countedBytes);
     }
-    closed.remove(key);
+
     return true;
   }
 

@@ -2,6 +2,7 @@ package io.cartwheel.cluster.replica.elements;
 
 import io.cartwheel.cluster.collection.ElementIndex;
 import io.cartwheel.cluster.collection.Pack;
+import io.cartwheel.cluster.collection.PackRecord;
 import io.cartwheel.cluster.collection.SharedSnapshot;
 import io.cartwheel.cluster.collection.StoredKey;
 import io.cartwheel.cluster.collection.tree.Page;
@@ -117,9 +118,11 @@ final class Snapshots {
     private boolean isDropped;
 
     /** Null unless the key was packed. */
-    private final @Nullable Pack pack = open.layout.mayStayPacked() ? open.layout.current() : null;
+    private final @Nullable Pack pack;
 
     Snapshot(long name, StoredRow head, ElementIndex now, Frontier complete) {
+      PackRecord record = open.layout.pack();
+      this.pack = record == null ? null : record.pack();
       this.complete = complete;
       this.written = head.row().elements().join(now.context()).written();
       this.name = name;

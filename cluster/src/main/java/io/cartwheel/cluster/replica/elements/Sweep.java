@@ -155,15 +155,17 @@ final class Sweep {
       if (staged.contains(found.id()) || open.ports.rows().lookup().isAwaited(found.id())) {
         changed.add(found.id());
       } else {
-        open.layout.sift(found.id(), found.row(), context);
+        open.sift(found.id(), found.row(), context);
       }
     }
     IndexRevalidator.sift(open, changed, context, () -> rest(() -> rowsFrom(slice.until())));
   }
 
   private void end(ElementIndex index) {
-    index.onSwept(context.floor(), abandonedPages);
-    open.onChanged();
+    if (open.layout.isUnpacked()) {
+      index.onSwept(context.floor(), abandonedPages);
+      open.onChanged();
+    }
     onEnded.accept(Math.max(0, deadLeft));
   }
 }

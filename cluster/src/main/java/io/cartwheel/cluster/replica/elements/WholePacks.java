@@ -1,20 +1,28 @@
 package io.cartwheel.cluster.replica.elements;
 
+import io.cartwheel.cluster.collection.Draft;
+import io.cartwheel.cluster.collection.Element;
+import io.cartwheel.cluster.collection.Pack;
+import io.cartwheel.cluster.collection.PackChange;
 import io.cartwheel.cluster.collection.PackRecord;
+import io.cartwheel.cluster.collection.PackSummary;
 import io.cartwheel.cluster.collection.PackSwap;
+import io.cartwheel.cluster.replica.rows.ElementIndexes;
 import io.cartwheel.cluster.replica.rows.PackedRecords;
 import io.cartwheel.cluster.replica.rows.RowLookup;
 import io.cartwheel.cluster.replica.rows.disk.StorageMetrics;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.shard.LocalElements;
 import io.cartwheel.cluster.version.RowCodec;
 import io.cartwheel.cluster.version.StoredRow;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the packs of one shard as whole records, without opening their keys. A key has a
- * fingerprint only while its record holds all its rows: none is staged by itself, or queued for the
- * head. On the shard's loop only.
+ * Reads and replaces the packs of one shard as whole records. A key has a fingerprint only while
+ * its record holds all its rows: none is staged by itself, or queued for the head. On the shard's
+ * loop only.
  */
 final class WholePacks {
   // Shared with the copies.
@@ -22,13 +30,12 @@ final class WholePacks {
   final ResidentKeys keys;
   final RowLookup lookup;
 
-  private final ElementUpkeep upkeep;
   private final PackedRecords records;
 
-  WholePacks(ElementPorts ports, ResidentKeys keys, ElementUpkeep upkeep) {
+  WholePacks(ElementPorts ports, ResidentKeys keys) {
     this.ports = ports;
     this.keys = keys;
-    this.upkeep = upkeep;
+
     this.lookup = ports.rows().lookup();
     this.records = lookup.records();
   }
@@ -52,8 +59,7 @@ final class WholePacks {
 
   /** The key's current record; null if that is not in memory, or has no fingerprint. */
   @Nullable PackRecord find(Key key) {
-    PackRecord record =
-        records.read(key, (bytes, from, length) -> keys.decoded.get(key, bytes, from, length));
+    PackRecord record = keys.decoded.find(key);
     return record != null && holdsAllRows(key, record.fingerprint()) ? record : null;
   }
 
@@ -62,27 +68,81 @@ final class WholePacks {
         && holdsAllRows(key, record.fingerprint());
   }
 
-  /** As {@link ElementIndexes#tryTake}. */
-  boolean tryTake(PackSwap swap) {
+  /** As {@link ElementIndexes#tryStagePacked}. */
+  boolean tryStage(List<Draft.Made> rows) {
+    Key key = Key.of(rows.get(0).id());
+    Pack found = keys.findPack(key);
+    if (found == null) {
+      return false;
+    }
+    Pack base = found.head().isAbsent() ? withPlainHead(rows) : found;
+    PackChange change = PackChange.tryApply(key, base, rows, ports.packing());
+    if (change == null) {
+      OpenKey open = keys.openUncounted(key).open;
+      open.layout.hold(PackRecord.of(found));
+      open.unpack();
+      return false;
+    }
+    PinnedKey held = keys.ifOpen(key);
+    for (Draft.Made row : rows) {
+      StoredRow before = row.id() instanceof Key ? base.head() : base.find(row.id().element());
+      if (held != null && !before.equals(row.after())) {
+        held.onStaged(row.id(), before, row.after());
+      }
+      if (row.after().isAbsent() && Element.isIn(before.row())) {
+        keys.onDeparture(key);
+      }
+    }
+    if (change.changesHead() || !change.requireElements().isEmpty()) {
+      ports.rows().stager().stage(change);
+      ports.rows().onIndexChanged();
+    }
+    return true;
+  }
+
+  /** The base of a key's first pack, which replaces whatever the key's own row holds. */
+  private static Pack withPlainHead(List<Draft.Made> rows) {
+    for (Draft.Made row : rows) {
+      if (row.id() instanceof Key) {
+        return new Pack(row.before(), List.of());
+      }
+    }
+    return Pack.EMPTY;
+  }
+
+  /** As {@link ElementIndexes#accept}. */
+  @Nullable PackChange accept(PackSwap swap) {
     Key key = swap.key();
     StorageMetrics metrics = ports.disk().metrics();
     Stored stored = records.read(key, Stored::of);
     long known = stored != null ? stored.fingerprint : records.evictedFingerprint(key);
     long own = holdsAllRows(key, known) ? known : PackRecord.UNKNOWN;
-    boolean fits = ports.packing().admit(swap.next().pack());
-    if (fits && own == PackRecord.UNKNOWN && keys.closedOrOpen(key) == null) {
+    PackSummary summary = swap.change().summary();
+    boolean fits = ports.packing().admit(summary.rows(), summary.contentBytes());
+    if (fits && own == PackRecord.UNKNOWN && keys.findPack(key) == null) {
       keys.openUncounted(key).repacker.onPackedAtPeer();
     }
     boolean differs = own == PackRecord.UNKNOWN ? keys.isUnpacked(key) : own != swap.base();
     if (differs || !fits) {
       metrics.differingPacks.inc();
-      return false;
+      return null;
+    }
+    PackChange change = own == PackRecord.UNKNOWN ? null : forListeners(swap.change());
+    if (change == null || !tryPrepare(change)) {
+      metrics.uncheckedPacks.inc();
+      return null;
     }
     // The mint of an evicted record is lost, which only makes this node begin a fresh actor.
-    boolean isTaken =
-        own != PackRecord.UNKNOWN && trySwap(swap.withMint(stored == null ? null : stored.mint));
-    (isTaken ? metrics.swappedPacks : metrics.uncheckedPacks).inc();
-    return isTaken;
+    return change.withMints(stored == null ? null : stored.mint, null);
+  }
+
+  /** Decodes both records if a listener needs the elements; null if the old one is evicted then. */
+  private @Nullable PackChange forListeners(PackChange change) {
+    if (change.elements() != null || !ports.rows().stager().needsElements(change.key())) {
+      return change;
+    }
+    PackRecord base = keys.decoded.find(change.key());
+    return base == null ? null : change.withElements(base.pack());
   }
 
   /** What a swap needs to know of the record that it replaces. */
@@ -94,12 +154,12 @@ final class WholePacks {
     }
   }
 
-  /** Stages a swap whose base is the key's current record, unless the key's rows are in use. */
-  boolean trySwap(PackSwap swap) {
-    if (!keys.tryClose(swap.key()) || !ports.rows().trySwap(swap)) {
-      return false;
-    }
-    upkeep.onSwapped(swap.key(), swap.next().pack());
-    return true;
+  /**
+   * Closes the key for a change that was made outside the row store; false if its rows are in use.
+   */
+  boolean tryPrepare(PackChange change) {
+    return !lookup.isAnyElementAwaited(change.key())
+        && ports.rows().stager().isWithinVectorLimit(change)
+        && keys.tryClose(change.key());
   }
 }

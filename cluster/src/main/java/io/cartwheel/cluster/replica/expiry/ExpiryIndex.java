@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.replica.expiry;
 
 import io.cartwheel.cluster.message.KeyedRow;
+import io.cartwheel.cluster.replica.rows.RowListener;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.replica.rows.RowSurvey;
 import io.cartwheel.cluster.replica.rows.Summarizer;
@@ -33,7 +34,7 @@ import java.util.function.Consumer;
  * index from the rows, and the entries of the last process serve until then. It is also rebuilt
  * when it is mostly obsolete, as after many keys with a long time to live were deleted.
  */
-public final class ExpiryIndex implements RowStore.Listener, Summarizer {
+public final class ExpiryIndex implements RowListener, Summarizer {
   /** Less garbage is not worth a rebuild. */
   private static final long MIN_GARBAGE_BYTES = 256 << 10;
 

@@ -1,11 +1,12 @@
 package io.cartwheel.cluster.replica.hashtree;
 
-import io.cartwheel.cluster.replica.rows.RowStore;
+import io.cartwheel.cluster.replica.rows.RowListener;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.version.StoredRow;
+import io.cartwheel.cluster.version.TreeHash;
 import java.util.Arrays;
 import java.util.BitSet;
 
@@ -17,7 +18,7 @@ import java.util.BitSet;
  * they find empty, and the creation of a key sets its leaf. A bitmap is thus a superset of the
  * occupied leaves at all times, and can be dropped at any time.
  */
-public final class DatabaseLeaves implements RowStore.Listener {
+public final class DatabaseLeaves implements RowListener {
   /** A partition's oldest bitmap makes way beyond this many, which take about 3 KB. */
   static final int MAX_DATABASES = 16;
 
@@ -47,11 +48,11 @@ public final class DatabaseLeaves implements RowStore.Listener {
 
   @Override
   public void onStaged(EntryId id, StoredRow before, StoredRow after) {
-    if (!(id instanceof Key) || HashTree.includes(before.row())) {
+    if (!(id instanceof Key) || TreeHash.includes(before.row())) {
       return;
     }
     for (Bitmap bitmap : bitmaps[share.placeOf(id.partition(partitions))]) {
-      if (bitmap.database == id.database() && HashTree.includes(after.row())) {
+      if (bitmap.database == id.database() && TreeHash.includes(after.row())) {
         bitmap.leaves.set(HashTree.leafOf(id.position(), partitions));
         bitmap.createdKeys++;
       }

@@ -1,9 +1,12 @@
 package io.cartwheel.cluster.replica.hashtree;
 
+import io.cartwheel.cluster.collection.PackSummary;
+import io.cartwheel.cluster.replica.rows.RowListener;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.replica.rows.RowSurvey;
 import io.cartwheel.cluster.replica.rows.Summarizer;
 import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.shard.Shard;
@@ -11,6 +14,7 @@ import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
+import io.cartwheel.cluster.version.TreeHash;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
@@ -22,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * at a time, and the old ones serve meanwhile. On the shard's loop only, except for {@link
  * HashRoots}.
  */
-public final class HashTrees implements RowStore.Listener, Summarizer {
+public final class HashTrees implements RowListener, Summarizer {
   private final Share share;
   private final int partitions;
   private final HashRoots roots;
@@ -62,9 +66,16 @@ public final class HashTrees implements RowStore.Listener, Summarizer {
   @Override
   public void onStaged(EntryId id, StoredRow before, StoredRow after) {
     int place = share.placeOf(id.partition(partitions));
-    long change = HashTree.hash(id.hash(), before.row()) ^ HashTree.hash(id.hash(), after.row());
+    long change = TreeHash.of(id.hash(), before.row()) ^ TreeHash.of(id.hash(), after.row());
     toggle(trees[place], id, change);
     toggle(building[place], id, change);
+  }
+
+  @Override
+  public void onPackStaged(Key key, PackSummary summary) {
+    int place = share.placeOf(key.partition(partitions));
+    toggle(trees[place], key, summary.treeChange());
+    toggle(building[place], key, summary.treeChange());
   }
 
   private void toggle(@Nullable PartitionTrees ofPartition, EntryId id, long hash) {
@@ -161,7 +172,7 @@ public final class HashTrees implements RowStore.Listener, Summarizer {
     return new RowSurvey.Summary() {
       @Override
       public void add(EntryId id, Row row) {
-        toggle(sum, id, HashTree.hash(id.hash(), row));
+        toggle(sum, id, TreeHash.of(id.hash(), row));
       }
 
       @Override
@@ -220,7 +231,7 @@ public final class HashTrees implements RowStore.Listener, Summarizer {
     return new Check() {
       @Override
       public void add(EntryId id, Row row) {
-        toggle(rest, id, HashTree.hash(id.hash(), row));
+        toggle(rest, id, TreeHash.of(id.hash(), row));
       }
 
       @Override

@@ -1,8 +1,10 @@
 package io.cartwheel.cluster.replica.hints;
 
+import io.cartwheel.cluster.replica.rows.RowListener;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.version.Row;
@@ -21,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A foreign row always has a hint: if one is staged without any, it gets one for each owner. On
  * the shard's loop only.
  */
-public final class Hints implements RowStore.Listener {
+public final class Hints implements RowListener {
   private final Shard shard;
   private final int partitions;
   private final HintBudget budget;
@@ -261,5 +263,10 @@ public final class Hints implements RowStore.Listener {
     if (!after.isAbsent() && shard.ring().isForeign(id) && !table.isHeld(id)) {
       addForOwners(id, after.row(), null);
     }
+  }
+
+  @Override
+  public boolean needsElements(Key key) {
+    return moveOf(key) != null || shard.ring().isForeign(key);
   }
 }

@@ -1,21 +1,34 @@
 package io.cartwheel.cluster.replica.rows;
 
+import io.cartwheel.cluster.collection.Draft;
+import io.cartwheel.cluster.collection.PackChange;
 import io.cartwheel.cluster.collection.PackSwap;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.StoredRow;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** What the row store needs from a shard's collections, which decide where elements are stored. */
 public interface ElementIndexes {
   /**
-   * As {@link RowStore.Listener#onStaged}, but before the row can be found.
+   * As {@link RowListener#onStaged}, but before the row can be found.
    *
-   * @return whether the collections add the row to the batch themselves, through {@link
-   *     PackedRecords}
+   * @return whether the row is deferred until the form of its key is known
    */
   boolean onStaging(EntryId id, StoredRow before, StoredRow after);
+
+  /** The same for a pack. */
+  void onStaging(PackChange change);
+
+  /**
+   * Stages rows of one key as a change of its pack.
+   *
+   * @return false if they are to be staged one by one: the key is unpacked, by now, or is being
+   *     read
+   */
+  boolean tryStagePacked(List<Draft.Made> rows);
 
   /**
    * The row of an element or a head whose key is packed; null if it is not, or that is not known
@@ -23,14 +36,19 @@ public interface ElementIndexes {
    */
   @Nullable StoredRow findPacked(EntryId id);
 
-  /** Stages a peer's swap; returns false if its rows have to be merged instead. */
-  boolean tryTake(PackSwap swap);
+  /**
+   * The change that a peer's swap makes here, with this node's mint in the old head. It must be
+   * staged in this step or not at all.
+   *
+   * @return null if the swap's rows have to be merged instead
+   */
+  @Nullable PackChange accept(PackSwap swap);
 
   /** Whether the key's record is being read to find out whether it is packed. */
   boolean isReadingRecord(Key key);
 
-  /** Whether the element is known to have a record of its own, if it has a row. */
-  boolean isUnpacked(ElementId id);
+  /** Whether the entry is known to have a record of its own, if it has a row. */
+  boolean isUnpacked(EntryId id);
 
   /** Runs a task, later, when it is known whether the entry's key is packed. */
   void whenFormKnown(EntryId id, Runnable task);

@@ -3,9 +3,9 @@ package io.cartwheel.cluster.replica.rows;
 import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.collection.PackCodec;
 import io.cartwheel.cluster.collection.PackRecord;
-import io.cartwheel.cluster.collection.PackSwap;
 import io.cartwheel.cluster.replica.rows.cache.RecordCache;
 import io.cartwheel.cluster.replica.rows.commit.RowTable;
+import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.RowCodec;
@@ -15,9 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A shard's records and row cache as they are physically, for the one user that decides which
- * collections are packed. All others see only rows, through the {@link RowStore}. The writing
- * methods add to the pending commit, and are to be called again for each attempt at it. On the
- * shard's loop only.
+ * collections are packed. All others see only rows, through the {@link RowStore}. Moving rows
+ * between records changes no row, so no listener is told. On the shard's loop only.
  */
 public final class PackedRecords {
 
@@ -33,29 +32,29 @@ public final class PackedRecords {
     this.isAbsent = isAbsent;
   }
 
-  /** The key's rows as last committed or swapped, if they are packed and in memory; else null. */
+  /** The key's current rows, if they are packed and in memory; else null. */
   public @Nullable Pack findCached(Key key) {
-    PackSwap swap = findSwap(key);
-    return swap != null
-        ? swap.next().pack()
+    PackRecord staged = findStaged(key);
+    return staged != null
+        ? staged.pack()
         : table.committed().record(key, PackedRecords::decodeIfPack);
   }
 
-  /** As {@link RowTable#findSwap}. */
-  public @Nullable PackSwap findSwap(Key key) {
-    return table.findSwap(key);
+  /** As {@link RowTable#findPack}. */
+  public @Nullable PackRecord findStaged(Key key) {
+    return table.findPack(key);
   }
 
-  /** Whether the key's head has been staged in this turn, other than by a swap. */
+  /** Whether the key's head has been staged in this turn, other than in a pack. */
   public boolean isStagedAsRow(Key key) {
-    return table.findStaged(key) != null && findSwap(key) == null;
+    return table.findStaged(key) != null && findStaged(key) == null;
   }
 
-  /** Reads the key's record as last committed or swapped; null if it is not in memory. */
+  /** Reads the key's staged pack, or else its committed record; null if it is not in memory. */
   public <T> @Nullable T read(Key key, RecordCache.Reader<T> reader) {
-    PackSwap swap = findSwap(key);
-    if (swap != null) {
-      return reader.read(swap.next().bytes(), 0, swap.next().bytes().length);
+    PackRecord staged = findStaged(key);
+    if (staged != null) {
+      return reader.read(staged.bytes(), 0, staged.bytes().length);
     }
     T cached = table.committed().record(key, reader);
     return cached == null && isAbsent.test(key) ? reader.read(VACANT, 0, VACANT.length) : cached;
@@ -99,13 +98,23 @@ public final class PackedRecords {
     }
   }
 
-  /** Stores all rows of a key as its one record. */
-  public void write(Key key, Pack pack) {
-    table.write(key, pack);
+  /** Replaces the records of a key's rows with one pack of the same rows. */
+  public void pack(Key key, PackRecord all) {
+    for (Pack.Entry entry : all.pack().entries()) {
+      ElementId id = ElementId.of(key, entry.name());
+      table.stage(id, StoredRow.ABSENT);
+      table.onPacked(id);
+    }
+    table.stage(key, all);
   }
 
-  /** Stores a row as a record of its own, or deletes that if the row is absent. */
-  public void write(EntryId id, StoredRow row) {
-    table.write(id, row);
+  /** As {@link RowTable#onPacked}, for an element that was deferred. */
+  public void onPacked(EntryId element) {
+    table.onPacked(element);
+  }
+
+  /** Gives a row that was packed or deferred a record of its own. */
+  public void unpack(EntryId id, StoredRow row) {
+    table.stage(id, row);
   }
 }

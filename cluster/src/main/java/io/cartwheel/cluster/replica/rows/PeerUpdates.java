@@ -1,8 +1,10 @@
 package io.cartwheel.cluster.replica.rows;
 
+import io.cartwheel.cluster.collection.PackChange;
 import io.cartwheel.cluster.collection.PackSwap;
 import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.message.KeyedRow;
+import io.cartwheel.cluster.message.TransactionMessages;
 import io.cartwheel.cluster.replica.rows.commit.GroupCommit;
 import io.cartwheel.cluster.replica.rows.load.ColdRows;
 import io.cartwheel.cluster.ring.EntryId;
@@ -13,6 +15,7 @@ import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.Durability;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -116,15 +119,68 @@ public final class PeerUpdates {
   /** Stages a peer's swap; returns false if its rows have to be merged, or refused, instead. */
   public boolean trySwap(PackSwap swap, Runnable stored) {
     long bytes = swap.sizeBytes();
-    if (rows.indexes == null
-        || isFull()
-        || !budget.take(bytes)
-        || !keepsReservation(bytes, rows.indexes.tryTake(swap))) {
+    PackChange change = isFull() ? null : accept(swap);
+    if (change == null || !budget.take(bytes)) {
       return false;
     }
+    stage(change, change.headBefore().mint());
     commit.then(durabilityOf(swap.key()), stored);
     commit.holdBudget(bytes);
     return true;
+  }
+
+  /** As {@link io.cartwheel.cluster.shard.TransactionStorage#trySwap}. */
+  public boolean trySwap(
+      TransactionMessages.Slice slice,
+      BiFunction<List<KeyedRow>, List<StoredRow>, List<StoredRow>> merge,
+      Runnable stored) {
+    if (isFull() || commit.isPuttingOff()) {
+      return false;
+    }
+    List<PackChange> changes = new ArrayList<>(slice.swaps().size());
+    List<KeyedRow> theirs = new ArrayList<>(slice.rows());
+    boolean isAnySynced = false;
+    for (PackSwap swap : slice.swaps()) {
+      PackChange change = accept(swap);
+      if (change != null) {
+        changes.add(change);
+      } else {
+        theirs.addAll(KeyedRow.of(swap));
+      }
+      isAnySynced |= durabilityOf(swap.key()) == Durability.SYNCED;
+    }
+    List<EntryId> ids = new ArrayList<>(theirs.size());
+    for (KeyedRow row : theirs) {
+      ids.add(row.entry());
+      isAnySynced |= durabilityOf(row.entry()) == Durability.SYNCED;
+    }
+    List<StoredRow> ours = enoughFor(theirs, ids);
+    long bytes = slice.sizeBytes();
+    if (ours == null || !budget.take(bytes)) {
+      return false;
+    }
+    for (PackChange change : changes) {
+      KeyedRow head = new KeyedRow(change.key(), change.next().head().row());
+      stage(change, merge.apply(List.of(head), List.of(change.headBefore())).get(0).mint());
+    }
+    rows.apply(
+        ids,
+        ours,
+        merge.apply(theirs, ours),
+        isAnySynced ? Durability.SYNCED : Durability.BUFFERED,
+        stored);
+    commit.holdBudget(bytes);
+    return true;
+  }
+
+  private @Nullable PackChange accept(PackSwap swap) {
+    ElementIndexes indexes = rows.stager().indexes;
+    return indexes == null ? null : indexes.accept(swap);
+  }
+
+  private void stage(PackChange swapped, StoredRow.@Nullable Mint mint) {
+    rows.stager().stage(swapped.withMints(swapped.headBefore().mint(), mint));
+    rows.metrics.swappedPacks.inc();
   }
 
   /** Null if one of ours has to be waited for. */
@@ -151,7 +207,7 @@ public final class PeerUpdates {
 
   /** How durable a peer's row of this key has to be before the peer is answered. */
   public Durability durabilityOf(EntryId id) {
-    boolean isSynced = rows.keyspaces.of(id).fsync() == Keyspace.Fsync.ALWAYS;
+    boolean isSynced = rows.stager().keyspaces.of(id).fsync() == Keyspace.Fsync.ALWAYS;
     return isSynced ? Durability.SYNCED : Durability.BUFFERED;
   }
 

@@ -1,6 +1,6 @@
 package io.cartwheel.cluster.replica.rows;
 
-import io.cartwheel.cluster.collection.Pack;
+import io.cartwheel.cluster.collection.PackBase;
 import io.cartwheel.cluster.collection.PackRecord;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.replica.rows.cache.RowCache;
@@ -81,6 +81,11 @@ public final class RowLookup {
     return cold.isAwaited(id);
   }
 
+  /** Whether operations are queued for an element of the key. */
+  public boolean isAnyElementAwaited(Key key) {
+    return cold.isAnyElementAwaited(key);
+  }
+
   /** Whether so many operations wait for cold rows that more would only take memory. */
   public boolean isCrowded() {
     return cold.waiting() >= CROWD;
@@ -108,8 +113,8 @@ public final class RowLookup {
   }
 
   /** As {@link RowCache#tryLocalReadWhole}; also for a key that seems to be absent. */
-  public @Nullable Pack tryLocalReadWhole(Key key) {
-    return absent.test(key) ? Pack.EMPTY : cache().tryLocalReadWhole(key, commit.shown());
+  public @Nullable PackBase tryLocalReadWhole(Key key) {
+    return absent.test(key) ? PackBase.ABSENT : cache().tryLocalReadWhole(key, commit.shown());
   }
 
   /** As {@link io.cartwheel.cluster.shard.LocalRows#latestVersions}. */
@@ -229,11 +234,13 @@ public final class RowLookup {
     indexes.whenFormKnown(
         id,
         () -> {
-          StoredRow packed = findPacked(id);
-          if (packed == null) {
+          // The rows of a pack that this turn has unpacked are not in the engine yet.
+          StoredRow staged = table.findStaged(id);
+          StoredRow known = staged != null ? staged : findPacked(id);
+          if (known == null) {
             loader.load(id);
           } else {
-            cold.onLoaded(id, packed);
+            cold.onLoaded(id, known);
           }
         });
   }

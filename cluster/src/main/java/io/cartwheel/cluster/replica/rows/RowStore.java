@@ -1,7 +1,5 @@
 package io.cartwheel.cluster.replica.rows;
 
-import io.cartwheel.cluster.collection.Draft;
-import io.cartwheel.cluster.collection.PackSwap;
 import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.replica.rows.cache.LargeRowCache;
@@ -20,7 +18,6 @@ import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.Durability;
 import io.cartwheel.storage.WriteBatch;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
@@ -47,32 +44,16 @@ public final class RowStore {
   /** The most rows that can be {@linkplain #expect expected} at once. */
   public static final int EXPECTED = 64;
 
-  /** Is told of every staged change, in the step that makes it. */
-  public interface Listener {
-    /**
-     * A row changes.
-     *
-     * @param before its values may have been left out
-     */
-    void onStaged(EntryId id, StoredRow before, StoredRow after);
-
-    /** These rows are about to be staged, as for {@link RowStore#expect}. */
-    default void onExpected(List<? extends EntryId> ids, int from, int to) {}
-  }
-
   // Shared with the updates of peers.
-  Keyspaces keyspaces;
   final ColdRows cold;
   final GroupCommit commit;
   final ByteBudget merges;
   final StorageMetrics metrics;
-  @Nullable ElementIndexes indexes;
 
-  private final BiFunction<Keyspace, Row, Row> vectorLimit;
   private final RowTable table;
-  private final BlockWrites blocks = new BlockWrites();
+
   private final RowLookup lookup;
-  private final List<Listener> listeners = new ArrayList<>();
+  private final RowStager stager;
 
   /** For a node's only shard. */
   public RowStore(
@@ -95,14 +76,15 @@ public final class RowStore {
       BiFunction<Keyspace, Row, Row> vectorLimit,
       RowLimits limits,
       LargeRowCache large) {
-    this.keyspaces = keyspaces;
-    this.vectorLimit = vectorLimit;
+
     WriteBatch batch = disk.newBatch();
     this.table = new RowTable(batch, limits.newCache(large));
     this.commit = new GroupCommit(loop, disk, table, batch, limits.merges());
-    commit.maintain(blocks);
+
     this.lookup = new RowLookup(loop, disk, table, commit, limits);
     this.cold = lookup.cold;
+    this.stager = new RowStager(table, commit, cold, keyspaces, vectorLimit);
+    commit.maintain(stager.blocks);
     this.merges = limits.merges();
     this.metrics = disk.metrics();
   }
@@ -110,6 +92,11 @@ public final class RowStore {
   /** Finds rows without waiting for them. */
   public RowLookup lookup() {
     return lookup;
+  }
+
+  /** Stages several rows of a key at once, and packs. */
+  public RowStager stager() {
+    return stager;
   }
 
   /**
@@ -121,31 +108,31 @@ public final class RowStore {
   public int expect(List<? extends EntryId> ids, int from) {
     int to = Math.min(ids.size(), from + EXPECTED);
     table.expect(ids, from, to);
-    for (int i = 0; i < listeners.size(); i++) {
-      listeners.get(i).onExpected(ids, from, to);
+    for (int i = 0; i < stager.listeners.size(); i++) {
+      stager.listeners.get(i).onExpected(ids, from, to);
     }
     return to;
   }
 
   /** Tells the listener of every change from now on. */
-  public void listen(Listener listener) {
-    listeners.add(listener);
+  public void listen(RowListener listener) {
+    stager.listeners.add(listener);
   }
 
   /** Undoes {@link #listen}; not from within a listener. */
-  public void stopListening(Listener listener) {
-    listeners.remove(listener);
+  public void stopListening(RowListener listener) {
+    stager.listeners.remove(listener);
   }
 
   /** Offers each staged row to the collections, and asks them before an element is read. */
   public void consult(ElementIndexes collections) {
-    indexes = collections;
+    stager.indexes = collections;
     lookup.consult(collections);
   }
 
   /** As {@link BlockWrites#splitWhile}. */
   public void splitStringsWhile(BooleanSupplier isAllowed) {
-    blocks.splitWhile(isAllowed);
+    stager.blocks.splitWhile(isAllowed);
   }
 
   /** Commits what the index has changed together with the rows. */
@@ -241,7 +228,12 @@ public final class RowStore {
   }
 
   long stagedBytes() {
-    return table.stagedBytes() + blocks.dirtyBytes();
+    return table.stagedBytes() + stager.blocks.dirtyBytes();
+  }
+
+  /** As {@link RowTable#stagedTotal}. */
+  public long stagedTotal() {
+    return table.stagedTotal();
   }
 
   /**
@@ -276,7 +268,7 @@ public final class RowStore {
   public void seal(Runnable sealed) {
     commit.seal(
         () -> {
-          listeners.clear();
+          stager.listeners.clear();
           sealed.run();
         });
   }
@@ -313,66 +305,19 @@ public final class RowStore {
     if (after.size() != ids.size()) {
       throw new IllegalStateException(after.size() + " rows for " + ids.size() + " entries");
     }
-    for (int i = 0; i < ids.size(); i++) {
-      stage(ids.get(i), before.get(i), after.get(i));
-    }
+    stager.stage(ids, before, after);
     commit.then(durability, stored);
   }
 
   /**
    * Stages a row. The caller passes the current row, and must ask for a commit with {@link #then}.
    */
-  // Identity is meant: a step that leaves a row alone returns the row itself.
-  @SuppressWarnings("ReferenceEquality")
   public void stage(EntryId id, StoredRow before, StoredRow after) {
-    if (after == before) {
-      return;
-    }
-    Keyspace keyspace = keyspaces.of(id);
-    Row cut = vectorLimit.apply(keyspace, after.row());
-    StoredRow limited = cut == after.row() ? after : new StoredRow(cut, after.mint());
-    StoredRow staged = table.findStaged(id);
-    StoredRow earlier = staged != null ? staged : before;
-    if (limited.equals(earlier)) {
-      return;
-    }
-    StoredRow laidOut = blocks.layOut(id, earlier, limited);
-    table.stage(id, laidOut, indexes != null && indexes.onStaging(id, earlier, laidOut));
-    commit.onStaged(id, keyspace.fsync() != Keyspace.Fsync.NO);
-    cold.onStaged(id, laidOut);
-    for (int i = 0; i < listeners.size(); i++) {
-      listeners.get(i).onStaged(id, earlier, laidOut);
-    }
-  }
-
-  /**
-   * Like {@link #stage}, for all rows of a pack at once. The caller has checked that the key's
-   * record is the swap's base, and that the collections hold nothing of the key.
-   *
-   * @return false if the rows must be staged one by one; nothing has changed then
-   */
-  // Identity is meant: the limit returns the row itself if it cuts nothing.
-  @SuppressWarnings("ReferenceEquality")
-  public boolean trySwap(PackSwap swap) {
-    Keyspace keyspace = keyspaces.of(swap.key());
-    for (Draft.Made change : swap.changes()) {
-      Row row = change.after().row();
-      if (cold.isAwaited(change.id()) || vectorLimit.apply(keyspace, row) != row) {
-        return false;
-      }
-    }
-    table.stage(swap);
-    for (Draft.Made change : swap.changes()) {
-      commit.onStaged(change.id(), keyspace.fsync() != Keyspace.Fsync.NO);
-      for (int i = 0; i < listeners.size(); i++) {
-        listeners.get(i).onStaged(change.id(), change.before(), change.after());
-      }
-    }
-    return true;
+    stager.stage(id, before, after);
   }
 
   /** Other keyspaces are in effect, perhaps with other fsync modes. */
   public void onKeyspaces(Keyspaces now) {
-    keyspaces = now;
+    stager.keyspaces = now;
   }
 }

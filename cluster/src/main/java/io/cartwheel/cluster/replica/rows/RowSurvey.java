@@ -24,8 +24,8 @@ import java.util.function.IntSupplier;
 /**
  * Shows the stored rows of a shard's partitions to those who keep something in memory about them. A
  * snapshot of the partition is taken between two commits and read in the {@link Walker}'s turns;
- * later changes reach them as {@linkplain RowStore.Listener usual}. One partition is surveyed at a
- * time, and all who have asked for it by then share the reading. On the shard's loop only.
+ * later changes reach them as {@linkplain RowListener usual}. One partition is surveyed at a time,
+ * and all who have asked for it by then share the reading. On the shard's loop only.
  */
 public final class RowSurvey {
   /** Keeps something in memory about the rows of a shard. */

@@ -13,7 +13,7 @@ import java.util.BitSet;
  * partitions because an engine reads a row's neighbours with it. One that has had a long row counts
  * as such until the next scan. On the shard's loop only.
  */
-public final class ShortRows implements RowStore.Listener, Summarizer {
+public final class ShortRows implements RowListener, Summarizer {
   /** No short row is longer. */
   static final int MAX_BYTES = 128 << 10;
 

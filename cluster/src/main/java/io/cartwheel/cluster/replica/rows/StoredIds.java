@@ -1,7 +1,9 @@
 package io.cartwheel.cluster.replica.rows;
 
+import io.cartwheel.cluster.collection.PackSummary;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
@@ -20,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A row that is deleted stays in its partition's filter. Once that has more of those than of
  * others, it is made anew. On the shard's loop only.
  */
-public final class StoredIds implements RowStore.Listener, Summarizer {
+public final class StoredIds implements RowListener, Summarizer {
   /** A filter with fewer deleted rows is not worth the reading. */
   private static final long LEAST_DELETED = 32;
 
@@ -86,31 +88,47 @@ public final class StoredIds implements RowStore.Listener, Summarizer {
 
   @Override
   public void onStaged(EntryId id, StoredRow before, StoredRow after) {
-    if (before.isAbsent() == after.isAbsent()) {
-      return;
-    }
-    int partition = id.partition(partitions);
-    OfPartition of = ids.get(share.placeOf(partition));
-    if (after.isAbsent()) {
-      of.deleted++;
-      of.rows--;
-      renewIfWorn(partition, of, id instanceof ElementId ? ELEMENTS_FACTOR : 1);
-      return;
-    }
-    of.rows++;
-    if (of.later != null) {
-      of.later.add(id.hash());
-    }
-    if (of.filter != null) {
-      remember(of.filter, id);
+    if (before.isAbsent() && !after.isAbsent()) {
+      onAdded(id.partition(partitions), id.hash(), id instanceof ElementId);
+    } else if (after.isAbsent() && !before.isAbsent()) {
+      onRemoved(id.partition(partitions), 1, id instanceof ElementId);
     }
   }
 
-  private void remember(IdFilter filter, EntryId id) {
-    if (id instanceof ElementId) {
+  @Override
+  public void onPackStaged(Key key, PackSummary summary) {
+    int partition = key.partition(partitions);
+    for (int i = 0; i < summary.addedIds().size(); i++) {
+      onAdded(partition, summary.addedIds().get(i), true);
+    }
+    if (summary.removedRows() > 0) {
+      onRemoved(partition, summary.removedRows(), true);
+    }
+  }
+
+  private void onAdded(int partition, long hash, boolean isElement) {
+    OfPartition of = ids.get(share.placeOf(partition));
+    of.rows++;
+    if (of.later != null) {
+      of.later.add(hash);
+    }
+    if (of.filter != null) {
+      remember(of.filter, hash, isElement);
+    }
+  }
+
+  private void onRemoved(int partition, int rows, boolean areElements) {
+    OfPartition of = ids.get(share.placeOf(partition));
+    of.deleted += rows;
+    of.rows -= rows;
+    renewIfWorn(partition, of, areElements ? ELEMENTS_FACTOR : 1);
+  }
+
+  private void remember(IdFilter filter, long hash, boolean isElement) {
+    if (isElement) {
       filter.borrow(spareBytes);
     }
-    filter.add(id.hash());
+    filter.add(hash);
   }
 
   private void renewIfWorn(int partition, OfPartition of, int factor) {
@@ -135,7 +153,7 @@ public final class StoredIds implements RowStore.Listener, Summarizer {
 
       @Override
       public void add(EntryId id, Row row) {
-        remember(found, id);
+        remember(found, id.hash(), id instanceof ElementId);
         rows++;
       }
 

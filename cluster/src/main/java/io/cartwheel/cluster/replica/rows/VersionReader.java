@@ -17,7 +17,7 @@ import java.util.function.Consumer;
  * values in memory, evicts nothing from the cache, and makes no request queue behind its reads. On
  * the shard's loop only.
  */
-public final class VersionReader implements RowStore.Listener {
+public final class VersionReader implements RowListener {
   /** How many I/O threads read at once. */
   private static final int THREADS = 4;
 

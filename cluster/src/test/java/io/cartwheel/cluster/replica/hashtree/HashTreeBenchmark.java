@@ -4,6 +4,7 @@ import io.cartwheel.cluster.version.Dot;
 import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
+import io.cartwheel.cluster.version.TreeHash;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
@@ -47,7 +48,7 @@ public class HashTreeBenchmark {
   @Benchmark
   public long replaceRow() {
     position += STEP;
-    long change = HashTree.hash(position, before) ^ HashTree.hash(position, after);
+    long change = TreeHash.of(position, before) ^ TreeHash.of(position, after);
     tree.toggle(HashTree.leafOf(position, PARTITIONS), change);
     return tree.root();
   }

@@ -20,6 +20,7 @@ import io.cartwheel.cluster.version.Dot;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.cluster.version.StoredRow;
+import io.cartwheel.cluster.version.TreeHash;
 import io.cartwheel.cluster.version.VersionVector;
 import io.cartwheel.storage.Durability;
 import java.util.ArrayList;
@@ -117,7 +118,7 @@ class HashTreesTest {
     for (Key key : keys) {
       if (key.partition(PARTITIONS) == partition && KEYSPACES.of(key).n() >= copies) {
         int leaf = HashTree.leafOf(key.position(), PARTITIONS);
-        leaves[leaf] ^= HashTree.hash(key.position(), shard.onDisk(key).row());
+        leaves[leaf] ^= TreeHash.of(key.position(), shard.onDisk(key).row());
       }
     }
     return leaves;
@@ -129,12 +130,12 @@ class HashTreesTest {
     Sibling tombstone = sibling(new Dot(8, 1), Sibling.Form.TOMBSTONE);
     Sibling stripped = sibling(new Dot(9, 1), Sibling.Form.STRIPPED);
 
-    assertEquals(0, HashTree.hash(1, Row.EMPTY));
-    assertEquals(0, HashTree.hash(1, Row.EMPTY.with(tombstone).with(stripped)));
-    assertNotEquals(0, HashTree.hash(1, Row.EMPTY.with(value)));
+    assertEquals(0, TreeHash.of(1, Row.EMPTY));
+    assertEquals(0, TreeHash.of(1, Row.EMPTY.with(tombstone).with(stripped)));
+    assertNotEquals(0, TreeHash.of(1, Row.EMPTY.with(value)));
     assertNotEquals(
-        HashTree.hash(1, Row.EMPTY.with(value)),
-        HashTree.hash(1, Row.EMPTY.with(value).with(tombstone)),
+        TreeHash.of(1, Row.EMPTY.with(value)),
+        TreeHash.of(1, Row.EMPTY.with(value).with(tombstone)),
         "a dead sibling beside a value is brought to the other replicas");
   }
 
@@ -143,8 +144,8 @@ class HashTreesTest {
     Row row = Row.EMPTY.with(sibling(new Dot(7, 3), Sibling.Form.VALUE));
     Row knowsMore = row.discard(VersionVector.of(new Dot(1, 5), 9));
 
-    assertEquals(HashTree.hash(1, row), HashTree.hash(1, knowsMore));
-    assertNotEquals(HashTree.hash(1, row), HashTree.hash(2, row));
+    assertEquals(TreeHash.of(1, row), TreeHash.of(1, knowsMore));
+    assertNotEquals(TreeHash.of(1, row), TreeHash.of(2, row));
   }
 
   @Test

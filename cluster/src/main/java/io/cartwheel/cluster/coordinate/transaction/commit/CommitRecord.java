@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.coordinate.transaction.commit;
 
+import io.cartwheel.cluster.collection.PackSwap;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.message.BulkMessages;
@@ -20,7 +21,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,8 +46,7 @@ public final class CommitRecord {
 
     /** The highest level among the keys that it changes. */
     Consistency consistency(Keyspaces keyspaces) {
-      return keyspaces.consistencyOf(
-          slices.stream().flatMap(slice -> slice.rows().stream()).map(KeyedRow::entry).toList());
+      return keyspaces.consistencyOf(slices.stream().flatMap(Slice::entries).toList());
     }
 
     long largestSliceBytes() {
@@ -59,7 +58,7 @@ public final class CommitRecord {
     }
 
     boolean hasRows() {
-      return !slices.get(0).rows().isEmpty();
+      return !slices.get(0).isEmpty();
     }
   }
 
@@ -69,19 +68,48 @@ public final class CommitRecord {
   public static final class Builder {
     private record ShareId(int partition, int copies) {}
 
-    private static final class Open {
-      private final List<List<KeyedRow>> slices = new ArrayList<>(List.of(new ArrayList<>()));
+    /** Takes the writes of one share. */
+    public static final class Open {
+      private record Writes(List<KeyedRow> rows, List<PackSwap> swaps) {}
+
+      private final List<Writes> slices = new ArrayList<>(1);
       private long lastBytes;
       private int w;
       private @Nullable NodeName coordinator;
 
-      void add(EntryId entry, Row row) {
-        if (lastBytes >= SLICE_BYTES) {
-          slices.add(new ArrayList<>());
+      /** Adds a new row; a key's head comes first. */
+      public void add(EntryId entry, Row row) {
+        sliceFor(KeyedRow.sizeOf(entry, row)).rows.add(new KeyedRow(entry, row));
+      }
+
+      public void add(PackSwap swap) {
+        sliceFor(swap.sizeBytes()).swaps.add(swap);
+      }
+
+      private Writes sliceFor(long bytes) {
+        if (slices.isEmpty() || lastBytes >= SLICE_BYTES) {
+          slices.add(new Writes(new ArrayList<>(), new ArrayList<>()));
           lastBytes = 0;
         }
-        slices.get(slices.size() - 1).add(new KeyedRow(entry, row));
-        lastBytes += KeyedRow.sizeOf(entry, row);
+        lastBytes += bytes;
+        return slices.get(slices.size() - 1);
+      }
+
+      private List<Slice> build(int copies) {
+        if (slices.isEmpty()) {
+          return List.of(new Slice(copies, coordinator, List.of(), List.of(), true));
+        }
+        List<Slice> built = new ArrayList<>(slices.size());
+        for (Writes writes : slices) {
+          built.add(
+              new Slice(
+                  copies,
+                  coordinator,
+                  writes.rows,
+                  writes.swaps,
+                  built.size() == slices.size() - 1));
+        }
+        return built;
       }
     }
 
@@ -91,9 +119,9 @@ public final class CommitRecord {
      * Adds a key that is locked, or may be.
      *
      * @param coordinator that was asked for its lock
-     * @return takes the key's new rows, the head first
+     * @return takes the key's writes
      */
-    public BiConsumer<EntryId, Row> add(KeyReplicas key, NodeName coordinator, Quorum w) {
+    public Open add(KeyReplicas key, NodeName coordinator, Quorum w) {
       Open share =
           shares.computeIfAbsent(
               new ShareId(key.partition(), key.keyspace().n()), id -> new Open());
@@ -101,24 +129,13 @@ public final class CommitRecord {
       if (!coordinator.equals(key.owners().first())) {
         share.coordinator = coordinator;
       }
-      return share::add;
+      return share;
     }
 
     public CommitRecord build() {
       List<Share> built = new ArrayList<>(shares.size());
       shares.forEach(
-          (id, share) -> {
-            List<Slice> slices = new ArrayList<>(share.slices.size());
-            for (List<KeyedRow> rows : share.slices) {
-              slices.add(
-                  new Slice(
-                      id.copies,
-                      share.coordinator,
-                      rows,
-                      slices.size() == share.slices.size() - 1));
-            }
-            built.add(new Share(id.partition, share.w, slices));
-          });
+          (id, share) -> built.add(new Share(id.partition, share.w, share.build(id.copies))));
       return new CommitRecord(built);
     }
   }

@@ -1,7 +1,7 @@
 package io.cartwheel.cluster.coordinate.transaction.commit;
 
 import io.cartwheel.cluster.message.Attempt;
-import io.cartwheel.cluster.message.KeyedRow;
+import io.cartwheel.cluster.message.TransactionMessages;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.RequestId;
 import java.util.ArrayList;
@@ -59,8 +59,7 @@ public final class StoredRecord {
   public void forEachKey(ObjIntConsumer<Key> action) {
     for (CommitRecord.Share share : decode().shares()) {
       share.slices().stream()
-          .flatMap(slice -> slice.rows().stream())
-          .map(KeyedRow::entry)
+          .flatMap(TransactionMessages.Slice::entries)
           .filter(Key.class::isInstance)
           .forEach(key -> action.accept((Key) key, share.copies()));
     }

@@ -296,7 +296,8 @@ final class BatchAttempt implements Run.Host {
         return;
       }
       replicas.add(key.replicas());
-      key.forEachChange(builder.add(key.replicas(), key.coordinator(), w));
+      key.addWritesTo(
+          builder.add(key.replicas(), key.coordinator(), w), executor.replica().packing());
     }
     if (lacksWitnesses() || !runner.isStillHome()) {
       workspace.abort(Abort.of(Abort.Cause.FAULT));

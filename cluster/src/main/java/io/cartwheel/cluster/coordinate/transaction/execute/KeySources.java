@@ -1,6 +1,8 @@
 package io.cartwheel.cluster.coordinate.transaction.execute;
 
 import io.cartwheel.cluster.collection.Pack;
+import io.cartwheel.cluster.collection.PackBase;
+import io.cartwheel.cluster.collection.PackRecord;
 import io.cartwheel.cluster.collection.SharedSnapshot;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.transaction.execute.WorkspaceKey.Source;
@@ -85,20 +87,28 @@ record KeySources(
 
   /** Loads the key if it can be read from this node's memory at once. */
   boolean tryLoad(WorkspaceKey key, long maxValueBytes) {
-    Pack pack =
+    PackBase base =
         key.source() == Source.OWN_REPLICA
             ? executor.replica().peek(key.replicas(), attempt)
             : null;
-    if (pack == null || ErasedValues.areIn(pack.head().row(), executor.shard().hybrid().expiry())) {
+    if (base == null
+        || ErasedValues.areIn(base.pack().head().row(), executor.shard().hybrid().expiry())) {
       return false;
     }
+    Pack pack = base.pack();
     if (pack.entries().isEmpty() && pack.head().row().sizeBytes() > maxValueBytes) {
       Row head = pack.head().row().omittingValueOver(maxValueBytes);
       pack = new Pack(new StoredRow(head, pack.head().mint()), List.of());
     }
     StoredRow.Mint next =
         executor.shard().dots().next(pack.head().mint(), pack.head().row().context());
-    return key.load(pack, new Dot(next.actor(), next.counter()));
+    boolean isLoaded = key.load(pack, new Dot(next.actor(), next.counter()));
+    if (isLoaded
+        && base.fingerprint() != PackRecord.UNKNOWN
+        && executor.shard().ring().isActive(Feature.PACK_SUMMARY)) {
+      key.swapFrom(base);
+    }
+    return isLoaded;
   }
 
   /** The node that keeps the key's snapshot. */

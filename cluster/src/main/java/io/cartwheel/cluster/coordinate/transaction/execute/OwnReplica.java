@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.coordinate.transaction.execute;
 
 import io.cartwheel.cluster.collection.Pack;
+import io.cartwheel.cluster.collection.PackBase;
 import io.cartwheel.cluster.collection.SharedSnapshot;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.message.Attempt;
@@ -21,12 +22,16 @@ public record OwnReplica(List<Part> shards) {
   public record Part(KeyLocks locks, OptimisticReads reads) {}
 
   /** As {@link OptimisticReads#peek}; null also if another attempt is about to change the key. */
-  @Nullable Pack peek(KeyReplicas key, Attempt reader) {
+  @Nullable PackBase peek(KeyReplicas key, Attempt reader) {
     Part shard = shardOf(key);
     KeyLocks.Lock lock = shard.locks.getShared(key.entry());
     return lock == null || lock.holder().id().equals(reader.id())
         ? shard.reads.peek(Key.of(key.entry()))
         : null;
+  }
+
+  Pack.Limits packing() {
+    return shards.get(0).reads.packing();
   }
 
   /** Null unless the attempt has opened the key here, and it has elements. */

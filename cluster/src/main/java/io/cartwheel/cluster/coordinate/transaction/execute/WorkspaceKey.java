@@ -4,14 +4,16 @@ import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.ExecutionContext;
 import io.cartwheel.cluster.collection.KeyDigest;
 import io.cartwheel.cluster.collection.Pack;
+import io.cartwheel.cluster.collection.PackBase;
+import io.cartwheel.cluster.collection.PackSwap;
 import io.cartwheel.cluster.collection.RemoteKey;
 import io.cartwheel.cluster.collection.SharedDraft;
 import io.cartwheel.cluster.collection.SharedSnapshot;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
+import io.cartwheel.cluster.coordinate.transaction.commit.CommitRecord;
 import io.cartwheel.cluster.message.TransactionMessages.Granted;
 import io.cartwheel.cluster.request.Publication;
 import io.cartwheel.cluster.request.ValueNeed;
-import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.version.Dot;
@@ -19,7 +21,6 @@ import io.cartwheel.cluster.version.Lifetimes;
 import io.cartwheel.cluster.version.Row;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +55,9 @@ final class WorkspaceKey {
   private @Nullable SharedDraft sharedDraft;
 
   private long countedDraftBytes;
+
+  /** The record that its writes replace as a swap; null if they travel as rows. */
+  private @Nullable PackBase base;
 
   /** Of what was loaded, or else of what the coordinator holds if {@link #isDigestKnown}. */
   private long digest;
@@ -160,6 +164,11 @@ final class WorkspaceKey {
     originalBytes += RemoteKey.packedBytes(pack);
     unconfirmedDot = dot;
     return true;
+  }
+
+  /** Its writes may travel as a swap of the record that was loaded. */
+  void swapFrom(PackBase loaded) {
+    base = loaded;
   }
 
   /** The same for a snapshot. */
@@ -298,6 +307,10 @@ final class WorkspaceKey {
    * call.
    */
   long recount(boolean savesMemory) {
+    if (savesMemory) {
+      // A swap would put the whole pack into the commit record.
+      base = null;
+    }
     long beforeBytes = countedBytes;
     if (sharedDraft != null) {
       countedBytes = copy().sizeBytes() + sharedDraft.sizeBytes();
@@ -320,10 +333,16 @@ final class WorkspaceKey {
     return copy != null && copy.hasNewValue();
   }
 
-  /** As {@link RemoteKey#forEachChange}. */
-  void forEachChange(BiConsumer<EntryId, Row> action) {
-    if (copy != null) {
-      copy.forEachChange(action);
+  /** Adds its changes to a commit record: as a swap if it stays a pack, or else as rows. */
+  void addWritesTo(CommitRecord.Builder.Open share, Pack.Limits packing) {
+    if (copy == null) {
+      return;
+    }
+    PackSwap swap = base == null ? null : base.swapFor(copy, packing);
+    if (swap != null) {
+      share.add(swap);
+    } else {
+      copy.forEachChange(share::add);
     }
   }
 }

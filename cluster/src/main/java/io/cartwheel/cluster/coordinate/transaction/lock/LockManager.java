@@ -109,7 +109,7 @@ public final class LockManager {
         from,
         all.alone(part),
         reply -> done.accept(reply instanceof Verdict stored && stored.yes()));
-    if (part.slice().rows().isEmpty()) {
+    if (part.slice().isEmpty()) {
       done.accept(true);
     }
   }

@@ -38,7 +38,7 @@ final class SliceMerger {
   void onApply(NodeName from, Apply asked, Consumer<Message> reply) {
     holders.onEnded(asked.attemptId());
     Slice slice = asked.slice();
-    if (slice.rows().isEmpty()) {
+    if (slice.isEmpty()) {
       holders.unlock(asked.attemptId(), asked.partition(), slice.copies());
       return;
     }
@@ -78,16 +78,25 @@ final class SliceMerger {
         shard.freshness().onPassedOver(slice.coordinator(), asked.partition());
       }
       holders.beforeMerge(asked.attemptId(), asked.partition(), slice.copies(), slice.isLast());
-      return storage.tryMerge(slice.rows(), this::merge, this::onStored);
+      boolean maySwap = !slice.swaps().isEmpty() && asked.hintFor() == null && !isDiskLow();
+      if (maySwap
+          && storage.trySwap(slice, (rows, ours) -> merge(rows, ours, false), this::onStored)) {
+        return true;
+      }
+      List<KeyedRow> rows = slice.allRows();
+      return storage.tryMerge(rows, ours -> merge(rows, ours, isDiskLow()), this::onStored);
     }
 
-    private List<StoredRow> merge(List<StoredRow> ours) {
+    /** A stored lock must not end without its rows, so they go into the disk's reserve. */
+    private boolean isDiskLow() {
+      return shard.ring().isDiskLow(shard.self()) && !holders.isStrict(asked.attemptId());
+    }
+
+    private List<StoredRow> merge(List<KeyedRow> rows, List<StoredRow> ours, boolean isDiskLow) {
       List<StoredRow> merged = new ArrayList<>(ours.size());
-      // A stored lock must not end without its rows, so they go into the disk's reserve.
-      boolean isDiskLow =
-          shard.ring().isDiskLow(shard.self()) && !holders.isStrict(asked.attemptId());
+
       for (int i = 0; i < ours.size(); i++) {
-        merged.add(ours.get(i).merge(slice.rows().get(i).row()));
+        merged.add(ours.get(i).merge(rows.get(i).row()));
         lacksSpace |= isDiskLow && merged.get(i).row().hasValueBeside(ours.get(i).row());
       }
       if (lacksSpace) {
@@ -96,7 +105,7 @@ final class SliceMerger {
       boolean isSynced = false;
       ActorLoan loan = null;
       for (int i = 0; i < ours.size(); i++) {
-        KeyedRow theirs = slice.rows().get(i);
+        KeyedRow theirs = rows.get(i);
         // A key's rows follow each other, its head first.
         if (i == 0 || theirs.entry() instanceof Key) {
           loan = holders.findLoan(asked.attemptId(), asked.partition(), Key.of(theirs.entry()));

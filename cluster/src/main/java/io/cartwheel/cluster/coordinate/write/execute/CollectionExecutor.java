@@ -195,7 +195,7 @@ final class CollectionExecutor extends CollectionOperation<PendingWrite> {
     List<EntryId> ids;
     if (swap != null) {
       mutation.add(operation.keys().get(0), swap);
-      ids = swap.ids();
+      ids = swap.change().ids();
     } else {
       ids = staged.addTo(mutation, operation.keys());
     }

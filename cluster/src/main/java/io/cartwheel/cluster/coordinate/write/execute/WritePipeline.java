@@ -6,7 +6,6 @@ import io.cartwheel.cluster.coordinate.operation.AttemptResult;
 import io.cartwheel.cluster.coordinate.operation.KeyQueues;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.operation.Requester;
-import io.cartwheel.cluster.coordinate.read.CollectionOperation;
 import io.cartwheel.cluster.coordinate.write.PendingWrite;
 import io.cartwheel.cluster.coordinate.write.RemoteRows;
 import io.cartwheel.cluster.environment.EventLoop.Phase;
@@ -189,7 +188,7 @@ public final class WritePipeline {
   /** Whether these are writes that use no elements, such as EXPIRE, and could be one swap. */
   private boolean changesHeadOfPack(KeyQueues.Group<PendingWrite> group) {
     List<PendingWrite> writes = group.requests();
-    if (group.keys().size() > 1 || writes.size() > CollectionOperation.MAX_WRITES_ON_COPY) {
+    if (group.keys().size() > 1) {
       return false;
     }
     for (int i = 0; i < writes.size(); i++) {

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.coordinate.write.replicate;
 
 import io.cartwheel.cluster.collection.Draft;
+import io.cartwheel.cluster.collection.PackChange;
 import io.cartwheel.cluster.collection.PackSwap;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.environment.ByteBudget;
@@ -88,8 +89,10 @@ public final class Mutation {
 
   /** Adds the write of a pack, which must be all that the step has changed. */
   public void add(KeyReplicas key, PackSwap swap) {
-    for (Draft.Made change : swap.changes()) {
-      hasNewValue |= change.after().row().hasValueBeside(change.before().row());
+    PackChange change = swap.change();
+    hasNewValue = change.next().head().row().hasValueBeside(change.headBefore().row());
+    for (Draft.Made element : change.requireElements()) {
+      hasNewValue |= element.after().row().hasValueBeside(element.before().row());
     }
     ReplicaSet set = setOf(key);
     set.rows = KeyedRow.of(swap);

@@ -1,7 +1,8 @@
 package io.cartwheel.cluster.replica.rows.cache;
 
-import io.cartwheel.cluster.collection.Pack;
+import io.cartwheel.cluster.collection.PackBase;
 import io.cartwheel.cluster.collection.PackCodec;
+import io.cartwheel.cluster.collection.PackRecord;
 import io.cartwheel.cluster.memory.CacheStats;
 import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.cluster.ring.ElementId;
@@ -145,13 +146,15 @@ public final class RowCache {
   }
 
   /** The same with the elements, if the key is packed or has never had any; else null. */
-  public @Nullable Pack tryLocalReadWhole(Key key, long shown) {
+  public @Nullable PackBase tryLocalReadWhole(Key key, long shown) {
     byte[] record = records.tryLocalRead(key, shown);
     if (record != null && PackCodec.isPack(record, 0, record.length)) {
-      return PackCodec.decode(record, 0, record.length);
+      return new PackBase(
+          PackCodec.decode(record, 0, record.length),
+          PackRecord.fingerprintOf(record, 0, record.length));
     }
     StoredRow head = record == null ? large.get(key, shown) : RowCodec.decode(record);
-    return head != null && head.row().elements().isEmpty() ? new Pack(head, List.of()) : null;
+    return head != null && head.row().elements().isEmpty() ? PackBase.ofPlain(head) : null;
   }
 
   /** As {@link RecordCache#put}, for a row that {@link RowCodec} has encoded. */

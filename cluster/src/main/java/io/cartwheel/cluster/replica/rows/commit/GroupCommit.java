@@ -138,7 +138,7 @@ public final class GroupCommit {
 
   /** As {@code RowStore.whenCommitted}. */
   public void whenCommitted(EntryId id, Runnable task) {
-    if (table.findStaged(id) != null) {
+    if (table.isRecordStaged(id)) {
       afterCommit.add(task);
     } else if (!unsynced.await(id, task)) {
       task.run();
@@ -176,7 +176,7 @@ public final class GroupCommit {
 
   /** Whether the row as it is now may be shown at once. */
   public boolean isShown(EntryId id) {
-    return table.findStaged(id) == null && !unsynced.has(id);
+    return !table.isRecordStaged(id) && !unsynced.has(id);
   }
 
   /**
@@ -237,6 +237,11 @@ public final class GroupCommit {
   /** As {@code RowStore.putOff}. */
   public boolean putOff(Runnable task) {
     return afterIndex != null && afterIndex.add(task);
+  }
+
+  /** Whether {@link #putOff} would take a task. */
+  public boolean isPuttingOff() {
+    return afterIndex != null;
   }
 
   private void onIndexLate() {

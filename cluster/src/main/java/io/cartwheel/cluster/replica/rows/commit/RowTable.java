@@ -1,9 +1,6 @@
 package io.cartwheel.cluster.replica.rows.commit;
 
-import io.cartwheel.cluster.collection.Draft;
-import io.cartwheel.cluster.collection.Pack;
-import io.cartwheel.cluster.collection.PackCodec;
-import io.cartwheel.cluster.collection.PackSwap;
+import io.cartwheel.cluster.collection.PackRecord;
 import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.replica.rows.cache.RowCache;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
@@ -41,8 +38,8 @@ public final class RowTable {
   private static final int USUAL_ROW_BYTES = 64 << 10;
 
   /**
-   * A shorter row is encoded when it is staged, while it is in the processor's cache; a longer one
-   * before the commit, because it may change again in the same turn.
+   * A shorter row is encoded when it is staged, while it is in the processor's cache; a longer one,
+   * or a pack, before the commit, because it may change again in the same turn.
    */
   private static final int LONG_BYTES = 4 << 10;
 
@@ -62,11 +59,11 @@ public final class RowTable {
     /** How many bytes it has there, 0 if it is deleted. */
     private int length;
 
-    /** Whether somebody else adds it to the batch, with {@link RowTable#write}. */
-    private boolean isDelegated;
+    /** Whether it stays out of the batch, because the form of its key is not known yet. */
+    private boolean isDeferred;
 
-    /** The swap that has made this head, and whose record stands in its place; or null. */
-    private @Nullable PackSwap swap;
+    /** The pack of which this is the head, and which is stored in its place; or null. */
+    private @Nullable PackRecord pack;
 
     private Staged(EntryId id, StoredRow row) {
       this.id = id;
@@ -87,7 +84,7 @@ public final class RowTable {
       return ENTRY_BYTES
           + KeyedRow.sizeOf(id, row.row())
           - (row.isSplit() ? row.row().sibling(0).valueBytes() : 0)
-          + (swap == null ? 0 : swap.next().bytes().length);
+          + (pack == null ? 0 : pack.sizeBytes());
     }
   }
 
@@ -106,6 +103,7 @@ public final class RowTable {
   private final long[] stagedHashes = new long[HASH_BITS / Long.SIZE];
 
   private long stagedBytes;
+  private long stagedTotal;
 
   /** The number of the present turn: what it stages is committed together. */
   private long turn = 1;
@@ -153,10 +151,15 @@ public final class RowTable {
     return committed.dropped(id);
   }
 
-  /** The key's last swap of this turn, unless its head has changed since. */
-  public @Nullable PackSwap findSwap(Key key) {
+  /** The pack that this turn has staged for the key; or null. */
+  public @Nullable PackRecord findPack(Key key) {
     Staged changed = stagedOf(key);
-    return changed == null ? null : changed.swap;
+    return changed == null ? null : changed.pack;
+  }
+
+  /** Whether this turn has changed the record that holds the row: its own, or its key's pack. */
+  boolean isRecordStaged(EntryId id) {
+    return stagedOf(id) != null || (id instanceof ElementId && findPack(Key.of(id)) != null);
   }
 
   /** The row if this turn has changed it, else null. */
@@ -207,22 +210,19 @@ public final class RowTable {
   /**
    * The same.
    *
-   * @param isDelegated whether the caller will {@link #write} it; once so, always in this turn
+   * @param isDeferred whether it stays out of the batch. The caller then stages it again before the
+   *     commit, by itself or in a pack
    */
-  public void stage(EntryId id, StoredRow row, boolean isDelegated) {
-    stage(id, row, isDelegated, null);
+  public void stage(EntryId id, StoredRow row, boolean isDeferred) {
+    stage(id, row, isDeferred, null);
   }
 
-  /** Stages the rows that a swap changes; its record holds them all. */
-  public void stage(PackSwap swap) {
-    List<Draft.Made> changes = swap.changes();
-    stage(swap.key(), changes.get(0).after(), false, swap);
-    for (int i = 1; i < changes.size(); i++) {
-      stage(changes.get(i).id(), changes.get(i).after(), true, null);
-    }
+  /** Stages all rows of a key as one record. Only the head can be found here. */
+  public void stage(Key key, PackRecord pack) {
+    stage(key, pack.head(), false, pack);
   }
 
-  private void stage(EntryId id, StoredRow row, boolean isDelegated, @Nullable PackSwap swap) {
+  private void stage(EntryId id, StoredRow row, boolean isDeferred, @Nullable PackRecord pack) {
     Staged changed = stagedOf(id);
     if (changed == null) {
       changed = new Staged(id, row);
@@ -233,14 +233,15 @@ public final class RowTable {
       stagedBytes -= changed.sizeBytes();
       changed.row = row;
     }
-    changed.swap = swap;
+    stagedTotal++;
+    changed.pack = pack;
     long bytes = changed.sizeBytes();
     stagedBytes += bytes;
-    changed.isDelegated = isDelegated;
-    if (isDelegated) {
+    changed.isDeferred = isDeferred;
+    if (isDeferred) {
       return;
     }
-    if (bytes <= LONG_BYTES) {
+    if (bytes <= LONG_BYTES && pack == null) {
       encode(changed);
     } else {
       isRowMissing = true;
@@ -270,8 +271,8 @@ public final class RowTable {
     }
     writer.clear();
     writer.writeRaw(place);
-    if (changed.swap != null) {
-      writer.writeRaw(changed.swap.next().bytes());
+    if (changed.pack != null) {
+      writer.writeRaw(changed.pack.bytes());
     } else if (changed.row.isSplit()) {
       SplitRecords.writeHeader(writer, changed.row);
     } else {
@@ -287,7 +288,7 @@ public final class RowTable {
     } else {
       isRowOld = true;
     }
-    if (changed.swap == null && committed.keepsAsObject(changed.id, changed.row)) {
+    if (changed.pack == null && committed.keepsAsObject(changed.id, changed.row)) {
       committed.putObject(changed.id, turn, changed.row);
     } else {
       committed.put(changed.id, turn, writer.buffer(), place.length, length);
@@ -297,19 +298,9 @@ public final class RowTable {
     }
   }
 
-  /** Appends a row's record to the completed batch, where it overrides any earlier one. */
-  public void write(EntryId id, StoredRow row) {
-    encode(new Staged(id, row));
-  }
-
-  /** The same for the record of a packed collection. */
-  public void write(Key key, Pack pack) {
-    byte[] place = StorageKey.bytesOf(key);
-    writer.clear();
-    PackCodec.write(writer.writeRaw(place), pack);
-    int length = writer.size() - place.length;
-    batch.put(NodeStore.ROWS, writer.buffer(), place.length, length);
-    committed.put(key, turn, writer.buffer(), place.length, length);
+  /** A staged element has moved into its key's pack, and is no longer found here. */
+  public void onPacked(EntryId element) {
+    stagedById.remove(element);
   }
 
   /** Makes sure that the batch has each staged row once, and as it is now. */
@@ -323,7 +314,7 @@ public final class RowTable {
     }
     if (isRowOld || isRowMissing) {
       for (Staged changed : staged) {
-        if (changed.at < 0 && !changed.isDelegated) {
+        if (changed.at < 0 && !changed.isDeferred) {
           encode(changed);
         }
       }
@@ -345,6 +336,11 @@ public final class RowTable {
   /** About how many bytes the staged rows take. */
   public long stagedBytes() {
     return stagedBytes;
+  }
+
+  /** How often a row has been staged since the start. */
+  public long stagedTotal() {
+    return stagedTotal;
   }
 
   /** Everything that was staged has been committed. */

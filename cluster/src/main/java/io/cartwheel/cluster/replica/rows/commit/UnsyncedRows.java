@@ -4,6 +4,7 @@ import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.environment.EventLoop.Phase;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.Key;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -64,7 +65,7 @@ final class UnsyncedRows {
 
   /** Runs a task once the row is on the disk; returns false if there is nothing to wait for. */
   boolean await(EntryId id, Runnable task) {
-    @Nullable Commit commit = byRow.isEmpty() ? null : byRow.get(id);
+    @Nullable Commit commit = lastCommitOf(id);
     if (commit == null) {
       return false;
     }
@@ -84,7 +85,17 @@ final class UnsyncedRows {
 
   /** Whether one of these commits has changed the row. */
   boolean has(EntryId id) {
-    return !byRow.isEmpty() && byRow.containsKey(id);
+    return lastCommitOf(id) != null;
+  }
+
+  /** An element may be in its key's pack, so a commit of the key counts too. */
+  private @Nullable Commit lastCommitOf(EntryId id) {
+    if (byRow.isEmpty()) {
+      return null;
+    }
+    Commit own = byRow.get(id);
+    Commit ofKey = id instanceof Key ? null : byRow.get(Key.of(id));
+    return own == null || (ofKey != null && ofKey.turn > own.turn) ? ofKey : own;
   }
 
   /** Whether the disk takes so long that whoever waits for it must be patient. */

@@ -2,6 +2,7 @@ package io.cartwheel.cluster.replica.rows.load;
 
 import io.cartwheel.cluster.replica.rows.disk.StorageMetrics;
 import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.shard.RowBound;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.ArrayDeque;
@@ -62,6 +63,10 @@ public final class ColdRows {
   private final Function<EntryId, @Nullable StoredRow> warm;
   private final StorageMetrics metrics;
   private final Map<EntryId, Slot> slots = new HashMap<>();
+
+  /** How many of the slots are those of each key's elements. */
+  private final Map<Key, Integer> elementSlots = new HashMap<>();
+
   private int waiting;
 
   /** What all operations with a bound hold. */
@@ -92,6 +97,17 @@ public final class ColdRows {
   /** Whether anything queues for the row. */
   public boolean isAwaited(EntryId id) {
     return !slots.isEmpty() && slots.containsKey(id);
+  }
+
+  /** Whether anything queues for an element of the key. */
+  public boolean isAnyElementAwaited(Key key) {
+    return !elementSlots.isEmpty() && elementSlots.containsKey(key);
+  }
+
+  private void countSlot(EntryId id, int more) {
+    if (!(id instanceof Key)) {
+      elementSlots.merge(Key.of(id), more, (a, b) -> a + b == 0 ? null : a + b);
+    }
   }
 
   /** The row if it is at hand and nothing queues for it, else null. */
@@ -191,6 +207,7 @@ public final class ColdRows {
       slot = new Slot();
       slot.row = warmRow;
       slots.put(id, slot);
+      countSlot(id, 1);
       if (warmRow == null) {
         loader.accept(id);
       }
@@ -204,9 +221,10 @@ public final class ColdRows {
     return slots.get(id);
   }
 
+  /** A floor can change a packed element that is still being loaded; its load then finds that. */
   public void onStaged(EntryId id, StoredRow row) {
     Slot slot = slots.get(id);
-    if (slot != null) {
+    if (slot != null && slot.row != null) {
       slot.row = row;
     }
   }
@@ -268,6 +286,7 @@ public final class ColdRows {
     // A row that is still being read keeps its slot: no change may pass that read.
     if (slot != null && slot.queue.isEmpty() && slot.row != null) {
       slots.remove(id);
+      countSlot(id, -1);
     }
   }
 

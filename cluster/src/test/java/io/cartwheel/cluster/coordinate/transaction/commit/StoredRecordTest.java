@@ -47,7 +47,7 @@ class StoredRecordTest {
 
     assertTrue(record.isComplete());
     assertEquals(ATTEMPT, record.attempt());
-    Slice slice = new Slice(3, null, List.of(new KeyedRow(KEY, ROW)), true);
+    Slice slice = new Slice(3, null, List.of(new KeyedRow(KEY, ROW)), List.of(), true);
     assertEquals(List.of(new CommitRecord.Share(4, 2, List.of(slice))), record.decode().shares());
   }
 

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Pack;
+import io.cartwheel.cluster.collection.PackChange;
+import io.cartwheel.cluster.collection.PackRecord;
 import io.cartwheel.cluster.kit.FakeFreshness;
 import io.cartwheel.cluster.kit.FakeRing;
 import io.cartwheel.cluster.kit.OneShard;
@@ -36,7 +38,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A replica serves a small collection without opening it, and can open it at any moment. */
-class ClosedKeysTest {
+class WholePacksTest {
   private static final NodeName SELF = new NodeName("a");
   private static final NodeName PEER = new NodeName("b");
   private static final Key KEY = OneShard.key("hash");
@@ -111,6 +113,39 @@ class ClosedKeysTest {
 
     assertEquals(2, stored().entries().size());
     assertEquals(stored().digest(), digest);
+  }
+
+  @Test
+  void packedElement_isNotShownBeforeItsPackIsCommitted() {
+    turn(() -> write(1));
+    List<String> shown = new ArrayList<>();
+    one.engine.stalls = true;
+
+    turn(() -> merge(field(2), row(ACTOR, 1, LASTING, Element.NO_VALUE)));
+    turn(() -> replica.rows(0).whenCommitted(field(2), () -> shown.add("field")));
+    assertEquals(List.of(), shown);
+
+    one.engine.stalls = false;
+    one.time.advanceMillis(100);
+    assertEquals(List.of("field"), shown);
+  }
+
+  @Test
+  void storedPackWithRowsBelowItsFloor_isSiftedWhenItIsRead() {
+    turn(() -> write(1));
+    turn(() -> write(2));
+    Pack unsifted = new Pack(new StoredRow(head(3, 1), null), stored().entries());
+    turn(
+        () -> {
+          replica
+              .rows(0)
+              .stager()
+              .stage(PackChange.between(KEY, stored(), PackRecord.of(unsifted)));
+          replica.rows(0).onIndexChanged();
+        });
+
+    assertEquals(unsifted.sifted().digest(), check().digest());
+    assertEquals(1, stored().entries().size());
   }
 
   @Test
