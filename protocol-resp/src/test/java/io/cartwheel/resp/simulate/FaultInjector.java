@@ -359,7 +359,8 @@ final class FaultInjector {
     return victim.isRunning() ? victim.pause() : () -> {};
   }
 
-  private VirtualNetwork.Passage passage(String from, String to, Message message, long delayNanos) {
+  private VirtualNetwork.Passage passage(String from, String to, Message message, long drawnNanos) {
+    long delayNanos = drawnNanos + MessageWorkload.lagNanos(message, simulation.random);
     deafenIfCommitting(from, message);
     if (from.endsWith(SimulatedNode.SITE_PORT)) {
       long distanceNanos = (1 + simulation.setup.seed() % MAX_SITE_DELAY_MILLIS) * 1_000_000;

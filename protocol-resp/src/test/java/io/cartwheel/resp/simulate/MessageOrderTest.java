@@ -42,7 +42,7 @@ class MessageOrderTest extends GatewayFixture {
     start(3, level);
     startGateway();
     startGateway();
-    simulation.network.setWeather(
+    VirtualNetwork.Weather unreliable =
         (from, to, message, nanos) -> {
           boolean isSignal = partsOf(message).allMatch(MessageOrderTest::isSignal);
           return isSignal && simulation.random.nextInt(20) == 0
@@ -53,8 +53,11 @@ class MessageOrderTest extends GatewayFixture {
                       .boxed()
                       .toList(),
                   true)
-              : new VirtualNetwork.Passage(List.of(nanos), false);
-        });
+              : new VirtualNetwork.Passage(
+                  List.of(nanos + MessageWorkload.lagNanos(message, simulation.random)), false);
+        };
+    // The run sets its own weather when it begins.
+    simulation.time.afterMillis(1, () -> simulation.network.setWeather(unreliable));
 
     WorkloadRun.runPhases(simulation, List.of(new MessageWorkload(simulation, true)), 2_000);
 

@@ -3,6 +3,9 @@ package io.cartwheel.resp.simulate;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.message.ClusterEvent;
+import io.cartwheel.cluster.message.EventMessages;
+import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.node.Node;
 import io.cartwheel.cluster.node.NodeProbe;
 import io.cartwheel.cluster.ring.Key;
@@ -16,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -52,6 +56,7 @@ final class MessageWorkload implements Workload {
   private static final long LATE_EVENT_NANOS = 300_000_000;
 
   private static final long WATCH_MILLIS = 10;
+  private static final long MAX_LAG_NANOS = 8_000_000;
 
   /** A command that publishes its id. */
   private record Post(int id, Connection connection, Call call, List<String> counters) {
@@ -96,6 +101,21 @@ final class MessageWorkload implements Workload {
     simulation.clients.add(5, this::publish);
     simulation.clients.add(notifies ? 3 : 0, this::toggle);
     watchCoordinators(coordinators());
+  }
+
+  /**
+   * Some deliveries take longer than a transaction, or they would keep their order by chance. This
+   * is no fault, and excuses nothing.
+   */
+  static long lagNanos(Message message, SplittableRandom random) {
+    boolean isDelivery =
+        message instanceof EventMessages.Notify batch
+            && batch.notices().stream()
+                .anyMatch(
+                    notice ->
+                        notice instanceof ClusterEvent.ForSubscribers
+                            || notice instanceof ClusterEvent.Relayed);
+    return isDelivery && random.nextInt(4) == 0 ? random.nextLong(MAX_LAG_NANOS) : 0;
   }
 
   private void subscribe(Connection connection, Runnable done) {
