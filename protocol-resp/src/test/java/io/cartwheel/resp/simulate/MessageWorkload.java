@@ -159,15 +159,22 @@ final class MessageWorkload implements Workload {
       return List.of(publish);
     }
     return switch (simulation.random.nextInt(5)) {
-      case 0, 1 ->
-          Call.transaction(
-              Stream.concat(counters.stream().map(MessageWorkload::increment), Stream.of(publish))
-                  .toList());
+      case 0, 1 -> multi(counters, publish);
       case 2, 3 ->
           List.of(new Call("EVAL", POST, counters.size(), counters, channel, id, counters));
       // Under another digest, because a node remembers the scripts that have needed a transaction.
       default -> List.of(new Call("EVAL", POST + " ", 0, channel, id, counters));
     };
+  }
+
+  private static List<Call> multi(List<String> counters, Call publish) {
+    List<Call> calls =
+        Call.transaction(
+            Stream.concat(counters.stream().map(MessageWorkload::increment), Stream.of(publish))
+                .toList());
+    // A gateway without a lease refuses to queue the PUBLISH. That error is judged by itself.
+    Call.last(calls).orError("EXECABORT");
+    return calls;
   }
 
   private static Call increment(String counter) {
