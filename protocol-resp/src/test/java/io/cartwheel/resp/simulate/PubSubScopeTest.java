@@ -42,6 +42,16 @@ class PubSubScopeTest extends GatewayFixture {
   }
 
   @Test
+  void multi_countsItsEarlierSubscriptions_butNotItsLaterOnes() {
+    startWithSubscribers();
+    InlineClient client = at(member(0)).expect("MULTI", "+OK");
+    List.of("PUBSUB NUMSUB c", "SUBSCRIBE c", "PUBSUB NUMSUB c", "UNSUBSCRIBE c")
+        .forEach(command -> client.expect(command, "+QUEUED"));
+
+    client.expect("EXEC", "*4 *2 $1 c :5 *3 $9 subscribe $1 c :1 *2 $1 c :6");
+  }
+
+  @Test
   void defaultScope_andTheClusterPort_reportOneNode() {
     startWithSubscribers();
     member(0).config.isPubSubClusterWide = false;

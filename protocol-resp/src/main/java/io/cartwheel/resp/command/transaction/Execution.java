@@ -69,7 +69,10 @@ final class Execution {
     List<Plan.Task> endings = new ArrayList<>(remaining.size());
     while (!remaining.isEmpty() && !isFlush(remaining.peek())) {
       Transaction.Command command = remaining.remove();
-      isSequential |= command.isAdministrative();
+      // A PUBSUB that asks all nodes would otherwise see the subscriptions that follow it.
+      isSequential |=
+          command.isAdministrative()
+              || (command.name().startsWith("pubsub|") && exec.services().pubSubScope() != null);
       if (command.isAdministrative() || command.name().endsWith("subscribe")) {
         // It runs after the commit, and may change who gets the later messages.
         transaction.deferMessages();
