@@ -212,7 +212,7 @@ public final class Draft {
   public Reading reading() {
     return new Reading(
         original.context(),
-        edits.type() == NONE ? value.siblings() : List.of(nextHead()),
+        edits.type() == NONE ? value.siblings() : List.of(shownHead()),
         isOverwritten ? List.of() : original.hidden());
   }
 
@@ -496,7 +496,7 @@ public final class Draft {
 
   private Sibling nextSibling() {
     if (edits.type() != NONE) {
-      return nextHead().marked(nextImportMark());
+      return headWith(writer.stamp()).marked(nextImportMark());
     }
     if (isOverwritten && !value.siblings().isEmpty()) {
       return value.toStore().marked(nextImportMark());
@@ -517,9 +517,15 @@ public final class Draft {
     return isMaintenance() || keepsImportMark ? mark : Sibling.NOT_IMPORTED;
   }
 
-  private Sibling nextHead() {
+  /** A collection that no command has changed shows the time of its last write. */
+  private Sibling shownHead() {
+    boolean isAsStored = original.exists() && !hasChanges();
+    return headWith(isAsStored ? writer.stamp().at(original.live().get(0).time()) : writer.stamp());
+  }
+
+  private Sibling headWith(Stamp stamp) {
     byte[] metadata = born().encode(before.row(), setsDeadline);
-    return writer.stamp().head(edits.type(), metadata, expiryMillis);
+    return stamp.head(edits.type(), metadata, expiryMillis);
   }
 
   private CollectionMetadata born() {

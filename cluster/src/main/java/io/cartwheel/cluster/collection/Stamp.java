@@ -30,6 +30,10 @@ record Stamp(StoredRow.Mint mint, long time, RequestId request) {
         && sibling.importMark() == Sibling.NOT_IMPORTED;
   }
 
+  Stamp at(long otherTime) {
+    return new Stamp(mint, otherTime, request);
+  }
+
   Sibling head(byte type, byte[] value, long expiryMillis) {
     return new Sibling(dot(), time, expiryMillis, type, Sibling.Form.VALUE, value, request, true);
   }

@@ -38,7 +38,7 @@ final class IdleTimeQueries {
   private final Supplier<List<NodeName>> members;
   private final long timeoutMillis;
 
-  /** Bounded by the front end's limit on concurrent commands. */
+  /** Bounded by the memory limit of the clients whose commands wait. */
   private final Queue<Query> waiting = new ArrayDeque<>();
 
   private boolean isAsking;

@@ -88,6 +88,70 @@ class IdleTimeTest extends GatewayFixture {
     assertAnswers(eval(get) + " 1 k\r\n" + ASK, "$1 v :0");
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"EVENTUAL", "TRANSACTIONAL"})
+  void collection_hasItsIdleTimeInScriptsAndTransactionsToo(Consistency level) {
+    start(3, level);
+    at(member(0)).expect("HSET k f 1", ":1");
+    String ask = "redis.call('OBJECT', 'IDLETIME', 'k')";
+
+    assertAnswers("MULTI\r\n" + ASK + "\r\nHSET k g 1\r\n" + ASK + "\r\nEXEC", "*3 :2 :1 :0");
+    assertAnswers(
+        eval("{" + ask + ", redis.call('HSET', 'k', 'h', 1), " + ask + "}") + " 1 k",
+        "*3 :2 :1 :0");
+    assertAnswers(eval(ask + " > 1 and redis.call('DEL', 'k')") + " 1 k", ":1");
+  }
+
+  @Test
+  void cleanUpThatRunsAgain_doesNotCountItsAbortedRun() {
+    start(3, Consistency.EVENTUAL);
+    SimulatedNode gateway = startGateway();
+    at(member(0)).expect("SET k v", "+OK");
+    pass(3_000);
+
+    // The script waits for the gateway, while another client changes a key that it has read.
+    simulation.time.afterMillis(100, gateway.pause());
+    InlineClient cleaner =
+        at(member(0))
+            .send(
+                eval(
+                        "{redis.call('INCR', 'runs'), "
+                            + "redis.call('OBJECT', 'IDLETIME', 'k') > 1 and redis.call('GETDEL', 'k')}")
+                    + " 0");
+    pass(30);
+    at(member(1)).expect("INCR runs", ":1");
+
+    assertEquals("*2 :2 $1 v", cleaner.reply());
+  }
+
+  @Test
+  void readThatFollowsTheQuestionInAScript_counts() {
+    startWithOldKey();
+
+    at(member(1))
+        .expect(
+            eval("{redis.call('OBJECT', 'IDLETIME', 'k'), redis.call('GET', 'k')}") + " 0",
+            "*2 :3 $1 v");
+
+    assertEquals(0, idleAt(member(0)));
+  }
+
+  @Test
+  void questionsThatAwaitASilentGateway_holdUpNoOtherClient() {
+    start(3, Consistency.EVENTUAL);
+    SimulatedNode gateway = startGateway();
+    at(member(0)).expect("SET k v", "+OK");
+    pass(3_000);
+
+    simulation.time.afterMillis(800, gateway.pause());
+    for (int client = 0; client < 4; client++) {
+      at(member(0)).send((ASK + "\r\n").repeat(200).strip());
+    }
+    pass(50);
+
+    assertTrue(millisOf(() -> at(member(0)).expect("SET other v", "+OK")) < 20);
+  }
+
   @Test
   void restoredKey_countsAsJustUsed() {
     startWithOldKey();
@@ -227,7 +291,7 @@ class IdleTimeTest extends GatewayFixture {
   /** Sends the lines two seconds after a read at another node. */
   private void assertAnswers(String lines, String ending) {
     pass(2_000);
-    at(member(2)).expect("GET k", "$1");
+    at(member(2)).expect("MGET k", "*1");
     pass(2_200);
     String replies = repliesTo(at(member(0)), lines);
     assertTrue(replies.endsWith(ending), lines + " answers " + replies);

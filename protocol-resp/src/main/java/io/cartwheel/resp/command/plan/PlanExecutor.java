@@ -124,7 +124,12 @@ public final class PlanExecutor {
   }
 
   private void runRefined(Plan.Refined plan, Recipient to) {
-    read(plan.read(), reply -> run(plan.refine().apply(reply), to));
+    read(
+        plan.read(),
+        reply -> {
+          to.onAwaitingAllNodes();
+          run(plan.refine().apply(reply), to);
+        });
   }
 
   private void runEach(Plan.Each each, Recipient to) {

@@ -19,4 +19,10 @@ public interface Recipient extends Consumer<Reply> {
 
   /** The same for a reply whose items come page by page. */
   void acceptPages(Plan.Pages pages);
+
+  /**
+   * The reply may have to wait for a silent gateway or a distant site, which must not hold up other
+   * clients. From any thread.
+   */
+  default void onAwaitingAllNodes() {}
 }

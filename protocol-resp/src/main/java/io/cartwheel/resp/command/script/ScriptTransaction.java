@@ -1,6 +1,7 @@
 package io.cartwheel.resp.command.script;
 
 import io.cartwheel.cluster.request.Coordinator;
+import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.TransactionRequest;
 import io.cartwheel.cluster.request.TransactionRun;
@@ -59,6 +60,7 @@ final class ScriptTransaction implements Plan.ScriptRun {
 
   // Written by the script thread before it ends its run, and read after the transaction's result.
   private List<Key> written = List.of();
+  private @Nullable RunTouches touches;
   private int stoppedStep = -1;
   private boolean hasUsedUndeclaredKeys;
 
@@ -132,7 +134,16 @@ final class ScriptTransaction implements Plan.ScriptRun {
   private void onResult(Result<UpdateResult> result, Consumer<UpdateResult> done) {
     thread.release();
     call.ledger().note(written, result);
+    if (touches != null && mayHaveCommitted(result)) {
+      touches.onCommitted();
+    }
     OrderedMessages.await(result, call, done);
+  }
+
+  private static boolean mayHaveCommitted(Result<UpdateResult> result) {
+    return result.failure() == null
+        ? !(result.value() instanceof UpdateResult.Aborted)
+        : result.failure() instanceof Failure.NoQuorum none && none.mayTakeEffect();
   }
 
   private void runOnThread(TransactionRun<UpdateResult> run) {
@@ -154,6 +165,7 @@ final class ScriptTransaction implements Plan.ScriptRun {
       result = new UpdateResult.Aborted(Reply.err("internal error; nothing was written"));
     }
     written = keys.written();
+    touches = keys.touches();
     if (result instanceof UpdateResult.Sequence) {
       run.commit(result);
     } else {

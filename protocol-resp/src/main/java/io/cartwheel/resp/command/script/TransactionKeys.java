@@ -42,6 +42,7 @@ final class TransactionKeys implements ScriptKeys {
   private Runnable onCommand = () -> {};
   private Set<Key> declared = Set.of();
   private boolean hasUsedUndeclared;
+  private @Nullable RunTouches touches;
 
   /** False outside scripts, where steps such as the check of WATCH compare versions. */
   private boolean sharesDrafts;
@@ -166,7 +167,16 @@ final class TransactionKeys implements ScriptKeys {
 
   @Override
   public void touch(List<Key> used, Touch touch) {
-    call.touch(used, touch);
+    if (touches == null) {
+      call.touch(used, touch);
+    } else {
+      touches.touch(used, touch);
+    }
+  }
+
+  /** Null unless the run has read an idle time. */
+  @Nullable RunTouches touches() {
+    return touches;
   }
 
   @Override
@@ -174,6 +184,10 @@ final class TransactionKeys implements ScriptKeys {
     if (followsWrites && COUNTS_COMMITTED_KEYS.contains(spec.name())) {
       // No client sees this error: the commands of a batch that fails run one by one.
       throw new Halt("ERR '" + spec.name() + "' is not possible in a batch");
+    }
+    if (spec.name().equals("object|idletime")) {
+      touches = touches != null ? touches : new RunTouches(call);
+      touches.onIdleTime(command.key());
     }
     uncommitted.refresh(this::read);
     Plan plan = spec.plan(new NodeCall(command, call, uncommitted));

@@ -248,6 +248,11 @@ public final class PendingCall extends ParsedCommand implements Recipient, Clien
   }
 
   @Override
+  public void onAwaitingAllNodes() {
+    client().run(this::detach);
+  }
+
+  @Override
   public void detach() {
     host.onDetached(this);
   }
