@@ -182,12 +182,17 @@ public final class Element {
 
   /** Whether none of its values expires or counts: then no write needs more than their versions. */
   public static boolean isPlain(Row row) {
+    return !mayExpire(row) && !row.hasTally();
+  }
+
+  /** Whether any of its values has an expiry. */
+  static boolean mayExpire(Row row) {
     for (int i = 0; i < row.count(); i++) {
       if (row.sibling(i).type() == EXPIRING) {
-        return false;
+        return true;
       }
     }
-    return !row.hasTally();
+    return false;
   }
 
   /** What a write stores for a value that does not expire. */

@@ -40,6 +40,9 @@ public final class ElementIndex {
   /** The rows, none below the floor, until the tree has been built from them; then null. */
   private @Nullable Pack pack;
 
+  /** The digest of {@link #pack}, which a read-check needs several times; 0 until it has. */
+  private long packDigest;
+
   /** The live entries of {@link #pack}. */
   private List<Pack.Entry> packedByName = List.of();
 
@@ -139,7 +142,13 @@ public final class ElementIndex {
 
   /** As {@link CountedTree#digest()}. */
   public long digest() {
-    return pack != null ? pack.digest() : tree.digest();
+    if (pack == null) {
+      return tree.digest();
+    }
+    if (packDigest == 0) {
+      packDigest = pack.digest();
+    }
+    return packDigest;
   }
 
   boolean isOnePage() {

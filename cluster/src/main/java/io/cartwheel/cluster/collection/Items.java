@@ -89,7 +89,7 @@ public final class Items {
   }
 
   private static boolean isOnlyByName(ElementKind kind, Row row) {
-    return !kind.isRanked() && Element.isPlain(row);
+    return !kind.isRanked() && !Element.mayExpire(row);
   }
 
   static Item byName(byte[] stored, Row row) {
@@ -163,8 +163,8 @@ public final class Items {
 
   /** When the element in a row expires; {@link Long#MAX_VALUE} if it has no item by expiry. */
   static long expiryMillisOf(byte[] stored, Row row) {
-    ElementKind kind = ElementKind.of(stored);
-    Element element = kind == null || Element.isPlain(row) ? null : Element.of(kind, stored, row);
+    ElementKind kind = Element.mayExpire(row) ? ElementKind.of(stored) : null;
+    Element element = kind == null ? null : Element.of(kind, stored, row);
     return element == null || element.expiryMillis() == Sibling.NO_EXPIRY
         ? Long.MAX_VALUE
         : element.expiryMillis();
