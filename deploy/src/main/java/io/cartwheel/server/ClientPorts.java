@@ -1,13 +1,16 @@
 package io.cartwheel.server;
 
+import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.transport.tls.TlsAcceptor;
 import io.cartwheel.resp.server.RespServer;
 import io.cartwheel.server.settings.Settings;
 import io.cartwheel.server.support.UserError;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,6 +18,9 @@ import org.slf4j.LoggerFactory;
 /** A node's ports for Redis clients: ordinary and for Redis Cluster, each plain and with TLS. */
 final class ClientPorts {
   private static final Logger log = LoggerFactory.getLogger(ClientPorts.class);
+
+  private static final Duration FIRST_LEASE_WAIT = Duration.ofSeconds(5);
+  private static final Duration LEASE_POLL = Duration.ofMillis(10);
 
   record Port(String setting, int number, boolean isForCluster, boolean usesTls) {}
 
@@ -47,6 +53,18 @@ final class ClientPorts {
             "a port up to 65535 that the node does not use otherwise; where they are empty, resp.cluster-port is resp.port + 1000, and tls-cluster-port is tls-port + 1000");
       }
       taken.add(port.number);
+    }
+  }
+
+  /**
+   * Keeps a starting gateway's ports closed until it serves. Libraries retry a refused connection,
+   * but not the SUBSCRIBE with which they restore one. The wait is short, so that clients learn why
+   * a gateway cannot serve.
+   */
+  static void awaitFirstLease(RingView ring) {
+    long startNanos = System.nanoTime();
+    while (ring.lacksLease() && System.nanoTime() - startNanos < FIRST_LEASE_WAIT.toNanos()) {
+      LockSupport.parkNanos(LEASE_POLL.toNanos());
     }
   }
 

@@ -229,6 +229,9 @@ final class Server implements AutoCloseable {
       ownServer.complete(resp);
       HttpPort http =
           HttpPort.open(settings, node, resp, commands.table(), files, security.forHttp());
+      if (isGateway) {
+        ClientPorts.awaitFirstLease(node.ring());
+      }
       ClientPorts.listen(settings, resp, security.forClients());
       logAddresses(settings);
       node.measure(() -> resp.services().frontMetrics().commandsPerSecond());

@@ -71,6 +71,16 @@ class GatewayProcessTest {
   }
 
   @Test
+  void startingGateway_takesTheFirstSubscriber() throws Exception {
+    try (TestCluster cluster = TestCluster.start(1)) {
+      TestNode gateway = cluster.add("node.role=gateway").start();
+      Await.quietly("the port opens", 60_000, () -> gateway.ask("PING").equals("+PONG"));
+
+      assertContains("subscribe $4 news :1", gateway.ask("SUBSCRIBE", "news"));
+    }
+  }
+
+  @Test
   void gatewayThatCannotConnect_saysWhy() throws Exception {
     try (TestCluster cluster = TestCluster.start(1, SECRET)) {
       String clientPort = "127.0.0.1:" + cluster.node(0).port();
