@@ -175,6 +175,41 @@ class ConsoleTest {
   }
 
   @Test
+  void gateway_isListedWithItsTraffic_butIsNoMember() throws IOException {
+    open("overview");
+    browser.awaitText("#health", "all 3 nodes are up");
+    assertEquals(1, browser.count("#gateways[hidden]"));
+
+    TestNode gateway =
+        cluster.add(
+            "cartwheel.node.role=gateway",
+            "cartwheel.node.name=shop-1",
+            "cartwheel.requirepass=" + PASSWORD);
+    try (RawClient application = new RawClient(gateway.start().awaitServing().port())) {
+      application.call("AUTH", PASSWORD);
+      Await.until(
+          "the gateway's name, release, client and requests",
+          60_000,
+          () -> {
+            application.call("HGET", "user:1", "name");
+            return String.join(";", browser.texts("#gateways td"))
+                .matches("shop-1.*;\\d+\\.\\d+.*;1;[1-9].*;Up");
+          });
+      browser.awaitText("#health", "all 3 nodes are up");
+      for (int width : List.of(375, 1360)) {
+        browser.emulate(width, 1100, "light");
+        browser.run("document.querySelector('#gateways').scrollIntoView()");
+        browser.screenshot("overview-gateway-" + width);
+        assertNothingOverflows();
+      }
+    } finally {
+      gateway.kill();
+    }
+
+    Await.until("the list is gone", 90_000, () -> browser.count("#gateways[hidden]") == 1);
+  }
+
+  @Test
   void importOnAnotherNode_isShownUntilItsEnd(@TempDir Path directory) throws IOException {
     try (RealRedis source = RealRedis.start(directory, "--notify-keyspace-events", "EA");
         RawClient importer = new RawClient(cluster.node(1).port())) {
