@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,12 +59,13 @@ final class ClientPorts {
 
   /**
    * Keeps a starting gateway's ports closed until it serves. Libraries retry a refused connection,
-   * but not the SUBSCRIBE with which they restore one. The wait is short, so that clients learn why
-   * a gateway cannot serve.
+   * but not the AUTH or SUBSCRIBE with which they restore one. The wait is short, so that clients
+   * learn why a gateway cannot serve.
    */
-  static void awaitFirstLease(RingView ring) {
+  static void awaitFirstLease(RingView ring, BooleanSupplier lacksUsers) {
     long startNanos = System.nanoTime();
-    while (ring.lacksLease() && System.nanoTime() - startNanos < FIRST_LEASE_WAIT.toNanos()) {
+    while ((ring.ownership() == null || ring.lacksLease() || lacksUsers.getAsBoolean())
+        && System.nanoTime() - startNanos < FIRST_LEASE_WAIT.toNanos()) {
       LockSupport.parkNanos(LEASE_POLL.toNanos());
     }
   }

@@ -230,7 +230,7 @@ final class Server implements AutoCloseable {
       HttpPort http =
           HttpPort.open(settings, node, resp, commands.table(), files, security.forHttp());
       if (isGateway) {
-        ClientPorts.awaitFirstLease(node.ring());
+        ClientPorts.awaitFirstLease(node.ring(), resp.services().acl().store()::isMissing);
       }
       ClientPorts.listen(settings, resp, security.forClients());
       logAddresses(settings);

@@ -71,11 +71,12 @@ class GatewayProcessTest {
   }
 
   @Test
-  void startingGateway_takesTheFirstSubscriber() throws Exception {
+  void startingGateway_servesItsFirstClient() throws Exception {
     try (TestCluster cluster = TestCluster.start(1)) {
       TestNode gateway = cluster.add("node.role=gateway").start();
       Await.quietly("the port opens", 60_000, () -> gateway.ask("PING").equals("+PONG"));
 
+      assertEquals("+OK", gateway.ask("SET", "k", "v"));
       assertContains("subscribe $4 news :1", gateway.ask("SUBSCRIBE", "news"));
     }
   }
