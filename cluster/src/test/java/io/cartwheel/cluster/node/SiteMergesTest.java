@@ -146,6 +146,28 @@ class SiteMergesTest extends TwoSites {
     assertFields("field", 499);
   }
 
+  @Test
+  void transaction_removesAFieldOfAnEmptiedHash() {
+    sites.packing = Pack.Limits.NONE;
+    link(3);
+    List<String> keys = IntStream.range(0, 8).mapToObj(i -> "hash" + i).toList();
+    for (String key : keys) {
+      sites.write(east, key, put(1));
+      sites.write(east, key, remove(1));
+    }
+    long beganMillis = east.time.wallMillis();
+
+    assertNull(
+        east.<Result<byte[]>>call(
+                done -> sites.begin(east.machine(0), keys, remove(1).andThen(put(2)), done), "HDEL")
+            .failure());
+
+    long tookMillis = east.time.wallMillis() - beganMillis;
+    assertTrue(tookMillis < 500, "it has waited for the tombstones' purge: " + tookMillis + " ms");
+    sites.sync();
+    keys.forEach(key -> assertFields(key, 1));
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void renewal_yieldsToADelete_alsoIfItsValueWasOverwrittenFirst(boolean isPacked) {

@@ -210,9 +210,14 @@ final class Grant {
             excerpt);
     if (kept.index().tree().size() == 0) {
       reply = reply.omittingValueOver(maxValueBytes);
-      whole = reply;
+      // With linked sites, the removal of a missing field fetches its tombstone.
+      boolean mayFetch = kept.index().dead() > 0 && shard.ring().sites().isLinked();
+      whole = mayFetch ? null : reply;
     }
-    onResized.accept(reply.head().sizeBytes() + (whole == null ? PINNED_BYTES : UNPINNED_BYTES));
+    onResized.accept(
+        whole == null
+            ? head.sizeBytes() + PINNED_BYTES
+            : whole.head().sizeBytes() + UNPINNED_BYTES);
     return reply;
   }
 
