@@ -76,6 +76,11 @@ final class DecodedPacks {
     }
   }
 
+  /** Frees the record of a key that is no longer packed, so that its index gets the room. */
+  void remove(Key key) {
+    set(slotOf(key), null, 0);
+  }
+
   private void set(int slot, @Nullable PackRecord record, long bytes) {
     long growth = bytes - sizes[slot];
     records[slot] = record;

@@ -24,13 +24,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class ElementCommits implements ElementIndexes, SecondaryIndex {
   private final ResidentKeys keys;
-
   private final ElementUpkeep upkeep;
   private final WholePacks packs;
 
   ElementCommits(ResidentKeys keys, ElementUpkeep upkeep, WholePacks packs) {
     this.keys = keys;
-
     this.upkeep = upkeep;
     this.packs = packs;
   }
@@ -132,7 +130,6 @@ final class ElementCommits implements ElementIndexes, SecondaryIndex {
 
   @Override
   public boolean catchUp() {
-
     boolean hasCaughtUp = true;
     for (PinnedKey held : keys.changed()) {
       hasCaughtUp &= held.open.layout.isPacked() || held.open.catchUp();
@@ -147,7 +144,6 @@ final class ElementCommits implements ElementIndexes, SecondaryIndex {
 
   @Override
   public void addChangesTo(WriteBatch batch) {
-
     for (PinnedKey held : keys.changed()) {
       held.open.addChangesTo(batch);
     }
@@ -155,7 +151,6 @@ final class ElementCommits implements ElementIndexes, SecondaryIndex {
 
   @Override
   public void onCommitted() {
-
     if (keys.changed().isEmpty()) {
       return;
     }

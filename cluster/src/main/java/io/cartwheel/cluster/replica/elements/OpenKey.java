@@ -197,6 +197,7 @@ final class OpenKey {
     root.onStoredHead(!all.head().isAbsent());
     index = ElementIndex.of(all, 0, pages);
     index.keepInOnePage(0);
+    decoded.remove(key);
     layout.unpack();
     onChanged();
   }
