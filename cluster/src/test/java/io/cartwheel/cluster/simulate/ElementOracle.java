@@ -67,6 +67,7 @@ final class ElementOracle {
                     + visit.nowMillis
                     + ", expiry "
                     + visit.expiryMillis);
+    visit.begunRequests = history.requests.size();
     latestMillis = Math.max(latestMillis, visit.nowMillis);
     long nowMillis = latestMillis();
     List<Integer> owners = run.ownersOf(visit.key);

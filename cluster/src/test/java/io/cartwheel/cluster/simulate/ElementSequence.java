@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.simulate;
 
 import io.cartwheel.cluster.version.Sibling;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -19,7 +20,7 @@ final class ElementSequence {
   /** Replays the visits of a key, up to the first of which nobody knows whether it took effect. */
   static void check(List<Visit> visits) {
     ElementSequence model = new ElementSequence();
-    for (Visit visit : visits) {
+    for (Visit visit : inOrderOfEffect(visits)) {
       if (visit.isAcknowledged && !visit.request.runsAnywhere()) {
         model.expire(visit.nowMillis);
         model.compare(visit);
@@ -30,6 +31,31 @@ final class ElementSequence {
         return;
       }
     }
+  }
+
+  /**
+   * A read of a pack runs on the copy that it took at its start, so it precedes the writes that
+   * have run since then.
+   */
+  private static List<Visit> inOrderOfEffect(List<Visit> visits) {
+    List<Visit> ordered = new ArrayList<>();
+    for (Visit visit : visits) {
+      int place = 0;
+      while (place < ordered.size() && !isOvertaken(visit, ordered.get(place))) {
+        place++;
+      }
+      ordered.add(place, visit);
+    }
+    return ordered;
+  }
+
+  private static boolean isOvertaken(Visit read, Visit write) {
+    return read.request.kind == ElementRequest.Kind.READ
+        && write.writes
+        && read.request.number < write.begunRequests
+        && write.request.keys.size() == 1
+        && write.request.storedHead != null
+        && !read.head.context().covers(write.request.storedHead);
   }
 
   private void expire(long nowMillis) {

@@ -31,6 +31,9 @@ final class Visit {
   /** What the key's own row showed. */
   Reading head = Reading.NOTHING;
 
+  /** How many requests had begun when it ran. */
+  int begunRequests;
+
   /** Whether it looked at all names. */
   boolean sawAll;
 
