@@ -11,7 +11,9 @@ import org.jspecify.annotations.Nullable;
  * tracking and blocked clients. On the shard's loop only.
  */
 public interface RequestEvents {
-  /** Whether any node subscribes to key events. If not, writes skip creating them. */
+  /**
+   * Whether any node subscribes to key events. If not, writes skip creating them. From any thread.
+   */
   boolean areWanted();
 
   /**

@@ -200,6 +200,23 @@ class MessageOrderTest extends GatewayFixture {
   }
 
   @Test
+  void transactionThatAwaitsItsLock_notifiesALaterSubscriber() {
+    start(3, Consistency.LINEARIZABLE);
+    simulation.network.setWeather(
+        (from, to, message, nanos) ->
+            new VirtualNetwork.Passage(
+                List.of(FaultInjector.isOfStep(message, "Lock.*") ? 100_000_000L : nanos), true));
+    InlineClient writer = at(other(0)).send("INCR key");
+    pass(5);
+
+    InlineClient subscriber = subscribeToEvents();
+
+    assertFalse(writer.hasReply());
+    assertEquals(":1", writer.reply());
+    assertEquals(List.of("incrby"), payloads(subscriber));
+  }
+
+  @Test
   void multi_countsTheSubscribersOfEachMessage_alsoItsOwnSubscription() {
     start(3, Consistency.EVENTUAL);
     InlineClient subscriber = subscribe();

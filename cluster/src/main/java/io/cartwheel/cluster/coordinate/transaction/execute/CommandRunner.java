@@ -43,7 +43,6 @@ final class CommandRunner {
   private final int sharedVersion;
   private final Completeness completeness;
   private final LinkedSites sites;
-  private final boolean wantsEvents;
 
   /** The keys of the last command: its own in their order, then the undeclared ones. */
   private final List<WorkspaceKey> used = new ArrayList<>();
@@ -64,7 +63,6 @@ final class CommandRunner {
     this.sharedVersion = ring.sharedVersion();
     this.completeness = ring.completeness();
     this.sites = ring.sites();
-    this.wantsEvents = shard.events().areWanted();
   }
 
   /** Whether it has kept its loop busy for long enough. */
@@ -116,7 +114,8 @@ final class CommandRunner {
           WorkingSet.ofTransaction(
               drafts,
               context.nowMillis(),
-              wantsEvents,
+              // A client may have subscribed while the attempt waited for its locks.
+              shard.events().areWanted(),
               (more, reader) -> readUndeclared(more, need, context, maxKeys, reader));
       set.addExpiryEvents();
       T result = update.execute(set);
