@@ -1,6 +1,5 @@
 package io.cartwheel.cluster.collection;
 
-
 /**
  * A {@link Draft} that stays open for the following commands of a batch, so that the key's head is
  * decoded and written once. Each command brings its own {@link ExecutionContext}, and begins at a

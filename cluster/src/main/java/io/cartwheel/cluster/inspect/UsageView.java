@@ -17,7 +17,7 @@ public interface UsageView {
   /** Notes that a client of this node uses the key. It sends no message. */
   void touch(Key key);
 
-  /** For how long this node's clients have certainly not used the key. */
+  /** The time in which this node's clients have certainly not used the key. */
   long idleMillisHere(Key key);
 
   /** The same for the clients of all other nodes, at all sites; 0 if any node cannot tell. */

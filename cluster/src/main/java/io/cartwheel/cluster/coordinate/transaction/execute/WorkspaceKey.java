@@ -276,7 +276,7 @@ final class WorkspaceKey {
     }
   }
 
-  /** By how many bytes the shared draft has grown since the last call. */
+  /** The shared draft's growth in bytes since the last call. */
   long recountDraft() {
     long beforeBytes = countedDraftBytes;
     countedDraftBytes = sharedDraft == null ? 0 : sharedDraft.sizeBytes();
