@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Tag("simulation")
 class StuckJobTest {
-  private static final int JOBS = Tier.size(4_000, 100_000);
+  private static final int JOBS = Tier.size(4_000, 100_000, 100_000);
   private static final int PARTS = 10;
   private static final int WORKERS = 50;
   private static final double TOLERANCE = 1.2;
