@@ -120,8 +120,7 @@ public enum Feature {
   /** An owner asks which of its tracked keys have no reader any more. */
   TRACKING_SWEEP(4),
 
-  // Not released yet.
-
+  // Release 1.4.0.
   /** Nodes without data that hold a lease from the members. */
   GATEWAYS(5),
   /** Messages and keyspace events are published in the order of the changes to their keys. */
