@@ -40,6 +40,9 @@ final class SweepSchedule implements RowListener, Summarizer {
 
     /** Nothing else is due earlier. */
     long tendMillis = Lifetimes.NEVER;
+
+    /** {@link #purgeMillis} covers the tombstones that were staged in packs before this time. */
+    long packsCoveredNanos = Long.MIN_VALUE;
   }
 
   /** What decides which tombstones are those of a cache. */
@@ -57,6 +60,7 @@ final class SweepSchedule implements RowListener, Summarizer {
   /** The partition whose walk has begun and not ended. */
   private @Nullable OfPartition walked;
 
+  private long walkBegunNanos;
   private @Nullable CacheRules cacheRules;
   private long deadRows;
   private boolean wasWritten;
@@ -154,14 +158,26 @@ final class SweepSchedule implements RowListener, Summarizer {
             || (of.deadRows > 0 && of.purgeMillis <= nowMillis));
   }
 
-  /** The walk is going to report all that remains due. */
-  void onWalkBegun(int partition) {
+  /** The walk is going to report all that remains due; the tombstones only if some are due now. */
+  void onWalkBegun(int partition, long nowMillis) {
     if (walked != null) {
       walked.tendMillis = NOW;
     }
     walked = of(partition);
-    walked.purgeMillis = Lifetimes.NEVER;
+    walkBegunNanos = shard.nanos();
     walked.tendMillis = Lifetimes.NEVER;
+    if (walked.deadRows == 0 || walked.purgeMillis <= nowMillis) {
+      walked.purgeMillis = Lifetimes.NEVER;
+      walked.packsCoveredNanos = Long.MIN_VALUE;
+    }
+  }
+
+  /**
+   * Whether the walk may skip the tombstones of a collection whose pack has not changed after this
+   * time. A row reports its own due time when it is staged, but a pack does not.
+   */
+  boolean coversTombstones(long packChangedNanos) {
+    return walked != null && packChangedNanos < walked.packsCoveredNanos;
   }
 
   /** The walk has met this row. */
@@ -179,6 +195,7 @@ final class SweepSchedule implements RowListener, Summarizer {
   }
 
   void onWalkEnded() {
+    Objects.requireNonNull(walked).packsCoveredNanos = walkBegunNanos;
     walked = null;
   }
 
@@ -284,7 +301,10 @@ final class SweepSchedule implements RowListener, Summarizer {
       @Override
       public boolean agrees() {
         followCaches();
-        of.tendMillis = hasOverdueValue ? NOW : of.tendMillis;
+        if (hasOverdueValue) {
+          of.tendMillis = NOW;
+          of.purgeMillis = NOW;
+        }
         return found.dead == expectedDead
             && (expectedMillis <= found.earliestPurgeMillis
                 || !Objects.equals(rulesBefore, cacheRules));

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>While it finds little it walks slowly, so it costs little, and a pass over very many rows
  * takes hours. While it finds much garbage it does not pause, so that garbage stays a bounded share
- * of the rows however fast it is made. It skips the rest of a collection without dead elements. On
- * the shard's loop only.
+ * of the rows however fast it is made. It skips the rest of a collection in which no tombstone is
+ * due. On the shard's loop only.
  */
 final class Sweeper {
   /** The least time between two passes. */
@@ -141,15 +141,15 @@ final class Sweeper {
   }
 
   private void readSlice(int partitions) {
+    long nowMillis = shard.hybrid().expiry().nowMillis();
     if (from == null) {
-      schedule.onWalkBegun(partition);
+      schedule.onWalkBegun(partition, nowMillis);
       Long before = reapedNanos.get(partition);
       long floorNanos = deadRows.floorMillis() * 1_000_000;
       reapsPartition =
           (before == null || shard.clock().monotonicNanos() - before >= floorNanos)
               && !reaper.isReaping(partition);
     }
-    long nowMillis = shard.hybrid().expiry().nowMillis();
     walk.slice(
         partition,
         partitions,
@@ -205,7 +205,7 @@ final class Sweeper {
     from = slice.next();
     partition = slice.next() == null ? sliceOf + shard.share().shards() : sliceOf;
     if (slice.unfinished() != null) {
-      passOverIfLive(slice.unfinished());
+      skipIfNothingIsDue(slice.unfinished());
     }
     onChanged();
   }
@@ -241,7 +241,11 @@ final class Sweeper {
     onChanged();
   }
 
-  private void passOverIfLive(Key collection) {
+  private void skipIfNothingIsDue(Key collection) {
+    if (schedule.coversTombstones(elements.packChangedNanos(collection))) {
+      from = StorageKey.afterKeyOf(collection);
+      return;
+    }
     changing++;
     elements.isAllLive(
         collection,

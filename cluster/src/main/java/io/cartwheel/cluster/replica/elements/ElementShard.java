@@ -102,6 +102,12 @@ public final class ElementShard implements LocalElements {
     open(key).open.read(index -> index.dead() == 0, then);
   }
 
+  /** A time after which the key has changed only row by row, not as a pack. */
+  public long packChangedNanos(Key key) {
+    PinnedKey held = keys.ifOpen(key);
+    return held == null ? Long.MAX_VALUE : held.packChangedNanos;
+  }
+
   /** Counts the live elements. */
   public void countLive(Key key, LongConsumer then) {
     open(key).open.read(ElementIndex::live, then::accept);

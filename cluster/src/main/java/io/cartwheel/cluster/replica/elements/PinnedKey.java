@@ -58,6 +58,9 @@ final class PinnedKey implements LocalElements.Held {
   /** What its size was when it was last counted. */
   long countedBytes;
 
+  /** When its pack last changed, or else when it was opened. */
+  long packChangedNanos;
+
   /** How many dead rows the last sweep has left. */
   long sweptDead;
 
@@ -78,6 +81,7 @@ final class PinnedKey implements LocalElements.Held {
 
   PinnedKey(ElementPorts ports, Key key, OpenKey.Caches caches, Common common) {
     this.common = common;
+    this.packChangedNanos = ports.shard().nanos();
     this.open =
         new OpenKey(
             ports,
@@ -135,6 +139,7 @@ final class PinnedKey implements LocalElements.Held {
       snapshots.onStaged(element.id(), element.before(), element.after().row());
     }
     open.layout.hold(change.next());
+    packChangedNanos = open.ports.shard().nanos();
   }
 
   void onCommitted() {
