@@ -53,9 +53,11 @@ public record PackChange(
       }
     }
     Pack next = base.after(head, written);
-    return next.implies(base.head().row().elements().floor()) && limits.admit(next)
-        ? between(key, base, PackRecord.of(next))
-        : null;
+    if (!next.implies(base.head().row().elements().floor())) {
+      return null;
+    }
+    PackChange change = between(key, base, PackRecord.of(next));
+    return limits.admit(change.summary.rows(), change.summary.contentBytes()) ? change : null;
   }
 
   private static List<Draft.Made> differences(

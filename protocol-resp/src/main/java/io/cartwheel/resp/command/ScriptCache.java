@@ -9,10 +9,12 @@ import io.cartwheel.resp.command.StoredScripts.Kind;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +45,10 @@ public final class ScriptCache {
   private final Clock clock;
   private final RecentlyUsed<byte[]> recent = new RecentlyUsed<>(RECENT_BYTES, body -> body.length);
   private StoredScripts stored;
+
+  /** The SHA-1s of EVAL's scripts that have been found in {@link #stored}. */
+  private final Set<String> knownStored = new HashSet<>();
+
   private @Nullable Batch loads;
   private @Nullable Batch evaluations;
 
@@ -83,6 +89,7 @@ public final class ScriptCache {
       }
     }
     stored = next;
+    knownStored.clear();
   }
 
   /** The source as far as this node knows; see {@link #isCertainOf}. */
@@ -120,10 +127,14 @@ public final class ScriptCache {
   public synchronized void remember(String sha, byte[] body) {
     recent.put(sha, body);
     Batch open = evaluations == null || evaluations.isClosed ? null : evaluations;
-    boolean isNew = stored.find(sha) == null && (open == null || !open.bodies.containsKey(sha));
+    boolean isNew = !isStored(sha) && (open == null || !open.bodies.containsKey(sha));
     if (isNew && tryPay(StoredScripts.sizeOf(body) + (open == null ? WRITE_COST_BYTES : 0))) {
       evaluations = add(open, Kind.EVALUATED, sha, body, () -> {});
     }
+  }
+
+  private boolean isStored(String sha) {
+    return knownStored.contains(sha) || (stored.find(sha) != null && knownStored.add(sha));
   }
 
   private boolean tryPay(long bytes) {

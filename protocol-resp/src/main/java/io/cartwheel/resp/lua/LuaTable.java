@@ -92,6 +92,12 @@ public sealed class LuaTable extends LuaValue permits ReadOnlyTable {
     return old;
   }
 
+  /** Makes room for so many more fields. */
+  final void reserve(int fields) {
+    int used = (int) Arrays.stream(values).filter(value -> !value.isNil()).count();
+    resize(array.length, used + fields, () -> {});
+  }
+
   /** Stores the items of a constructor after the first so many. */
   final void putItems(int before, Varargs items, Runnable onMove) {
     if (before + items.count() > array.length) {

@@ -19,6 +19,12 @@ public final class ReadOnlyTable extends LuaTable {
     return this;
   }
 
+  /** Spares each run's copy a rehash when it adds up to so many fields. */
+  public ReadOnlyTable withRoomFor(int fields) {
+    reserve(fields);
+    return this;
+  }
+
   /** Adds a function. */
   public ReadOnlyTable function(String name, Function<Passed, Varargs> body) {
     return with(name, new Builtin(body));

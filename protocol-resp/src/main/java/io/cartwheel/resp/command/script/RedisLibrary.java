@@ -28,6 +28,7 @@ final class RedisLibrary {
   private static final int LOG_NOTICE = 2;
   private static final int LOG_WARNING = 3;
   private static final int REPL_ALL = 3;
+  private static final int FUNCTIONS_PER_RUN = 5;
   private static final String BAD_ARGUMENT = "wrong number or type of arguments";
 
   /** What the top level of a library sees too. */
@@ -61,7 +62,8 @@ final class RedisLibrary {
           .function("replicate_commands", in -> LuaValue.TRUE)
           // As in Redis without its debugger.
           .function("breakpoint", in -> LuaValue.FALSE)
-          .function("debug", in -> Varargs.none());
+          .function("debug", in -> Varargs.none())
+          .withRoomFor(FUNCTIONS_PER_RUN);
 
   private final InnerCommands commands;
   private final Effects effects;

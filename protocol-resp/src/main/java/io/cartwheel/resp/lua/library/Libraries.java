@@ -8,6 +8,10 @@ import io.cartwheel.resp.lua.Varargs;
 /** The global names of scripts. */
 public final class Libraries {
   private static final long LOADED_NANOS = System.nanoTime();
+
+  /** _G, KEYS, ARGV, and the two names of the server's table. */
+  private static final int GLOBALS_PER_RUN = 5;
+
   private static final ReadOnlyTable STRING = StringLibrary.table();
   private static final ReadOnlyTable SHARED =
       BaseLibrary.table()
@@ -28,7 +32,8 @@ public final class Libraries {
                   .function(
                       "unpack_limit",
                       in -> MessagePackReader.unpack(in, in.integer(2), in.integer(3, 0))))
-          .orElse(Libraries::refuse);
+          .orElse(Libraries::refuse)
+          .withRoomFor(GLOBALS_PER_RUN);
 
   /** Gives strings their methods. */
   public static final ReadOnlyTable STRING_METATABLE = new ReadOnlyTable().with("__index", STRING);
