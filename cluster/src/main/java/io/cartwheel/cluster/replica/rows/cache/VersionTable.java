@@ -193,8 +193,16 @@ final class VersionTable implements CacheStats {
   /** Nothing is known of a row any more. */
   void remove(long idHash, EntryId id) {
     if (takes(id)) {
-      bucketAt(indexOf(idHash)).remove(hashOf(idHash, id));
-      bucketAt(indexOf(idHash >>> Integer.SIZE)).remove(hashOf(idHash, id));
+      long hash = hashOf(idHash, id);
+      removeFrom(indexOf(idHash), hash);
+      removeFrom(indexOf(idHash >>> Integer.SIZE), hash);
+    }
+  }
+
+  /** Allocates no part: a purge of a few hundred rows would allocate them all in one turn. */
+  private void removeFrom(int bucket, long hash) {
+    if (parts[bucket / PART_BUCKETS] != null) {
+      bucketAt(bucket).remove(hash);
     }
   }
 

@@ -50,6 +50,15 @@ class VersionTableTest {
   }
 
   @Test
+  void removalOfUnknownRows_allocatesNothing() {
+    for (int i = 0; i < 100; i++) {
+      Key key = OneShard.key("k" + i);
+      table.remove(RecordCache.mix(key.hash()), key);
+    }
+    assertEquals(0, table.sizeBytes());
+  }
+
+  @Test
   void oneNameInTwoDatabases_isTwoRowsEvenInOneBucket() {
     VersionTable oneBucket = new VersionTable(512);
     put(oneBucket, OneShard.key("k"), shard.overwritten(StoredRow.ABSENT, "value"));
