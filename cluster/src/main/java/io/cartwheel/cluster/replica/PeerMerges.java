@@ -148,7 +148,7 @@ final class PeerMerges {
     @Override
     public boolean needsValues(StoredRow versions) {
       StringPatch patch = asked.rows().get(0).patch();
-      return !asked.row().isAheadOf(versions.row())
+      return !asked.row().supersedes(versions.row())
           || (patch != null && patch.baseIn(versions.row()) != null);
     }
 

@@ -329,8 +329,16 @@ public final class Row {
     return of(known, all, all.length).knowing(elements);
   }
 
-  /** Whether it knows all that the other row does, and more: merged into that, it replaces it. */
-  public boolean isAheadOf(Row other) {
+  /**
+   * Whether merging it into the other row changes that, and keeps none of its values. It must know
+   * more, and must not have stripped a sibling that the other may hold with its value.
+   */
+  public boolean supersedes(Row other) {
+    for (int i = 0; i < count(); i++) {
+      if (sibling(i).form() == Sibling.Form.STRIPPED && other.context.covers(sibling(i))) {
+        return false;
+      }
+    }
     return context.covers(other.context) && !other.context.covers(context);
   }
 

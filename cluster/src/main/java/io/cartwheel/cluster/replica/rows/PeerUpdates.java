@@ -83,7 +83,7 @@ public final class PeerUpdates {
   /**
    * Like {@link RowStore#update} for the entries of a peer's rows; returns false if it is refused.
    *
-   * @param merge gets a row without its values only if the peer's is ahead of it, and is no patch
+   * @param merge gets a row without its values only if the peer's supersedes it, and is no patch
    */
   public boolean tryMerge(
       List<KeyedRow> theirs, UnaryOperator<List<StoredRow>> merge, Runnable stored) {
@@ -202,7 +202,7 @@ public final class PeerUpdates {
   }
 
   private static boolean overwrites(KeyedRow theirs, Row ours) {
-    return theirs.patch() == null && theirs.row().isAheadOf(ours);
+    return theirs.patch() == null && theirs.row().supersedes(ours);
   }
 
   /** How durable a peer's row of this key has to be before the peer is answered. */

@@ -7,9 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.OneShard;
+import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.replica.rows.cache.RowCache;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.RowCodec;
+import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.Durability;
 import java.util.ArrayList;
@@ -113,6 +116,27 @@ class ColdVersionsTest {
         () -> new PeerUpdates(rows).tryUpdate(KEY, 0, step, false, () -> log.add("stored")));
     shard.time.settle();
     assertEquals(List.of("0 bytes", "stored"), log);
+  }
+
+  /** The peer knows more, but the value that it has stripped survives the merge here. */
+  @Test
+  void newerRowWithAStrippedSibling_isMergedWithTheValue() {
+    Row ours = shard.onDisk(KEY).row();
+    Row concurrent = new OneShard(2).overwritten(StoredRow.ABSENT, "concurrent").row();
+    Row theirs = ours.withEach(Sibling::stripped).merge(concurrent);
+
+    shard.loop.execute(
+        () ->
+            new PeerUpdates(rows)
+                .tryMerge(
+                    List.of(new KeyedRow(KEY, theirs)),
+                    stored -> List.of(stored.get(0).merge(theirs)),
+                    () -> log.add("stored")));
+    shard.time.advanceMillis(10);
+
+    assertEquals(List.of("stored"), log);
+    assertEquals(2, theirs.count());
+    assertEquals(ours.merge(concurrent), shard.onDisk(KEY).row());
   }
 
   /** Whoever came first must be served first. */
