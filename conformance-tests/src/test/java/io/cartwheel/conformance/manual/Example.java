@@ -15,11 +15,11 @@ import org.jspecify.annotations.NullMarked;
  * {@code ...} stands for any text, and a line of nothing else for any lines.
  */
 @NullMarked
-record Example(String command, List<String> output) {
+public record Example(String command, List<String> output) {
   private static final String PROMPT = "$ ";
   private static final String ANY = "...";
 
-  static List<Example> allOf(ManualPage page) {
+  public static List<Example> allOf(ManualPage page) {
     List<Example> examples = new ArrayList<>();
     for (String line : page.codeLines("console")) {
       if (line.startsWith(PROMPT)) {
@@ -37,7 +37,7 @@ record Example(String command, List<String> output) {
     return new Example(rewrite.apply(command), output.stream().map(rewrite).toList());
   }
 
-  boolean shows(List<String> printed) {
+  public boolean shows(List<String> printed) {
     return matches(output, printed);
   }
 

@@ -39,8 +39,8 @@ class ManualExamplesTest {
   /** The tour replaces nodes, so it is the last page on its cluster. */
   private static final String TOUR = "docs/getting-started.md";
 
-  /** The commands on these pages need a container engine. */
-  private static final Set<String> WITHOUT_EXAMPLES =
+  /** {@code ContainerTest} types the examples of these pages. */
+  private static final Set<String> IN_CONTAINERS =
       Set.of("docs/operating/containers.md", "docs/operating/kubernetes.md");
 
   private static final int FIRST_PORT = 7001;
@@ -58,6 +58,7 @@ class ManualExamplesTest {
     Pattern selected = Pattern.compile(System.getProperty("cartwheel.pages", ""));
     return ManualPage.all().stream()
         .filter(page -> selected.matcher(page.name()).find() && !Example.allOf(page).isEmpty())
+        .filter(page -> !IN_CONTAINERS.contains(page.name()))
         .sorted(comparing(page -> page.name().equals(TOUR)))
         .collect(groupingBy(ManualExamplesTest::startCommand, TreeMap::new, toList()))
         .entrySet()
@@ -132,8 +133,7 @@ class ManualExamplesTest {
   @Test
   void pagesForUsersAndOperators_haveAnExampleNearTheirTop() throws IOException {
     for (ManualPage page : ManualPage.all()) {
-      if (page.name().matches(TOUR + "|docs/(using|operating)/.*")
-          && !WITHOUT_EXAMPLES.contains(page.name())) {
+      if (page.name().matches(TOUR + "|docs/(using|operating)/.*")) {
         assertTrue(
             Stream.of(page.text().split("\n## ")).limit(2).anyMatch(s -> s.contains("```console")),
             page + " has no tested example in its introduction or its first section");

@@ -5,10 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.conformance.kit.Await;
+import io.cartwheel.conformance.manual.Example;
+import io.cartwheel.conformance.manual.ManualPage;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -131,6 +135,7 @@ class ContainerTest {
     }
     SiblingsExample.run(
         containers.network(), options("node-1"), options("node-2"), options("node-3"));
+    typeExamples("docs/operating/containers.md", "docker compose exec (\\S+) (.*)");
   }
 
   @Test
@@ -149,8 +154,7 @@ class ContainerTest {
         options("cartwheel-1"),
         options("cartwheel-2"));
     assertTrue(redis("cartwheel-0", "RING NODES").matches("(?s).*zone-0.*zone-1.*zone-2.*"));
-    String diagnosis = Job.run(containers.exec("cartwheel-0", List.of("cartwheel", "doctor")));
-    assertTrue(diagnosis.contains("3 of 3 nodes answered"), diagnosis);
+    typeExamples("docs/operating/kubernetes.md", "kubectl exec (\\S+) -- (.*)");
 
     // One pod is rescheduled, then all at once. Each returns at another address.
     assertTrue(containers.stop("cartwheel-1").endsWith("stopped"));
@@ -205,6 +209,21 @@ class ContainerTest {
     assertEquals(
         image.text("USER"), security.text("runAsUser") + ":" + security.text("runAsGroup"));
     assertEquals(image.text("VOLUME"), set.container.list("volumeMounts").get(0).text("mountPath"));
+  }
+
+  /**
+   * @param exec matches each command of the page, and captures the container and the program
+   */
+  private void typeExamples(String page, String exec) throws Exception {
+    List<Example> examples = Example.allOf(ManualPage.read(page));
+    assertFalse(examples.isEmpty(), page);
+    for (Example example : examples) {
+      Matcher command = Pattern.compile(exec).matcher(example.command());
+      assertTrue(command.matches(), example.command());
+      String printed =
+          Job.run(containers.exec(command.group(1), List.of("sh", "-c", command.group(2))));
+      assertTrue(example.shows(printed.lines().toList()), example + " printed " + printed);
+    }
   }
 
   private static Containers.Spec single(
