@@ -422,7 +422,7 @@ final class ClusterBootstrap {
 
   private @Nullable String obstacle() {
     if (self.isGateway()) {
-      return "this gateway has reached no member at its seeds "
+      return "no member has accepted this gateway yet; its seeds are "
           + String.join(", ", seeds.configured());
     }
     if (election != null) {
