@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>While it finds little it walks slowly, so it costs little, and a pass over very many rows
  * takes hours. While it finds much garbage it does not pause, so that garbage stays a bounded share
- * of the rows however fast it is made. It skips the rest of a collection in which no tombstone is
- * due. On the shard's loop only.
+ * of the rows however fast it is made. It skips the rest of a collection that has no tombstones, or
+ * whose partition has none that are due. On the shard's loop only.
  */
 final class Sweeper {
   /** The least time between two passes. */
