@@ -110,7 +110,8 @@ public final class OneShard {
     this.disk = newDisk(engine, io == null ? time.newExecutor(1, 5) : io);
     this.walker = new Walker(loop, disk, surveyThrottle, 1);
     this.rows =
-        new RowStore(loop, disk, KEYSPACES, (keyspace, row) -> vectorLimit.apply(row), limits);
+        new RowStore(
+            loop, disk, KEYSPACES, (keyspace, before, row) -> vectorLimit.apply(row), limits);
   }
 
   /** The shard as its parts share it; they send nothing unless there is a sender. */

@@ -5,7 +5,6 @@ import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.VectorLimit;
-import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * Applies the vector limit to every row that is stored. Counts what it cuts, and warns if it had to
  * cut entries that the grace should have spared. Safe for use by all threads.
  */
-public final class ContextLimit implements BiFunction<Keyspace, Row, Row> {
+public final class ContextLimit implements VectorPruner {
   private static final Logger log = LoggerFactory.getLogger(ContextLimit.class);
 
   private final VectorLimit limit;
@@ -31,11 +30,17 @@ public final class ContextLimit implements BiFunction<Keyspace, Row, Row> {
   }
 
   @Override
-  public Row apply(Keyspace keyspace, Row row) {
-    if (!limit.isExceededBy(row)) {
-      return row;
+  public Row prune(Keyspace keyspace, Row before, Row after) {
+    if (!limit.isExceededBy(after)) {
+      return after;
     }
-    VectorLimit.Cut cut = cut(keyspace, row, clock.now());
+    VectorLimit.Cut cut = cut(keyspace, after, clock.now());
+    // The limit takes an entry's successor for the write that overwrote it. Among siblings that is
+    // wrong, and a linked site must still learn from this row that they are overwritten.
+    if (before.siblings().stream()
+        .anyMatch(one -> after.context().covers(one) && !cut.row().context().covers(one))) {
+      return after;
+    }
     if (cut.entries() > 0) {
       metrics.cutEntries.inc(cut.entries());
     }

@@ -17,7 +17,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,14 +34,14 @@ public final class RowStager {
   private final RowTable table;
   private final GroupCommit commit;
   private final ColdRows cold;
-  private final BiFunction<Keyspace, Row, Row> vectorLimit;
+  private final VectorPruner vectorLimit;
 
   RowStager(
       RowTable table,
       GroupCommit commit,
       ColdRows cold,
       Keyspaces keyspaces,
-      BiFunction<Keyspace, Row, Row> vectorLimit) {
+      VectorPruner vectorLimit) {
     this.table = table;
     this.commit = commit;
     this.cold = cold;
@@ -148,7 +147,7 @@ public final class RowStager {
     return new Draft.Made(
         row.id(),
         Objects.requireNonNullElse(table.findStaged(row.id()), row.before()),
-        limited(keyspaces.of(row.id()), row.after()));
+        limited(keyspaces.of(row.id()), row.before(), row.after()));
   }
 
   @SuppressWarnings("ReferenceEquality") // A step that leaves a row alone returns the row itself.
@@ -157,7 +156,7 @@ public final class RowStager {
       return;
     }
     Keyspace keyspace = keyspaces.of(id);
-    StoredRow limited = limited(keyspace, after);
+    StoredRow limited = limited(keyspace, before, after);
     StoredRow staged = table.findStaged(id);
     StoredRow earlier = staged != null ? staged : before;
     if (limited.equals(earlier)) {
@@ -173,8 +172,8 @@ public final class RowStager {
   }
 
   @SuppressWarnings("ReferenceEquality") // The limit returns the row itself if it cuts nothing.
-  private StoredRow limited(Keyspace keyspace, StoredRow row) {
-    Row cut = vectorLimit.apply(keyspace, row.row());
+  private StoredRow limited(Keyspace keyspace, StoredRow before, StoredRow row) {
+    Row cut = vectorLimit.prune(keyspace, before.row(), row.row());
     return cut == row.row() ? row : new StoredRow(cut, row.mint());
   }
 
@@ -184,11 +183,11 @@ public final class RowStager {
   public boolean isWithinVectorLimit(PackChange change) {
     Keyspace keyspace = keyspaces.of(change.key());
     StoredRow head = change.next().head();
-    boolean isWithin = Objects.equals(limited(keyspace, head), head);
+    boolean isWithin = Objects.equals(limited(keyspace, change.headBefore(), head), head);
     List<Draft.Made> elements = change.elements();
     for (int i = 0; elements != null && isWithin && i < elements.size(); i++) {
-      StoredRow row = elements.get(i).after();
-      isWithin = Objects.equals(limited(keyspace, row), row);
+      Draft.Made row = elements.get(i);
+      isWithin = Objects.equals(limited(keyspace, row.before(), row.after()), row.after());
     }
     return isWithin;
   }

@@ -11,15 +11,12 @@ import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.replica.rows.disk.StorageMetrics;
 import io.cartwheel.cluster.replica.rows.load.ColdRows;
 import io.cartwheel.cluster.ring.EntryId;
-import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.shard.RowBound;
-import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.Durability;
 import io.cartwheel.storage.WriteBatch;
 import java.util.List;
-import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -57,11 +54,7 @@ public final class RowStore {
 
   /** For a node's only shard. */
   public RowStore(
-      EventLoop loop,
-      Disk disk,
-      Keyspaces keyspaces,
-      BiFunction<Keyspace, Row, Row> vectorLimit,
-      RowLimits limits) {
+      EventLoop loop, Disk disk, Keyspaces keyspaces, VectorPruner vectorLimit, RowLimits limits) {
     this(loop, disk, keyspaces, vectorLimit, limits, limits.newLargeRowCache(1));
   }
 
@@ -73,7 +66,7 @@ public final class RowStore {
       EventLoop loop,
       Disk disk,
       Keyspaces keyspaces,
-      BiFunction<Keyspace, Row, Row> vectorLimit,
+      VectorPruner vectorLimit,
       RowLimits limits,
       LargeRowCache large) {
 

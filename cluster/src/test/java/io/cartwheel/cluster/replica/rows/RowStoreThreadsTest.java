@@ -102,7 +102,7 @@ class RowStoreThreadsTest {
                 loops.loop(i),
                 disk,
                 OneShard.KEYSPACES,
-                (keyspace, row) -> row,
+                (keyspace, before, row) -> row,
                 new RowLimits(1, 0)));
         minters.add(new DotAllocator(new SplittableRandom(round * SHARDS + i), round));
       }
