@@ -4,6 +4,7 @@ import com.sleepycat.je.Database;
 import com.sleepycat.je.DatabaseConfig;
 import com.sleepycat.je.DatabaseEntry;
 import com.sleepycat.je.DatabaseException;
+import com.sleepycat.je.DbInternal;
 import com.sleepycat.je.Durability;
 import com.sleepycat.je.Environment;
 import com.sleepycat.je.EnvironmentConfig;
@@ -118,10 +119,13 @@ final class BdbFiles implements RowFiles {
     }
   }
 
-  /** What led here is being reported; databases may still be open. */
+  /**
+   * Closes files that are refused, while databases may still be open. {@link Environment#close}
+   * would write a checkpoint of the damaged tree, and its failure would hide the refusal.
+   */
   private static void closeQuietly(Environment environment) {
     try {
-      environment.close();
+      DbInternal.getNonNullEnvImpl(environment).abnormalClose();
     } catch (DatabaseException | IllegalStateException e) {
       return;
     }
