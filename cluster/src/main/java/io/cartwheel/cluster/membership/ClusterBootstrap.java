@@ -422,7 +422,7 @@ final class ClusterBootstrap {
 
   private @Nullable String obstacle() {
     if (self.isGateway()) {
-      return "no member has accepted this gateway yet; its seeds are "
+      return "this gateway has been accepted by no member at its seeds "
           + String.join(", ", seeds.configured());
     }
     if (election != null) {
