@@ -144,10 +144,14 @@ class DataTypeContractTest {
       Await.until(
           "the repair ends",
           60_000,
+          () -> stale.ask("RING", "SYNC").matches("(?s).*state=idle .*not-current=0.*"));
+      // Both nodes begin an exchange when they meet, and each counts only the rows of its own.
+      Await.until(
+          "an exchange has brought rows",
+          60_000,
           () ->
-              stale
-                  .ask("RING", "SYNC")
-                  .matches("(?s).*state=idle .*rows-taken=[1-9].*not-current=0.*"));
+              !stale.ask("RING", "SYNC").contains("rows-taken=0")
+                  || !current.ask("RING", "SYNC").contains("rows-given=0"));
       current.stop();
 
       assertEquals(expected, readSamples(stale));
