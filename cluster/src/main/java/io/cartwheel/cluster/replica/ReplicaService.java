@@ -33,6 +33,7 @@ import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.replica.rows.disk.Syncer;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.shard.InSyncState;
+import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.shard.ShardService;
 import io.cartwheel.cluster.shard.TransactionStorage;
@@ -114,9 +115,14 @@ public final class ReplicaService {
     HybridClock clock = of.get(0).hybrid();
     this.syncer = new Syncer(of.get(0).loop(), disk);
     this.roots = new HashRoots(settings.partitions());
+    Ring ring = of.get(0).ring();
     ContextLimit contextLimit =
         new ContextLimit(
-            settings.vectorLimit(), clock, of.get(0).ring()::isConverged, disk.metrics());
+            settings.vectorLimit(),
+            clock,
+            ring::isConverged,
+            () -> ring.sites().stableTime(),
+            disk.metrics());
     ByteBudget elementBudget = settings.limitsPerShard().fetched();
     this.largeRows = settings.limitsPerShard().newLargeRowCache(of.size());
     settings.limitsPerShard().caches().register(CacheMemory.Kind.ROWS, largeRows);

@@ -6,6 +6,7 @@ import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.VectorLimit;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,11 +20,20 @@ public final class ContextLimit implements VectorPruner {
   private final VectorLimit limit;
   private final HybridClock clock;
   private final BooleanSupplier isConverged;
+  private final LongSupplier stableTime;
   private final StorageMetrics metrics;
 
+  /**
+   * @param stableTime the hybrid time up to which all linked sites have each other's writes
+   */
   public ContextLimit(
-      VectorLimit limit, HybridClock clock, BooleanSupplier isConverged, StorageMetrics metrics) {
+      VectorLimit limit,
+      HybridClock clock,
+      BooleanSupplier isConverged,
+      LongSupplier stableTime,
+      StorageMetrics metrics) {
     this.isConverged = isConverged;
+    this.stableTime = stableTime;
     this.limit = limit;
     this.clock = clock;
     this.metrics = metrics;
@@ -34,7 +44,7 @@ public final class ContextLimit implements VectorPruner {
     if (!limit.isExceededBy(after)) {
       return after;
     }
-    VectorLimit.Cut cut = cut(keyspace, after, clock.now());
+    VectorLimit.Cut cut = cut(keyspace, before, after, clock.now());
     // The limit takes an entry's successor for the write that overwrote it. Among siblings that is
     // wrong, and a linked site must still learn from this row that they are overwritten.
     if (before.siblings().stream()
@@ -53,14 +63,18 @@ public final class ContextLimit implements VectorPruner {
     return cut.row();
   }
 
-  private VectorLimit.Cut cut(Keyspace keyspace, Row row, long now) {
-    // Age does not show that an overwritten value is gone: an absent member or a former owner may
-    // hold it for any time.
-    if (!isConverged.getAsBoolean()) {
-      return keyspace.isLinearizable()
-          ? new VectorLimit.Cut(row, 0, 0)
-          : limit.cutToHardLimit(row, now);
+  private VectorLimit.Cut cut(Keyspace keyspace, Row before, Row after, long now) {
+    // Age does not show that an overwritten value is gone: an absent member, a former owner or a
+    // site that is cut off may hold it for any time.
+    if (keyspace.isLinearizable()) {
+      return isConverged.getAsBoolean()
+          ? limit.cutSerial(after, Math.min(now, stableTime.getAsLong()))
+          : new VectorLimit.Cut(after, 0, 0);
     }
-    return keyspace.isLinearizable() ? limit.cutSerial(row, now) : limit.cut(row, now);
+    // A link ships only a row's latest state, so that state must cover what the skipped ones did.
+    boolean isShipped = before.latestTime() <= stableTime.getAsLong();
+    return isConverged.getAsBoolean() && isShipped
+        ? limit.cut(after, now)
+        : limit.cutToHardLimit(after, now);
   }
 }
