@@ -102,8 +102,10 @@ final class NodeUpgrade implements UpgradeAdmin {
       done.accept(refusal);
       return;
     }
-    if (status.state() == State.READY) {
-      SiteAdmin.UpgradeObstacle obstacle = obstacleAtSites(status.target());
+    // The members may have been upgraded again since an unfinished finalization began.
+    int target = Math.max(status.target(), versions.newestOfAll());
+    if (status.state() == State.READY || target > status.target()) {
+      SiteAdmin.UpgradeObstacle obstacle = obstacleAtSites(target);
       if (obstacle != null) {
         if (obstacle.mayPass() && leftMillis > 0) {
           control.schedule(LOOK_MILLIS, () -> begin(leftMillis - LOOK_MILLIS, done));
@@ -114,7 +116,7 @@ final class NodeUpgrade implements UpgradeAdmin {
       }
       versions.raise();
     }
-    await(status.target(), PATIENCE_MILLIS, done);
+    await(target, PATIENCE_MILLIS, done);
   }
 
   private SiteAdmin.@Nullable UpgradeObstacle obstacleAtSites(int version) {

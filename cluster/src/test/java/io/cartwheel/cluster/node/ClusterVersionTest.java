@@ -124,12 +124,25 @@ class ClusterVersionTest {
   }
 
   @Test
+  void finalize_whileAnEarlierVersionIsBeingFinalized_reachesTheNewest() {
+    startUpgraded();
+    admin(0).finalizeUpgrade(refusal -> {});
+    cluster.await(() -> stored(0).required() == 2, "first phase");
+    restart(2, OLD);
+    loseVersionMessages();
+    IntStream.range(0, 3).forEach(node -> restart(node, new VersionRange(1, 3)));
+    assertEquals(State.FINALIZING, admin(0).status().state());
+
+    cluster.network.heal();
+    assertNull(finalizeAt(0));
+
+    IntStream.range(0, 3).forEach(node -> assertEquals(StoredVersion.at(3), stored(node)));
+  }
+
+  @Test
   void finalization_endsThoughItsMessagesAreLost_andAllNodesDie() {
     startUpgraded();
-    cluster.network.setWeather(
-        (from, to, message, delay) ->
-            new VirtualNetwork.Passage(
-                message instanceof Control.TellVersion ? List.of() : List.of(delay), false));
+    loseVersionMessages();
     admin(0).finalizeUpgrade(refusal -> {});
     cluster.time.advanceMillis(500);
     assertEquals(StoredVersion.at(1), stored(1));
@@ -204,6 +217,13 @@ class ClusterVersionTest {
     String reason = newcomer.node.ring().unavailableReason();
     assertTrue(reason.contains("start n3 with the release of n0"), reason);
     assertEquals(StoredVersion.at(1), stored(0));
+  }
+
+  private void loseVersionMessages() {
+    cluster.network.setWeather(
+        (from, to, message, delay) ->
+            new VirtualNetwork.Passage(
+                message instanceof Control.TellVersion ? List.of() : List.of(delay), false));
   }
 
   private void start(VersionRange... builds) {
