@@ -378,4 +378,15 @@ public final class ClientState implements Client, Receiver {
         + " lib-ver="
         + libraryVersion;
   }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return this == other;
+  }
+
+  /** By the id, so that a channel's subscribers are served in an order that a seed can repeat. */
+  @Override
+  public int hashCode() {
+    return Long.hashCode(identity.id);
+  }
 }
