@@ -137,8 +137,8 @@ final class SimulatedNode implements LastingFault.Host {
       SimulatedTime time,
       VirtualNetwork network,
       Path directory) {
-    // The clients of all workloads, about a hundred, can meet at the last node that is up.
-    config.maxClients = 150;
+    // The clients of all workloads, over 150, can meet at the last node that is up.
+    config.maxClients = 300;
     this.site = setup.site();
     this.name = (isGateway ? "g" : "") + Character.toString('n' + site) + index;
     this.address = isGateway ? "10.1." + site + "." + (index + 1) + ":0" : address(index);
