@@ -288,15 +288,22 @@ class TransactionRecoveryTest extends TransactionCluster {
   void ownersThatAreOnlySlow_areNotReplacedByFallbacksInALock() {
     start(5);
     List<Machine> owners = cluster.preferenceList("a").subList(0, 3);
+    List<Message> atFallbacks = new ArrayList<>();
     lose(
-        (from, to, message) ->
-            (message instanceof BulkMessages.LockAll
-                    || (message instanceof Lock lock && lock.isForReplica()))
-                && owners.contains(to));
+        (from, to, message) -> {
+          boolean isLock =
+              message instanceof BulkMessages.LockAll
+                  || (message instanceof Lock lock && lock.isForReplica());
+          if (isLock && !owners.contains(to)) {
+            atFallbacks.add(message);
+          }
+          return isLock && owners.contains(to);
+        });
 
     List<Result<List<String>>> answer = begin(0, multi(push("a", "t")));
     cluster.time.advanceMillis(1_000);
     assertEquals(List.of(), answer);
+    assertEquals(List.of(), atFallbacks);
     cluster.network.heal();
 
     valueOf(answer);
