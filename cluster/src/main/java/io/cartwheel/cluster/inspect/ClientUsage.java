@@ -62,7 +62,9 @@ public final class ClientUsage implements UsageView, ShardService {
     this.shard = first;
     this.members = members;
     this.timeoutMillis = (long) Inspector.BUSY_TIMEOUTS * requestTimeoutMillis;
-    this.times = new AccessTimes(first.clock(), tableBytes);
+    this.times =
+        new AccessTimes(
+            new IdleClock(first.clock(), first.hybrid().expiry()::nowMillis), tableBytes);
     this.idleTimes =
         new IdleTimeQueries(first, members, (long) IDLE_TIMEOUTS * requestTimeoutMillis);
   }

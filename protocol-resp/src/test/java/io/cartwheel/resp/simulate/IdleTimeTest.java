@@ -221,6 +221,17 @@ class IdleTimeTest extends GatewayFixture {
   }
 
   @Test
+  void monotonicClockThatLeaps_agesNoKey() {
+    start(3, Consistency.EVENTUAL);
+    readOldKeyAt(member(1));
+
+    member(1).clock.shiftMonotonic(3_600_000);
+    pass(2_200);
+
+    simulation.nodes.forEach(node -> assertEquals(2, idleAt(node)));
+  }
+
+  @Test
   void beforeTheFinalization_everyKeyCountsAsJustUsed() {
     prepare(3);
     member(1).build = new Build(new VersionRange(1, 4), version -> true);
