@@ -27,6 +27,10 @@ class LinearizableRulesTest extends LinearizableScenario {
   void fallbacks_answerNoRead() {
     kill(a, b, c);
     assertTrue(ask(executor, "EXISTS", key).startsWith("-NOQUORUM"));
+
+    // Fallbacks are asked only once the owners can no longer be taken for paused.
+    simulation.time.advanceMillis(LONG_MILLIS);
+    assertTrue(ask(executor, "EXISTS", key).startsWith("-NOQUORUM"));
   }
 
   @Test
