@@ -3,6 +3,7 @@ package io.cartwheel.resp.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.cartwheel.resp.fake.RealRedis;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketException;
@@ -122,15 +123,23 @@ class ProtocolDifferentialTest {
           "POST / HTTP/1.1\r\nHost: a\r\n\r\n",
           "ping\r\nhost: a\r\nping\r\n");
 
-  /** All that comes back. */
+  /** All that comes back. A server that closes with unread bytes also resets the connection. */
   static String talk(InetSocketAddress address, String stream) throws IOException {
+    ByteArrayOutputStream answer = new ByteArrayOutputStream();
     try (RawClient client = new RawClient(address)) {
-      client.send(stream);
-      client.socket.shutdownOutput();
-      return new String(client.socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
-    } catch (SocketException e) {
-      return "(reset)";
+      try {
+        client.send(stream);
+        client.socket.shutdownOutput();
+      } catch (SocketException reset) {
+        // The answer has arrived before the reset, and can still be read.
+      }
+      try {
+        client.socket.getInputStream().transferTo(answer);
+      } catch (SocketException reset) {
+        // Timing decides whether the answer ends in a reset or in good order.
+      }
     }
+    return answer.toString(StandardCharsets.ISO_8859_1);
   }
 
   @Test
