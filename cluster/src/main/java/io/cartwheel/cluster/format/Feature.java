@@ -140,7 +140,13 @@ public enum Feature {
   KEYSPACE_QUERY(5),
 
   /** The largest layer of a merged Bloom filter takes the new items, and comes last in a dump. */
-  BLOOM_LAYER_ORDER(5);
+  BLOOM_LAYER_ORDER(5),
+
+  // Release 1.5.0.
+
+  /** Members tell their gateways the logins and settings that those inherit. */
+  GATEWAY_INHERITANCE(6),
+  ;
 
   private final int version;
 
