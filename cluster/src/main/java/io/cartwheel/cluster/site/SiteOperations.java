@@ -1,6 +1,5 @@
 package io.cartwheel.cluster.site;
 
-import io.cartwheel.cluster.node.SnapshotAdmin.Status;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PrefixMap;
