@@ -124,8 +124,10 @@ public final class Node {
         .execute(
             () -> {
               admin.drain.start(needsWarmUp);
-              control.membership.start(
-                  opened, new MembershipEvents(), services.maintenance.handoff);
+              control
+                  .membership
+                  .events()
+                  .start(opened, new MembershipEvents(), services.maintenance.handoff);
               disk.start();
               services.timeHold.start();
               events.start();

@@ -56,7 +56,7 @@ final class PeerEvents implements Transport.Listener {
     } else if (shard == Share.CONTROL && message instanceof Control.OfBackup ofBackup) {
       onControl(() -> holds.onMessage(from, ofBackup));
     } else if (shard == Share.CONTROL && message instanceof Control control) {
-      onControl(() -> membership.onMessage(from, control));
+      onControl(() -> membership.events().onMessage(from, control));
       if (control instanceof Control.Heartbeat beat && beat.counter() != null) {
         Control.TellCounter told = new Control.TellCounter(beat.counter());
         onControl(() -> disk.onMessage(from, told));
@@ -90,23 +90,23 @@ final class PeerEvents implements Transport.Listener {
 
   @Override
   public void onResolved(String name, List<String> addresses) {
-    onControl(() -> membership.onResolved(name, addresses));
+    onControl(() -> membership.events().onResolved(name, addresses));
   }
 
   @Override
   public void onAnswered(String address, Member who) {
-    onControl(() -> membership.onAnswered(address, who));
+    onControl(() -> membership.events().onAnswered(address, who));
   }
 
   @Override
   public void onConnected(Member peer) {
-    onControl(() -> membership.onConnected(peer));
+    onControl(() -> membership.events().onConnected(peer));
     onControl(() -> disk.onConnected(peer.name()));
   }
 
   @Override
   public void onDisconnected(NodeName peer) {
-    onControl(() -> membership.onDisconnected(peer));
+    onControl(() -> membership.events().onDisconnected(peer));
     onControl(() -> disk.onDisconnected(peer));
   }
 }

@@ -47,8 +47,8 @@ class HeartbeatCostTest {
     Membership membership = firstOf(members, partitions, loop);
     loop.execute(
         () -> {
-          membership.start(peers, peers, peers);
-          members.subList(1, nodes).forEach(membership::onConnected);
+          membership.events().start(peers, peers, peers);
+          members.subList(1, nodes).forEach(membership.events()::onConnected);
         });
     time.advanceMillis(1_100);
 

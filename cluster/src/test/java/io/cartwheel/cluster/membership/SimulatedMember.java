@@ -130,7 +130,7 @@ final class SimulatedMember {
     membership = started;
     Network.Links links =
         network.forProcess(loop, List.of(loop)).open(self, hybrid, wiring(started), started.gate());
-    loop.execute(() -> started.start(links, listener(), NOTHING_HELD));
+    loop.execute(() -> started.events().start(links, listener(), NOTHING_HELD));
   }
 
   void kill() {
@@ -216,27 +216,27 @@ final class SimulatedMember {
       @Override
       public void onMessage(int shard, NodeName from, Message message) {
         membership.liveness().onHeard(from);
-        membership.onMessage(from, (Control) message);
+        membership.events().onMessage(from, (Control) message);
       }
 
       @Override
       public void onResolved(String name, List<String> addresses) {
-        membership.onResolved(name, addresses);
+        membership.events().onResolved(name, addresses);
       }
 
       @Override
       public void onAnswered(String address, Member who) {
-        membership.onAnswered(address, who);
+        membership.events().onAnswered(address, who);
       }
 
       @Override
       public void onConnected(Member peer) {
-        membership.onConnected(peer);
+        membership.events().onConnected(peer);
       }
 
       @Override
       public void onDisconnected(NodeName peer) {
-        membership.onDisconnected(peer);
+        membership.events().onDisconnected(peer);
       }
     };
   }

@@ -1,0 +1,191 @@
+package io.cartwheel.cluster.membership;
+
+import io.cartwheel.cluster.message.Control;
+import io.cartwheel.cluster.message.Control.AskTable;
+import io.cartwheel.cluster.message.Control.Heartbeat;
+import io.cartwheel.cluster.ring.Member;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.transport.Network;
+import java.util.List;
+import java.util.SortedSet;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Routes the transport's events, the peers' messages and the heartbeat's ticks to the protocols of
+ * membership. On the control loop.
+ */
+@NullMarked
+public final class MembershipEvents {
+  private final MembershipParts parts;
+
+  /** Set by {@link #start}. */
+  @SuppressWarnings("NullAway.Init")
+  private HeldForOthers held;
+
+  MembershipEvents(MembershipParts parts) {
+    this.parts = parts;
+  }
+
+  /**
+   * Dials the peers and begins to tick.
+   *
+   * @param opened the links of this node, on which nothing has been dialled
+   * @param held what this node holds for others, for its heartbeats
+   */
+  public void start(Network.Links opened, MembershipListener listener, HeldForOthers held) {
+    parts.links.open(opened);
+    parts.liveness.start(listener, held);
+    parts.listener = listener;
+    this.held = held;
+    if (parts.bootstrap.table() == null) {
+      formIfPossible();
+    } else {
+      if (parts.lacksKeyspaces) {
+        parts.gossip.store(() -> {});
+      }
+      parts.leases.onRing();
+      parts.keyspaces.onPublished();
+      listener.onRing();
+    }
+    parts.addresses.dialAll(opened);
+    tick();
+  }
+
+  /** As {@link io.cartwheel.cluster.transport.Transport.Listener#onResolved}. */
+  public void onResolved(String name, List<String> found) {
+    parts.bootstrap.onResolved(name, found);
+    formIfPossible();
+  }
+
+  /** As {@link io.cartwheel.cluster.transport.Transport.Listener#onAnswered}. */
+  public void onAnswered(String address, Member who) {
+    if (parts.bootstrap.onAnswered(address, who)) {
+      parts.gossip.onMet();
+    }
+    formIfPossible();
+  }
+
+  /** As {@link io.cartwheel.cluster.transport.Transport.Listener#onConnected}. */
+  public void onConnected(Member peer) {
+    Member before = parts.members.onConnected(peer);
+    if (before != null) {
+      parts.restore.onMemberConnected();
+    }
+    if (before != null && before.hasAddresses() && before.dataId() != peer.dataId()) {
+      parts.log.onDiskLost(before, peer);
+      parts.heartbeats.reports().forget(peer.name());
+    }
+    parts.heartbeats.reports().onConnected(peer.name());
+    parts.leases.onConnected(peer);
+    if (!peer.isGateway()) {
+      parts.gossip.change(() -> parts.bootstrap.onConnected(peer));
+    }
+    parts.links.send(peer.name(), parts.gossip.greeting());
+    parts.memberSettings.onConnected(peer.name());
+    parts.configured.onConnected(peer.name());
+    parts.keyspaces.onConnected(peer.name());
+    parts.liveness.onConnected(peer.name());
+    formIfPossible();
+  }
+
+  /** As {@link io.cartwheel.cluster.transport.Transport.Listener#onDisconnected}. */
+  public void onDisconnected(NodeName peer) {
+    parts.bootstrap.onDisconnected(peer);
+    parts.leases.onDisconnected(peer, parts.clock.monotonicNanos());
+    parts.liveness.onDisconnected(peer);
+    formIfPossible();
+  }
+
+  /** A peer tells or asks something. */
+  public void onMessage(NodeName from, Control message) {
+    if (message instanceof Heartbeat heartbeat) {
+      parts.liveness.onHeartbeat(from, heartbeat);
+      // A gateway has no news of the ring, and asks for what it lacks.
+      if (!parts.leases.granted().isSeatless(from)) {
+        parts.gossip.onDigest(from, heartbeat.ring());
+      }
+      parts.keyspaces.onReport(from, heartbeat.keyspaces());
+      parts.proposals.resume();
+    } else if (message instanceof Control.TellTable told) {
+      parts.keyspaces.checkEngine(told.keyspaces());
+      parts.gossip.onMessage(from, told);
+      formIfPossible();
+      parts.proposals.onTable(from, told);
+    } else if (message instanceof Control.AskConfigured) {
+      parts.links.send(from, new Control.TellConfigured(parts.configured.get()));
+    } else if (message instanceof Control.TellConfigured told) {
+      parts.configured.onTold(from, told);
+    } else if (message instanceof Control.MissingPeers notice) {
+      parts.liveness.onMissingPeers(from, notice);
+    } else if (message instanceof Control.TellKeyspaces told) {
+      parts.keyspaces.onTold(told);
+    } else if (message instanceof Control.TellVersion told) {
+      parts.versions.onTold(from, told);
+    } else if (message instanceof Control.TellSettings told) {
+      parts.memberSettings.onTold(from, told);
+    } else if (message instanceof Control.AskAddresses asked) {
+      parts.links.send(
+          from,
+          DialledAddresses.answer(asked, parts.bootstrap.seats(), parts.reachability.connected()));
+    } else if (message instanceof Control.TellAddresses told) {
+      parts.addresses.onTold(told, parts.links.opened());
+    } else {
+      parts.gossip.onMessage(from, message);
+      formIfPossible();
+    }
+  }
+
+  private void formIfPossible() {
+    if (parts.gossip.change(this::form)) {
+      parts.log.onFormed(
+          parts.bootstrap.identity(), parts.settings.partitions(), parts.bootstrap.members());
+    } else if (parts.bootstrap.table() == null) {
+      parts.views.publish();
+    }
+  }
+
+  private boolean form() {
+    boolean isFormed = parts.bootstrap.form();
+    if (isFormed) {
+      parts.versions.onFounding();
+      parts.keyspaces.onFounding();
+    }
+    return isFormed;
+  }
+
+  private void tick() {
+    long now = parts.clock.monotonicNanos();
+    SortedSet<NodeName> connected = parts.reachability.connected();
+    parts.liveness.onTick(now);
+    parts.leases.granted().onTick(now).forEach(this::forget);
+    for (NodeName peer : parts.bootstrap.silentPeers()) {
+      parts.links.send(
+          peer, parts.bootstrap.identity().isCopy() ? parts.bootstrap.statement() : new AskTable());
+    }
+    parts.gossip.change(() -> parts.bootstrap.leaveIfEmpty(held.isAllHandedOn()));
+    parts.gossip.onTick();
+    parts.convergence.onTick(parts.views.current(), held, now);
+    parts.horizon.onTick(parts.views.current(), now, parts.expiry.knownMillis());
+    parts.keyspaces.onTick();
+    parts.proposals.onTick();
+    parts.versions.onTick();
+    parts.memberSettings.onTick(connected);
+    parts.configured.onTick(connected);
+    parts.addresses.onTick(parts.views.current().seats(), connected, parts.links.opened());
+    if (parts.views.current().isFirst(parts.members.self().name())) {
+      parts.gossip.mendPlan();
+    }
+    parts.log.onTick(parts.views.current().notReadyReason());
+    parts.loop.schedule(parts.settings.heartbeatIntervalMillis(), this::tick);
+  }
+
+  /** Gateways come and go under new names, so nothing may be kept of those that are gone. */
+  private void forget(NodeName gateway) {
+    parts.members.forget(gateway);
+    parts.reachability.forget(gateway);
+    parts.heartbeats.reports().onConnected(gateway);
+    parts.heartbeats.reports().forget(gateway);
+    parts.versions.forget(gateway);
+    parts.listener.onForgotten(gateway);
+  }
+}

@@ -1,0 +1,212 @@
+package io.cartwheel.cluster.membership;
+
+import io.cartwheel.cluster.environment.Clock;
+import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.environment.Memory;
+import io.cartwheel.cluster.message.Control;
+import io.cartwheel.cluster.ring.Member;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.PartitionTable;
+import io.cartwheel.cluster.time.ClockSettings;
+import io.cartwheel.cluster.time.MemberClocks;
+import io.cartwheel.cluster.version.ExpiryClock;
+import java.util.List;
+import java.util.SortedSet;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Assembles the protocols of membership from what the node has stored, and tells them all when one
+ * of them has changed the ring. On the control loop.
+ */
+@NullMarked
+final class MembershipParts {
+  final Membership.Settings settings;
+  final EventLoop loop;
+  final Clock clock;
+  final ExpiryClock expiry;
+  final MemberClocks clocks;
+  final Heartbeats heartbeats;
+  final Convergence convergence;
+  final SyncHorizon horizon;
+  final Members members;
+  final Restore restore;
+  final PeerGate gate;
+  final ClusterBootstrap bootstrap;
+  final Reachability reachability;
+  final RingGossip gossip;
+  final KeyspaceAgreement keyspaces;
+  final KeyspaceProposals proposals;
+  final VersionAgreement versions;
+  final MemberSettings memberSettings;
+  final DialledAddresses addresses;
+  final Views views;
+  final Liveness liveness;
+  final Leases leases;
+  final ConfiguredKeyspaces configured;
+  final ControlLinks links = new ControlLinks();
+  final MembershipLog log = new MembershipLog(LoggerFactory.getLogger(Membership.class));
+
+  /** Whether the ring was stored by a release that did not store keyspaces. */
+  final boolean lacksKeyspaces;
+
+  volatile MoveProgress progress = MoveProgress.NONE;
+
+  /** Set by {@link MembershipEvents#start}. */
+  @SuppressWarnings("NullAway.Init")
+  MembershipListener listener;
+
+  MembershipParts(
+      Membership.Settings settings,
+      Member self,
+      Memory memory,
+      Restore restore,
+      EventLoop loop,
+      Membership.Machine machine) {
+    this.restore = restore;
+    this.settings = settings;
+    this.loop = loop;
+    this.clock = machine.clock();
+    this.expiry = machine.hybrid().expiry();
+    this.clocks =
+        new MemberClocks(
+            self.name(),
+            clock,
+            machine.hybrid(),
+            new ClockSettings(
+                settings.clockToleranceMillis(),
+                settings.clockStepDelayMillis(),
+                settings.heartbeatTimeoutMillis(),
+                CounterHistory.read(memory).inSyncMillis()),
+            machine.onClockAhead());
+    this.heartbeats = new Heartbeats(self.name(), machine.diskLow(), clocks);
+    this.convergence = new Convergence(self.name(), heartbeats);
+    this.horizon = new SyncHorizon(self.name(), heartbeats);
+    PersistedRingState persisted = RingNotes.read(memory);
+    List<String> seeds =
+        persisted != null && restore.isCopy()
+            ? RestoreElection.seedsOf(self, settings.seeds(), persisted)
+            : settings.seeds();
+    this.bootstrap = new ClusterBootstrap(self, seeds, settings.partitions(), settings.keyspaces());
+    long intervalNanos = settings.heartbeatIntervalMillis() * 1_000_000L;
+    long timeoutNanos = settings.heartbeatTimeoutMillis() * 1_000_000L;
+    this.reachability = new Reachability(intervalNanos, timeoutNanos);
+    DeafPeers deafPeers = new DeafPeers(intervalNanos, timeoutNanos);
+    this.gossip =
+        new RingGossip(
+            self.name(),
+            bootstrap,
+            new GossipHost(),
+            memory,
+            loop,
+            clock,
+            machine.io(),
+            settings.partitions());
+    this.addresses = new DialledAddresses(self.name(), seeds);
+    if (persisted == null) {
+      this.members = new Members(self, List.of());
+    } else if (restore.isCopy()) {
+      bootstrap.restore(persisted);
+      this.members = new Members(self, List.of());
+    } else {
+      bootstrap.recall(persisted, restore.restoredFrom());
+      this.members = new Members(self, persisted.members());
+      closeRing();
+      addresses.addAll(persisted.addressesBeside(settings.seeds(), self.name()));
+      log.onRecalled(persisted, settings.seeds(), members.self());
+    }
+    this.lacksKeyspaces = persisted != null && persisted.keyspaces() == null;
+    this.versions =
+        new VersionAgreement(
+            self.name(), machine.versions(), bootstrap, new GossipHost(), loop, machine.io());
+    this.memberSettings =
+        new MemberSettings(self.name(), settings.shared(), new GossipHost(), versions);
+    this.configured =
+        new ConfiguredKeyspaces(settings.keyspaces(), self.isGateway(), new GossipHost());
+    this.leases =
+        new Leases(
+            new GrantedLeases(
+                new GossipHost(), heartbeats.reports(), reachability.health(), timeoutNanos),
+            new OwnLease(
+                self.name(),
+                new GossipHost(),
+                versions,
+                configured,
+                new OwnLease.Timing(clock, expiry, reachability.health(), timeoutNanos)));
+    this.keyspaces =
+        new KeyspaceAgreement(
+            self.name(),
+            settings.keyspaces(),
+            bootstrap,
+            gossip,
+            new GossipHost(),
+            new KeyspaceAgreement.Peers(heartbeats.reports(), memberSettings, versions, leases));
+    this.proposals = new KeyspaceProposals(self.name(), keyspaces, gossip, new GossipHost());
+    this.gate = new PeerGate(members, bootstrap, restore, versions);
+    this.views = new Views(self.name(), bootstrap, reachability, clock, configured::get, leases);
+    this.liveness =
+        new Liveness(
+            new Liveness.Parts(
+                members, heartbeats, reachability, deafPeers, views, keyspaces, leases, versions),
+            links,
+            loop,
+            clock,
+            log);
+  }
+
+  private void closeRing() {
+    clocks.onRing(Views.namesOf(bootstrap.members()));
+  }
+
+  private void publishRing() {
+    if (views.current().table() == null && bootstrap.table() != null) {
+      versions.onFirstRing();
+    }
+    gate.onRing(links.opened());
+    closeRing();
+    SortedSet<NodeName> before = views.current().reachable().inOrder();
+    views.publish();
+    PartitionTable table = bootstrap.table();
+    if (table != null) {
+      progress = progress.with(table, clock.monotonicNanos());
+    }
+    addresses.onRing(bootstrap.seats(), links.opened());
+    leases.onRing();
+    keyspaces.onPublished();
+    listener.onRing();
+    liveness.onRing(before);
+  }
+
+  /** What the gossip needs of this node. */
+  private final class GossipHost implements RingGossip.Host {
+    @Override
+    public MembershipView view() {
+      return views.current();
+    }
+
+    @Override
+    public void publish() {
+      views.publish();
+    }
+
+    @Override
+    public void publishRing() {
+      MembershipParts.this.publishRing();
+    }
+
+    @Override
+    public SortedSet<NodeName> connected() {
+      return reachability.connected();
+    }
+
+    @Override
+    public void send(NodeName peer, Control message) {
+      links.send(peer, message);
+    }
+
+    @Override
+    public void disconnect(NodeName peer, String reason) {
+      links.opened().disconnect(peer, reason);
+    }
+  }
+}
