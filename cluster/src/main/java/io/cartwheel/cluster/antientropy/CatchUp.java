@@ -80,7 +80,7 @@ public final class CatchUp {
 
   /** Whether the reachable owners overlap every write quorum. */
   public boolean reachesEnoughOwners(int partition) {
-    return suffice(partition, ports.ring()::isReachable, owner -> true);
+    return suffice(partition, ports.health()::isReachable, owner -> true);
   }
 
   /**
@@ -142,7 +142,7 @@ public final class CatchUp {
   private Stream<NodeName> peers(int partition) {
     Ring ring = ports.ring();
     return ring.owners(partition).committed().stream()
-        .filter(owner -> !owner.equals(ring.self()) && ring.isReachable(owner));
+        .filter(owner -> !owner.equals(ring.self()) && ring.health().isReachable(owner));
   }
 
   private List<NodeName> sources(int partition, Predicate<NodeName> isImpaired) {
@@ -157,7 +157,7 @@ public final class CatchUp {
         Objects.requireNonNull(ring.ownership()),
         partition,
         ring.keyspaces().all(),
-        isImpaired.negate().and(ring::isReachable),
+        isImpaired.negate().and(ring.health()::isReachable),
         owners);
   }
 
@@ -253,8 +253,8 @@ public final class CatchUp {
 
     void failIfStuck(long nanos) {
       if (conversation.isSilent(nanos)
-          || !ports.ring().isReachable(peer)
-          || ports.ring().isDiskLow(ports.ring().self())) {
+          || !ports.health().isReachable(peer)
+          || ports.health().isDiskLow(ports.ring().self())) {
         conversation.fail();
       }
     }

@@ -125,7 +125,7 @@ final class Comparer {
 
   /** The rows to ask the peer for; while the disk is low on space, only dead ones. */
   private List<EntryId> wanted(CompareRows asked, RowComparison found) {
-    if (!ports.ring().isDiskLow(ports.shard().self())) {
+    if (!ports.health().isDiskLow(ports.shard().self())) {
       return found.wanted();
     }
     long nowMillis = ports.hybrid().expiry().nowMillis();

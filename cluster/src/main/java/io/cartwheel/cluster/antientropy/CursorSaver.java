@@ -56,7 +56,9 @@ public final class CursorSaver implements ShardService {
   private void save() {
     Ring ring = shard.ring();
     boolean maySave =
-        ring.table() != null && ring.isActive(Feature.PAGE_STREAMS) && !ring.isDiskLow(ring.self());
+        ring.table() != null
+            && ring.isActive(Feature.PAGE_STREAMS)
+            && !ring.health().isDiskLow(ring.self());
     SortedMap<Integer, StoredCursors.Entry> now = maySave ? copies.toStore() : saved;
     if (now.equals(saved)) {
       start();

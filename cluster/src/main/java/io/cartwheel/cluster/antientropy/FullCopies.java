@@ -202,7 +202,7 @@ public final class FullCopies implements Refills {
   boolean isFillingFrom(int partition, NodeName peer) {
     return isEmpty(partition)
         && ring.isActive(Feature.PAGE_STREAMS)
-        && !ring.isDiskLow(ring.self())
+        && !ring.health().isDiskLow(ring.self())
         && ring.owners(partition).leastCopiesWith(peer) > 0
         && needsAllRows(partition, peer)
         && !cursor(partition, peer).isStuck();

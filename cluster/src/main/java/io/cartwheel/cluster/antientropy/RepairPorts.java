@@ -5,6 +5,7 @@ import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.replica.ReplicaService;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.PartitionTable;
+import io.cartwheel.cluster.shard.PeerHealth;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.stream.StreamQueue;
@@ -37,6 +38,10 @@ public record RepairPorts(
 
   Ring ring() {
     return shard.ring();
+  }
+
+  PeerHealth health() {
+    return shard.health();
   }
 
   EventLoop loop() {

@@ -169,9 +169,9 @@ public final class RepairShard implements ShardService {
     ports.shard().admission().onTimer(now - tickDueNanos);
     freshness.onTick();
     PartitionTable table = ports.table();
-    boolean isDiskLow = ports.ring().isDiskLow(ports.shard().self());
+    boolean isDiskLow = ports.health().isDiskLow(ports.shard().self());
     if (table != null && !isDiskLow) {
-      for (NodeName name : ports.ring().reachable()) {
+      for (NodeName name : ports.health().reachable()) {
         beginIfDue(name, peer(name), table, now);
       }
     }

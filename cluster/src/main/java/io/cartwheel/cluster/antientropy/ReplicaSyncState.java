@@ -133,7 +133,7 @@ public final class ReplicaSyncState implements InSyncState {
       if (owner.equals(coordinator)) {
         return;
       }
-      if (!owner.equals(ring.self()) && ring.isReachable(owner)) {
+      if (!owner.equals(ring.self()) && ring.health().isReachable(owner)) {
         passed.tell(partition, owner, owners.epoch(), isOwner);
       }
     }

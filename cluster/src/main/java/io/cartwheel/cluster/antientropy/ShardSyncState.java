@@ -139,7 +139,7 @@ public final class ShardSyncState {
   /** Whether this node's replica has missed no acknowledged write. */
   boolean isCurrent(int partition) {
     return of(partition).isCurrent(ring.epochOf(partition))
-        && !ring.isDiskLow(ring.self())
+        && !ring.health().isDiskLow(ring.self())
         && !wasPaused()
         && !reports.areHintsForUs(partition);
   }
@@ -149,7 +149,7 @@ public final class ShardSyncState {
     // In this order: what was found missing before the last tick is seen after it.
     return clock.monotonicNanos() - lastTickNanos <= pauseNanos
         && of(partition).isCurrent(ring.epochOf(partition))
-        && !ring.isDiskLow(ring.self())
+        && !ring.health().isDiskLow(ring.self())
         && !reports.areHintsForUs(partition);
   }
 
@@ -203,7 +203,7 @@ public final class ShardSyncState {
     wasPaused();
     ticked = true;
     followStalledPeers();
-    boolean isDiskLow = ring.isDiskLow(ring.self());
+    boolean isDiskLow = ring.health().isDiskLow(ring.self());
     for (int i = 0; i < replicas.length; i++) {
       int partition = share.partitionAt(i);
       if (isDiskLow || reports.areHintsForUs(partition)) {
@@ -383,9 +383,9 @@ public final class ShardSyncState {
   }
 
   private boolean isAwaited(Replica replica, NodeName owner) {
-    return ring.isReachable(owner)
+    return ring.health().isReachable(owner)
         ? !isExcused(replica, owner)
-        : !replica.hasBeenCurrent && ring.mayBePaused(owner);
+        : !replica.hasBeenCurrent && ring.health().mayBePaused(owner);
   }
 
   /** A stalled owner cannot compare its rows, because its snapshots wait for a commit. */

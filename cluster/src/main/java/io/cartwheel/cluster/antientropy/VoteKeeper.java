@@ -239,7 +239,7 @@ public final class VoteKeeper implements ShardService, Votes.Succession {
         store(owners.partition(), true);
       }
       for (NodeName other : others) {
-        if (!informed.contains(other) && ring.isReachable(other)) {
+        if (!informed.contains(other) && ring.health().isReachable(other)) {
           calls.ask(
               other,
               id -> new VoteMessages.AskVote(id, owners.partition(), owners.epoch()),

@@ -138,7 +138,7 @@ final class AttemptPublications {
           .entrySet()
           .removeIf(
               claim ->
-                  !shard.ring().mayBeServing(claim.getKey())
+                  !shard.health().mayBeServing(claim.getKey())
                       || ++claim.getValue().silentRepeats > MAX_SILENT_REPEATS);
       ask();
       advance();

@@ -94,7 +94,7 @@ final class Changes {
     Ring ring = shard.ring();
     return ring.table() == null
         ? 0
-        : ring.ownersOf(entry).committed().stream().filter(ring::isReachable).count();
+        : ring.ownersOf(entry).committed().stream().filter(ring.health()::isReachable).count();
   }
 
   private void passOn(Write write) {

@@ -63,7 +63,7 @@ final class DeliveryCall implements Calls.Answer {
   }
 
   private void onTimer() {
-    if (shard.ring().mayBeServing(receipt.publisher()) && ++unanswered < MAX_UNANSWERED) {
+    if (shard.health().mayBeServing(receipt.publisher()) && ++unanswered < MAX_UNANSWERED) {
       ask();
     } else {
       close();

@@ -99,7 +99,7 @@ final class EventStream implements Calls.Answer {
 
   private void sendNext() {
     nextComes = false;
-    if (!shard.ring().mayBeServing(to)) {
+    if (!shard.health().mayBeServing(to)) {
       drop();
       return;
     }

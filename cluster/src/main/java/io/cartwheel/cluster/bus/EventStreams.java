@@ -64,7 +64,7 @@ final class EventStreams {
    * @param done told how many clients it has reached
    */
   void tellAll(ClusterEvent notice, LongConsumer done) {
-    SortedSet<NodeName> nodes = shard.ring().servingPeers();
+    SortedSet<NodeName> nodes = shard.health().servingPeers();
     nodes.add(shard.self());
     tellEach(nodes, node -> notice, done);
   }

@@ -55,7 +55,7 @@ final class Expiries {
   void watchDisk() {
     Ring ring = shard.ring();
     boolean wasReplaced = isReplaced;
-    isReplaced = ring.isImpaired(ring.self()) && !ring.isAnyPeerImpaired();
+    isReplaced = ring.health().isImpaired(ring.self()) && !ring.health().isAnyPeerImpaired();
     if (isReplaced) {
       replacedUntilMillis = shard.hybrid().expiry().nowMillis();
       // The peers need a heartbeat to find out, and a second event is better than none.
@@ -70,7 +70,7 @@ final class Expiries {
     boolean wasReplaced = replacedFromMillis < expiryMillis && expiryMillis < replacedUntilMillis;
     return ring.heads(key)
         && !(wasReplaced
-            && !Collections.disjoint(ring.reachable(), ring.ownersOf(key).committed()));
+            && !Collections.disjoint(ring.health().reachable(), ring.ownersOf(key).committed()));
   }
 
   /** All values of the key have expired; may be called more than once. */

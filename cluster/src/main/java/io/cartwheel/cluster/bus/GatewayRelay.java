@@ -54,13 +54,14 @@ final class GatewayRelay {
    */
   void passOnUnasked(NodeName from, ClusterEvent.ForSubscribers notice) {
     Ring ring = shard.ring();
-    if (!ring.isActive(Feature.GATEWAYS) && ring.reachable().headSet(ring.self()).isEmpty()) {
+    if (!ring.isActive(Feature.GATEWAYS)
+        && ring.health().reachable().headSet(ring.self()).isEmpty()) {
       receiversOf(notice, from).forEach(gateway -> streams.tell(gateway, notice));
     }
   }
 
   private SortedSet<NodeName> receiversOf(ClusterEvent.ForSubscribers notice, NodeName from) {
-    SortedSet<NodeName> receivers = new TreeSet<>(shard.ring().gateways());
+    SortedSet<NodeName> receivers = new TreeSet<>(shard.health().gateways());
     receivers.remove(from);
     if (notice instanceof ClusterEvent.Happened happened) {
       receivers.removeIf(gateway -> !interests.isWantedBy(gateway, happened.event()));

@@ -93,7 +93,7 @@ final class Inbox {
     own = interest;
     hasWanted |= !interest.isEmpty();
     if (hasWanted) {
-      SortedSet<NodeName> nodes = shard.ring().servingPeers();
+      SortedSet<NodeName> nodes = shard.health().servingPeers();
       nodes.add(shard.self());
       tellInterest(nodes, done);
     } else {
@@ -107,7 +107,7 @@ final class Inbox {
         this::interestFor,
         known -> {
           if (known < nodes.size()) {
-            shard.ring().servingPeers().stream().filter(nodes::contains).forEach(this::beginAnew);
+            shard.health().servingPeers().stream().filter(nodes::contains).forEach(this::beginAnew);
           }
           done.run();
         });
@@ -115,14 +115,14 @@ final class Inbox {
 
   /** A gateway stores no keys, but its transactions raise events that other gateways may want. */
   private ClusterEvent.Interest interestFor(NodeName node) {
-    return shard.ring().gateways().contains(node)
+    return shard.health().gateways().contains(node)
         ? new ClusterEvent.Interest(own.events() | gatewayEvents, List.of())
         : own;
   }
 
   /** Runs the task once all gateways know which events any of them wants. */
   private void shareGatewayEvents(Runnable done) {
-    SortedSet<NodeName> gateways = shard.ring().gateways();
+    SortedSet<NodeName> gateways = shard.health().gateways();
     long events = gateways.stream().mapToLong(interests::eventsOf).reduce(0, (a, b) -> a | b);
     if (events == gatewayEvents) {
       done.run();
@@ -185,7 +185,7 @@ final class Inbox {
     ClusterEvent notice = batch.left.remove();
     int index = batch.receivers.size();
     batch.receivers.add(take(batch.from, notice));
-    if (!shard.ring().gateways().contains(batch.from)) {
+    if (!shard.health().gateways().contains(batch.from)) {
       return;
     }
     if (notice instanceof ClusterEvent.Relayed relayed) {
@@ -229,7 +229,7 @@ final class Inbox {
     } else if (notice instanceof ClusterEvent.Changed changed) {
       changes.onTold(changed);
     } else if (notice instanceof ClusterEvent.Relayed relayed) {
-      boolean hasArrived = shard.ring().isOutside() && shard.ring().isReachable(from);
+      boolean hasArrived = shard.ring().isOutside() && shard.health().isReachable(from);
       return hasArrived && relay.isNew(relayed) ? take(from, relayed.notice()) : 0;
     } else if (notice instanceof ClusterEvent.Called called) {
       listener.onCalled(called.tickets());
@@ -261,7 +261,7 @@ final class Inbox {
   }
 
   private void remind(NodeName gateway) {
-    if (shard.ring().gateways().contains(gateway)) {
+    if (shard.health().gateways().contains(gateway)) {
       streams
           .to(gateway)
           .add(
@@ -283,9 +283,9 @@ final class Inbox {
    * A node may have left changes untold, and goes on so until it knows again what this one wants.
    */
   private void beginAnew(NodeName node) {
-    if (shard.ring().gateways().contains(node)) {
+    if (shard.health().gateways().contains(node)) {
       remind(node);
-    } else if (hasWanted && shard.ring().isReachable(node)) {
+    } else if (hasWanted && shard.health().isReachable(node)) {
       streams
           .to(node)
           .add(

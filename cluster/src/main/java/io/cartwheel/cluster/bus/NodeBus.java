@@ -292,7 +292,7 @@ public final class NodeBus implements ClusterBus {
       Ring ring = shard.ring();
       List<NodeName> receivers =
           ring.isOutside() && ring.sites().isLinked()
-              ? ring.reachable().stream().limit(1).toList()
+              ? ring.health().reachable().stream().limit(1).toList()
               : ring.sites().contacts();
       for (NodeName receiver : receivers) {
         shard
@@ -306,11 +306,11 @@ public final class NodeBus implements ClusterBus {
     }
 
     private void onSitePublish(NodeName from, ClusterEvent.Published published) {
-      if (shard.ring().hasLease(from)) {
+      if (shard.health().hasLease(from)) {
         tellSites(published);
       } else {
         streams.tell(shard.self(), published);
-        shard.ring().servingPeers().forEach(peer -> streams.tell(peer, published));
+        shard.health().servingPeers().forEach(peer -> streams.tell(peer, published));
       }
     }
 
@@ -327,7 +327,7 @@ public final class NodeBus implements ClusterBus {
     @Override
     public void onReachability(NodeName peer, boolean reachable) {
       // A member that leaves goes on as a gateway, and is to miss no message.
-      streams.onReachability(peer, reachable || shard.ring().gateways().contains(peer));
+      streams.onReachability(peer, reachable || shard.health().gateways().contains(peer));
       if (!reachable) {
         lines.dismiss(peer);
       }

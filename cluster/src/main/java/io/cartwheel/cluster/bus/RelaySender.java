@@ -71,7 +71,7 @@ final class RelaySender {
     generation++;
     NodeName failed = relay;
     List<NodeName> others =
-        shard.ring().reachable().stream().filter(member -> !member.equals(failed)).toList();
+        shard.health().reachable().stream().filter(member -> !member.equals(failed)).toList();
     if (others.isEmpty()) {
       relay = null;
       List<Pending> lost = List.copyOf(unconfirmed);

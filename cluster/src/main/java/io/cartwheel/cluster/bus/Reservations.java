@@ -102,7 +102,7 @@ final class Reservations {
     }
 
     private void onTimer() {
-      if (shard.ring().mayBeServing(executor) && ++repeats < MAX_REPEATS) {
+      if (shard.health().mayBeServing(executor) && ++repeats < MAX_REPEATS) {
         report();
         timer = shard.loop().schedule(REPEAT_MILLIS, this::onTimer);
       } else {

@@ -39,7 +39,7 @@ final class TrackOperation implements Calls.Answer {
       LongFunction<Message> question =
           id -> new EventMessages.Track(id, owners.partition(), owners.epoch(), entry, nowMillis);
       for (NodeName owner : owners.committed()) {
-        if (shard.ring().isReachable(owner)) {
+        if (shard.health().isReachable(owner)) {
           open.add(shard.calls().ask(owner, question, this));
         }
       }

@@ -99,7 +99,7 @@ final class TrackingSweep {
 
   /** A node that does not answer keeps its keys. */
   private void ask(NodeName reader, List<EntryId> keys) {
-    if (shard.ring().mayBeServing(reader)) {
+    if (shard.health().mayBeServing(reader)) {
       long call =
           shard.calls().ask(reader, id -> new EventMessages.FindAbandoned(id, keys), this::onReply);
       if (call != 0) {

@@ -65,7 +65,7 @@ final class EvictionPass implements Pass {
     this.requested = new KeyQueue(store);
     this.begunNanos = home.nanos();
     this.maxSpared = (UseCounts.MAX_USES + 1) * Math.max(1, cache.size.keys());
-    this.quotaBytes = cache.quotaBytes(home.ring().reachable().size() + 1);
+    this.quotaBytes = cache.quotaBytes(home.health().reachable().size() + 1);
   }
 
   /** By the present size, because other replicas evict meanwhile. */

@@ -244,7 +244,7 @@ public final class Evictor implements ShardService, CacheTraffic {
       if (from.equals(home.self()) && home.ring().table() != null) {
         // The site port has passed on the report of another site.
         reports.tellOwners(told.positions());
-      } else if (home.ring().sites().isLinked() && home.ring().hasLease(from)) {
+      } else if (home.ring().sites().isLinked() && home.health().hasLease(from)) {
         reports.keepForSites(told.positions());
       }
     } else if (message instanceof Overfull told) {

@@ -40,7 +40,7 @@ final class ReadReports {
 
   /** From any thread. */
   void onRead(long position) {
-    if (!home.ring().reachable().isEmpty() || home.ring().sites().isLinked()) {
+    if (!home.health().reachable().isEmpty() || home.ring().sites().isLinked()) {
       add(position);
     }
   }
@@ -103,7 +103,7 @@ final class ReadReports {
         byOwner.computeIfAbsent(owner, any -> new ArrayList<>()).add(position);
       }
     }
-    byOwner.keySet().retainAll(home.ring().reachable());
+    byOwner.keySet().retainAll(home.health().reachable());
     byOwner.forEach((owner, read) -> home.send(owner, new KeysRead(read)));
   }
 }

@@ -83,7 +83,7 @@ final class WriteThrottle {
   /** A node that stores no values gains nothing from a delay, and may never shrink. */
   private double overrunOf(Cache cache) {
     double overrun = cache.measureOverrun();
-    return overrun > 0 && home.ring().isImpaired(home.self()) ? 0 : overrun;
+    return overrun > 0 && home.health().isImpaired(home.self()) ? 0 : overrun;
   }
 
   private void release() {
@@ -96,7 +96,7 @@ final class WriteThrottle {
     release();
     for (Cache cache : caches.all()) {
       if (overrunOf(cache) > CLUSTER_OVERRUN) {
-        home.ring().servingPeers().forEach(peer -> home.send(peer, new Overfull(cache.path)));
+        home.health().servingPeers().forEach(peer -> home.send(peer, new Overfull(cache.path)));
       }
     }
   }

@@ -6,6 +6,7 @@ import io.cartwheel.cluster.replica.hints.HintTable;
 import io.cartwheel.cluster.replica.hints.Hints;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.replica.rows.Walker;
+import io.cartwheel.cluster.shard.PeerHealth;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
 
@@ -29,5 +30,9 @@ public record HandoffPorts(
 
   Ring ring() {
     return shard.ring();
+  }
+
+  PeerHealth health() {
+    return shard.health();
   }
 }

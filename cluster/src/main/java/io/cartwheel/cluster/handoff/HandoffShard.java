@@ -53,7 +53,7 @@ public final class HandoffShard implements ShardService {
   }
 
   private void onAdded(NodeName target) {
-    if (ports.ring().isReachable(target)) {
+    if (ports.health().isReachable(target)) {
       delivery(target).wake(delayMillis(target));
     }
   }

@@ -100,7 +100,7 @@ final class Handover {
 
   /** A taker that stores nothing would hold up the partitions that go to other nodes. */
   static boolean canTake(Ring ring, NodeName taker) {
-    return ring.isReachable(taker) && !ring.isImpaired(taker);
+    return ring.health().isReachable(taker) && !ring.health().isImpaired(taker);
   }
 
   int partition() {
@@ -143,7 +143,7 @@ final class Handover {
     if (isWritten) {
       // From now on there is no way back; once it is written down, the rows go.
       boolean isMade = table.entry(partition).epoch() > entry.epoch();
-      if (isMade && (departure.isQuiet() || !ring.isReachable(taker))) {
+      if (isMade && (departure.isQuiet() || !ring.health().isReachable(taker))) {
         departure.end();
         isGiven = true;
       }

@@ -65,7 +65,7 @@ final class RowSender {
     return !isPaused.getAsBoolean()
         && ports.ring().table() != null
         && !ports.ring().isSelfRemoved()
-        && ports.ring().isReachable(target);
+        && ports.health().isReachable(target);
   }
 
   /** Whether the target should still get this row; if not, gives it up. */

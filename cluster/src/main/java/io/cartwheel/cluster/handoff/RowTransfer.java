@@ -118,7 +118,7 @@ final class RowTransfer implements Transfer {
     Iterator<RowSender.Sent> all = underWay.iterator();
     while (all.hasNext()) {
       RowSender.Sent sent = all.next();
-      if (sent.atNanos - since > 0 && ports.ring().isReachable(taker)) {
+      if (sent.atNanos - since > 0 && ports.health().isReachable(taker)) {
         return;
       }
       all.remove();

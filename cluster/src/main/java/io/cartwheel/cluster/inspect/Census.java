@@ -119,9 +119,9 @@ final class Census {
     if (!ring.isActive(Feature.CENSUS) && !node.equals(ring.self())) {
       return null;
     }
-    return ring.mayBeServing(node)
+    return ring.health().mayBeServing(node)
         ? node
-        : relays.stream().filter(ring::isReachable).findFirst().orElse(null);
+        : relays.stream().filter(ring.health()::isReachable).findFirst().orElse(null);
   }
 
   private LongFunction<Message> questionFor(NodeName node, NodeName hop) {
@@ -164,7 +164,7 @@ final class Census {
             shard,
             answer -> answer.readRaw(answer.remaining()),
             answered -> {
-              if (!answered.isEmpty() || !shard.ring().mayBeServing(gateway)) {
+              if (!answered.isEmpty() || !shard.health().mayBeServing(gateway)) {
                 reply.accept(answered.getOrDefault(gateway, new byte[0]));
               }
             })

@@ -145,7 +145,7 @@ public final class ClientUsage implements UsageView, ShardService {
   }
 
   private void onGraceEnded(NodeName gateway) {
-    if (shard.ring().hasLease(gateway)) {
+    if (shard.health().hasLease(gateway)) {
       beginGrace(gateway);
     } else {
       graceTimers.remove(gateway);
@@ -204,7 +204,7 @@ public final class ClientUsage implements UsageView, ShardService {
 
   private byte[] withGateways(byte[] answer) {
     return Census.answer(
-        Stream.concat(gateways.stream(), shard.ring().gateways().stream()).distinct().toList(),
+        Stream.concat(gateways.stream(), shard.health().gateways().stream()).distinct().toList(),
         answer);
   }
 }

@@ -54,7 +54,7 @@ final class ConflictListing {
     SortedMap<NodeName, BitSet> plan = new TreeMap<>();
     for (int partition : partitions.stream().toArray()) {
       NodeName owner =
-          shard.ring().owners(partition).head(this::mayAnswer, shard.ring()::isImpaired);
+          shard.ring().owners(partition).head(this::mayAnswer, shard.health()::isImpaired);
       if (!mayAnswer(owner)) {
         long waitedMillis = (shard.nanos() - begunNanos) / 1_000_000;
         done.accept(new Result<>(null, new Failure.NoQuorum(0, 1, waitedMillis, false)));
@@ -68,7 +68,7 @@ final class ConflictListing {
   }
 
   private boolean mayAnswer(NodeName node) {
-    return shard.ring().isReachable(node) && !failed.contains(node);
+    return shard.health().isReachable(node) && !failed.contains(node);
   }
 
   private void onAnswers(

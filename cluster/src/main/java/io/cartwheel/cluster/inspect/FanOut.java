@@ -73,7 +73,7 @@ final class FanOut<T> implements Calls.Answer {
       Collection<NodeName> nodes,
       Function<NodeName, LongFunction<Message>> question,
       long timeoutMillis) {
-    askAll(nodes.stream().filter(shard.ring()::mayBeServing).toList(), question, timeoutMillis);
+    askAll(nodes.stream().filter(shard.health()::mayBeServing).toList(), question, timeoutMillis);
   }
 
   /** Tries every node, so these can belong to other sites. */

@@ -131,7 +131,9 @@ final class IdleTimeQueries {
         return;
       }
       List<NodeName> contacts =
-          ring.isOutside() ? ring.reachable().stream().limit(1).toList() : ring.sites().contacts();
+          ring.isOutside()
+              ? ring.health().reachable().stream().limit(1).toList()
+              : ring.sites().contacts();
       int needed = ring.isOutside() ? 1 : ring.sites().otherSiteCount();
       FanOut.<byte[]>ofTopic(
               shard,

@@ -176,7 +176,7 @@ public final class Inspector implements ConflictsView, HotKeysView, FlushesView,
   public void flushes(boolean stops, Consumer<SortedMap<NodeName, OfNode>> done) {
     SortedSet<NodeName> nodes = new TreeSet<>(List.of(home.self()));
     if (home.ring().isActive(Feature.FLUSH_CONTROL)) {
-      nodes.addAll(home.ring().servingPeers());
+      nodes.addAll(home.health().servingPeers());
     }
     LongFunction<Message> question = Topic.FLUSHES.question(out -> out.writeBoolean(stops));
     // A node that stops its flushes first waits for the deletions in flight.
@@ -199,7 +199,7 @@ public final class Inspector implements ConflictsView, HotKeysView, FlushesView,
       LongFunction<Message> question,
       Function<ByteReader, T> read,
       Consumer<SortedMap<NodeName, T>> done) {
-    SortedSet<NodeName> nodes = home.ring().servingPeers();
+    SortedSet<NodeName> nodes = home.health().servingPeers();
     nodes.add(home.self());
     home.loop()
         .execute(

@@ -55,7 +55,7 @@ final class KeyspaceQuery {
       return;
     }
     List<NodeName> asked =
-        Stream.concat(Stream.of(ring.self()), ring.reachable().stream())
+        Stream.concat(Stream.of(ring.self()), ring.health().reachable().stream())
             .filter(ownership::isMember)
             .toList();
     int members = ownership.memberCount();

@@ -88,7 +88,7 @@ public final class Heartbeats {
     isStalled = hasStalled;
   }
 
-  /** As {@link io.cartwheel.cluster.shard.Ring#isStalled}; from any thread. */
+  /** As {@link io.cartwheel.cluster.shard.PeerHealth#isStalled}; from any thread. */
   boolean isStalled(NodeName node) {
     return node.equals(self) ? isStalled.getAsBoolean() : reports.isStalled(node);
   }

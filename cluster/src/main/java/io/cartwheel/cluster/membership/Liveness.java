@@ -115,7 +115,7 @@ public final class Liveness {
     contacts.onNotice(member, notice.peers());
   }
 
-  /** As {@link io.cartwheel.cluster.shard.Ring#isReachedByMembers}; from any thread. */
+  /** As {@link io.cartwheel.cluster.shard.PeerHealth#isReachedByMembers}; from any thread. */
   boolean isReachedByMembers(NodeName member) {
     MembershipView view = views.current();
     return view.isOutside() && areContactsReported() && contacts.isReachedByOthers(member, view);
@@ -194,7 +194,7 @@ public final class Liveness {
         .forEach(gateway -> listener.onGateway(gateway, true));
   }
 
-  /** As {@link io.cartwheel.cluster.shard.Ring#silentNanos}; from any thread. */
+  /** As {@link io.cartwheel.cluster.shard.PeerHealth#silentNanos}; from any thread. */
   long silentNanos(NodeName peer) {
     Long deafSince = deafPeers.deafSinceNanos(peer);
     if (deafSince != null) {
@@ -203,12 +203,12 @@ public final class Liveness {
     return links.isOpen() ? discount(links.opened().silentNanos(peer)) : Long.MAX_VALUE;
   }
 
-  /** As {@link io.cartwheel.cluster.shard.Ring#mayBePaused}; from any thread. */
+  /** As {@link io.cartwheel.cluster.shard.PeerHealth#mayBePaused}; from any thread. */
   boolean mayBePaused(NodeName peer) {
     return reachability.stalls().mayBePaused(peer);
   }
 
-  /** As {@link io.cartwheel.cluster.shard.Ring#isDeaf}; from any thread. */
+  /** As {@link io.cartwheel.cluster.shard.PeerHealth#isDeaf}; from any thread. */
   boolean isDeaf(NodeName peer) {
     return deafPeers.isDeaf(peer);
   }
@@ -233,7 +233,7 @@ public final class Liveness {
     }
   }
 
-  /** As {@link io.cartwheel.cluster.shard.Ring#isAboutToBeReachable}; from any thread. */
+  /** As {@link io.cartwheel.cluster.shard.PeerHealth#isAboutToBeReachable}; from any thread. */
   boolean isHeardAgain(NodeName peer) {
     return heardAgain.contains(peer);
   }

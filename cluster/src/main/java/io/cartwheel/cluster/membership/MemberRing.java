@@ -3,15 +3,13 @@ package io.cartwheel.cluster.membership;
 import io.cartwheel.cluster.collection.Completeness;
 import io.cartwheel.cluster.ring.KeyspaceChange;
 import io.cartwheel.cluster.ring.Keyspaces;
-import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.shard.LinkedSites;
+import io.cartwheel.cluster.shard.PeerHealth;
 import io.cartwheel.cluster.shard.Ring;
-import java.util.List;
-import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /** What membership knows, in the form that the shards need. */
@@ -20,6 +18,7 @@ public final class MemberRing implements Ring {
 
   private final Membership membership;
   private final LinkedSites sites;
+  private final PeerHealth health;
 
   private volatile @Nullable Learned learned;
 
@@ -29,8 +28,13 @@ public final class MemberRing implements Ring {
   public MemberRing(NodeName self, Membership membership, LinkedSites sites) {
     this.sites = sites;
     this.self = self;
-
     this.membership = membership;
+    this.health = new MemberHealth(self, membership, this::isGone);
+  }
+
+  @Override
+  public PeerHealth health() {
+    return health;
   }
 
   @Override
@@ -80,70 +84,8 @@ public final class MemberRing implements Ring {
   }
 
   @Override
-  public boolean isReachable(NodeName node) {
-    return node.equals(self) || membership.view().reachable().contains(node);
-  }
-
-  @Override
-  public boolean isAboutToBeReachable(NodeName peer) {
-    return membership.liveness().isHeardAgain(peer);
-  }
-
-  @Override
-  public boolean mayBePaused(NodeName member) {
-    return membership.liveness().mayBePaused(member) && !isGone(member);
-  }
-
-  @Override
-  public boolean isReachedByMembers(NodeName member) {
-    return membership.liveness().isReachedByMembers(member);
-  }
-
-  @Override
-  public boolean isRecovering(NodeName node) {
-    // A new process can answer before the control loop has noted its connection.
-    return !isReachable(node) || !membership.heartbeats().hasBeenInSync(node);
-  }
-
-  @Override
-  public boolean isDeaf(NodeName peer) {
-    return membership.liveness().isDeaf(peer);
-  }
-
-  @Override
-  public long silentNanos(NodeName peer) {
-    return membership.liveness().silentNanos(peer);
-  }
-
-  @Override
-  public long metNanos() {
-    return membership.view().metNanos();
-  }
-
-  @Override
-  public SortedSet<NodeName> reachable() {
-    return membership.view().reachable().inOrder();
-  }
-
-  @Override
-  public SortedSet<NodeName> gateways() {
-    return membership.view().gateways().inOrder();
-  }
-
-  @Override
-  public boolean hasLease(NodeName node) {
-    return membership.leases().granted().holders().stream()
-        .anyMatch(one -> one.name().equals(node));
-  }
-
-  @Override
   public boolean isOutside() {
     return membership.view().isOutside();
-  }
-
-  @Override
-  public boolean isWhole() {
-    return membership.view().isWhole();
   }
 
   @Override
@@ -160,34 +102,6 @@ public final class MemberRing implements Ring {
   @Override
   public Completeness completeness() {
     return membership.completeness().receivedUpTo(sites().receivedTime());
-  }
-
-  @Override
-  public boolean isHealthy() {
-    MembershipView view = membership.view();
-    if (view.isWhole()) {
-      return true;
-    }
-    List<NodeName> missing =
-        view.members().stream()
-            .map(Member::name)
-            .filter(name -> !name.equals(self) && !view.reachable().contains(name))
-            .toList();
-    int remaining = view.members().size() - 1;
-    return missing.size() == 1
-        && membership.heartbeats().reports().wasLastSeenDrained(missing.get(0))
-        && view.keyspaces().all().stream()
-            .allMatch(it -> it.n() > 1 && Math.max(it.r(), it.w()) <= remaining);
-  }
-
-  @Override
-  public boolean isDiskLow(NodeName node) {
-    return membership.heartbeats().isDiskLow(node);
-  }
-
-  @Override
-  public boolean isStalled(NodeName node) {
-    return membership.heartbeats().isStalled(node);
   }
 
   @Override
@@ -214,16 +128,6 @@ public final class MemberRing implements Ring {
     }
     // A gateway has no seat, and takes as little part as a node that has left.
     return node.equals(self) && membership.isGateway() ? MemberState.Status.GONE : null;
-  }
-
-  @Override
-  public boolean isStopping(NodeName node) {
-    return membership.heartbeats().reports().isStopping(node) || isDrained(node);
-  }
-
-  @Override
-  public boolean isDrained(NodeName node) {
-    return membership.heartbeats().isDrained(node);
   }
 
   @Override

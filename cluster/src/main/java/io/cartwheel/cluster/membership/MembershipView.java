@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param digest of seats and table
  * @param notReadyReason why there is none, in one line, or null
  * @param reachable the peers that can be reached; this node is not among them
- * @param metNanos as {@link io.cartwheel.cluster.shard.Ring#metNanos}
+ * @param metNanos as {@link io.cartwheel.cluster.shard.PeerHealth#metNanos}
  * @param isWhole whether every member can be reached
  * @param keyspaces in effect at this node, by that change
  * @param gateways those that hold a lease from this member, and can be reached

@@ -4,10 +4,11 @@
  *
  * <p>Three classes decide, without ports or time of their own: {@code Members} (names, addresses,
  * data directories), {@code ClusterBootstrap} (seeds, first table, tables of peers) and {@code
- * Reachability} (connections, heartbeats, own pauses). {@code Membership} passes events to them,
- * and {@code Liveness} runs the heartbeats. {@code RingGossip} stores what they decide, and the
- * nodes tell each other through it. {@code Views} sums up what is known, and the shards see that as
- * their ring, through {@code MemberRing}. {@code MembershipLog} tells the operator.
+ * Reachability} (connections, heartbeats, own pauses). {@code MembershipParts} assembles them,
+ * {@code MembershipEvents} passes events to them, and {@code Liveness} runs the heartbeats. {@code
+ * RingGossip} stores what they decide, and the nodes tell each other through it. {@code Views} sums
+ * up what is known, and the shards see that through {@code MemberRing} and {@code MemberHealth}.
+ * {@code MembershipLog} tells the operator.
  *
  * <p>{@code PeerGate} keeps out nodes of other clusters. A checkpoint does not inherit its cluster:
  * {@code Restore} decides whether it rejoins the original or forms a new one with other copies.

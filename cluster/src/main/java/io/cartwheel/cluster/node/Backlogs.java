@@ -129,7 +129,7 @@ final class Backlogs {
   Backlog repair() {
     RepairView repair = maintenance.antiEntropy;
     long left = repair.notCurrent() + withoutVote.getCount();
-    if ((left == 0 && refill.outstanding() == null) || ring.isImpaired(ring.self())) {
+    if ((left == 0 && refill.outstanding() == null) || ring.health().isImpaired(ring.self())) {
       return new Backlog(0);
     }
     List<RepairView.OfPeer> peers = repair.peers();
@@ -143,7 +143,7 @@ final class Backlogs {
         .forEach(owner -> faults.require(backlog, owner, Need.ANSWERS));
     for (RepairView.OfPeer peer : peers) {
       if (membership.heartbeats().reports().holdsHintsForUs(peer.name())
-          || (peer.sync().due() && ring.isReachable(peer.name()))) {
+          || (peer.sync().due() && ring.health().isReachable(peer.name()))) {
         faults.await(backlog, peer.name(), Need.ANSWERS);
       }
     }
@@ -166,7 +166,7 @@ final class Backlogs {
     for (MemberState seat : membership.view().seats()) {
       if (!isMoving && seat.status() == MemberState.Status.LEAVING) {
         faults.await(backlog, seat.name(), Need.ANSWERS);
-        if (ring.isReachable(seat.name()) && holdsHints(seat.name())) {
+        if (ring.health().isReachable(seat.name()) && holdsHints(seat.name())) {
           control.memberNames().forEach(member -> faults.require(backlog, member, Need.SPACE));
         }
       }
@@ -204,7 +204,7 @@ final class Backlogs {
     Backlog backlog =
         new Backlog(Objects.hash(change.id(), change.step().word(), left, fetchedBytes()));
     members.stream()
-        .filter(member -> !change.isForced() || ring.isReachable(member))
+        .filter(member -> !change.isForced() || ring.health().isReachable(member))
         .forEach(member -> faults.require(backlog, member, Need.SPACE));
     membership.keyspaces().awaited().forEach(member -> faults.await(backlog, member, Need.SPACE));
     return backlog;
@@ -230,7 +230,7 @@ final class Backlogs {
     Backlog backlog = new Backlog(Objects.hash(left, fetchedBytes()));
     if (control.siteView.isWaitingToJoin()) {
       // Only the first partition's coordinator may fetch the directory.
-      NodeName fetcher = ring.owners(0).head(ring::isReachable, ring::isDrained);
+      NodeName fetcher = ring.owners(0).head(ring.health()::isReachable, ring.health()::isDrained);
       backlog.blockers().put(fetcher.value(), "has reached no site that has added this cluster");
       faults.require(backlog, fetcher, Need.ANSWERS);
     }

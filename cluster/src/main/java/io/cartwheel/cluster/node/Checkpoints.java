@@ -114,7 +114,7 @@ public final class Checkpoints {
       } else if (asked.roundMillis() != NONE) {
         own.make(
             asked.roundMillis(),
-            shard.ring().isWhole(),
+            shard.health().isWhole(),
             isMade -> shard.loop().execute(() -> tell.accept(isMade ? own.lastMillis() : NONE)));
       } else {
         tell.accept(own.lastMillis());
@@ -136,7 +136,7 @@ public final class Checkpoints {
 
     /** A checkpoint takes as long as it takes, so only a lost peer ends the wait for one. */
     void start(long roundMillis) {
-      for (NodeName peer : shard.ring().reachable()) {
+      for (NodeName peer : shard.health().reachable()) {
         long id =
             shard.calls().ask(peer, call -> new AdminMessages.Checkpoint(call, roundMillis), this);
         if (id != 0) {

@@ -186,6 +186,6 @@ final class KeyspaceWork implements ShardService {
   }
 
   private boolean takesPart(NodeName node, KeyspaceChange step) {
-    return !ring.isGone(node) && (!step.isForced() || ring.isReachable(node));
+    return !ring.isGone(node) && (!step.isForced() || ring.health().isReachable(node));
   }
 }

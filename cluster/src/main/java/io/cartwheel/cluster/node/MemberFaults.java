@@ -71,11 +71,11 @@ final class MemberFaults {
   }
 
   private @Nullable String faultOf(NodeName member, Need need) {
-    if (!ring.isReachable(member)) {
+    if (!ring.health().isReachable(member)) {
       return "unreachable";
-    } else if (ring.isStalled(member)) {
+    } else if (ring.health().isStalled(member)) {
       return "storage stalled";
     }
-    return need == Need.SPACE && ring.isDiskLow(member) ? "disk nearly full" : null;
+    return need == Need.SPACE && ring.health().isDiskLow(member) ? "disk nearly full" : null;
   }
 }

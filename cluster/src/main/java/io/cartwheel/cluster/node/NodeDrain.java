@@ -82,10 +82,10 @@ final class NodeDrain implements DrainAdmin {
     long begunNanos = ports.clock().monotonicNanos();
     Runnable then = () -> returnOnceWarm(begunNanos);
     if (parts.mark.isSet()) {
-      awaitPeers(parts.ring::isWhole, RECONNECT_MILLIS, then);
+      awaitPeers(parts.ring.health()::isWhole, RECONNECT_MILLIS, then);
     } else {
       await(
-          () -> parts.ring.isWhole() || parts.warmUp.isAnyPeerUnfit(),
+          () -> parts.ring.health().isWhole() || parts.warmUp.isAnyPeerUnfit(),
           RECONNECT_AFTER_CRASH_MILLIS,
           then);
     }
@@ -123,7 +123,7 @@ final class NodeDrain implements DrainAdmin {
 
   @Override
   public boolean isDrained(NodeName member) {
-    return parts.ring.isDrained(member);
+    return parts.ring.health().isDrained(member);
   }
 
   @Override
@@ -168,7 +168,7 @@ final class NodeDrain implements DrainAdmin {
   }
 
   private void settle() {
-    int millis = parts.ring.reachable().isEmpty() ? 0 : SETTLE_MILLIS;
+    int millis = parts.ring.health().reachable().isEmpty() ? 0 : SETTLE_MILLIS;
     ports
         .control()
         .schedule(

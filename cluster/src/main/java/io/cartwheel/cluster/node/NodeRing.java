@@ -157,8 +157,8 @@ final class NodeRing implements RingView {
             member ->
                 new Peer(
                     member,
-                    ring.isReachable(member.name()),
-                    ring.isDiskLow(member.name()),
+                    ring.health().isReachable(member.name()),
+                    ring.health().isDiskLow(member.name()),
                     membership.heartbeats().clocks().aheadMillis(member.name()),
                     membership.heartbeats().loadOf(member.name())))
         .toList();
@@ -183,7 +183,7 @@ final class NodeRing implements RingView {
     NodeVersions versions = membership.versions().of(holder.name());
     return new Gateway(
         holder,
-        ring.mayBeServing(holder.name()),
+        ring.health().mayBeServing(holder.name()),
         versions == null ? 0 : versions.supported().newest(),
         membership.heartbeats().loadOf(holder.name()));
   }

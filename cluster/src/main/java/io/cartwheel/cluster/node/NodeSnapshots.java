@@ -83,7 +83,7 @@ final class NodeSnapshots implements SnapshotAdmin {
     return new Status(
         isFilled,
         isFilled ? null : parts.freshness.salvaged(),
-        List.copyOf(shard.ring().reachable()),
+        List.copyOf(shard.health().reachable()),
         parts.transactions.recoveredRecords());
   }
 

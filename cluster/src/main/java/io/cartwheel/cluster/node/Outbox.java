@@ -43,7 +43,7 @@ final class Outbox {
     this.self = ring.self();
     this.loops = loops;
     for (EventLoop loop : loops) {
-      batchers.add(new Batcher(batchers.size(), loop, this::transmit, ring::mayBeServing));
+      batchers.add(new Batcher(batchers.size(), loop, this::transmit, ring.health()::mayBeServing));
     }
   }
 

@@ -123,7 +123,7 @@ final class RefillWatch {
   }
 
   private boolean hasAnswered(NodeName owner) {
-    return ring.isReachable(owner) && (!canAsk() || lostByPeers.containsKey(owner));
+    return ring.health().isReachable(owner) && (!canAsk() || lostByPeers.containsKey(owner));
   }
 
   /** A partition that is on its way here is refilled only once this node owns it. */

@@ -109,7 +109,9 @@ final class StateCheck implements NodeState {
               !has(Condition.STOPPING) && data.disk.metrics().unreachable.getValue() > 0,
               "cannot reach its database");
       case DISK_LOW ->
-          when(ring.isDiskLow(ring.self()), "stores no more values: its disk is nearly full");
+          when(
+              ring.health().isDiskLow(ring.self()),
+              "stores no more values: its disk is nearly full");
       case REFILLING -> when(isRefilling(), "is still fetching its data from the other nodes");
       case SCANNING -> data.replica.scan().progress();
       case SALVAGED -> salvaged();
@@ -143,7 +145,7 @@ final class StateCheck implements NodeState {
   }
 
   private @Nullable String drainedAs(String reason) {
-    return when(ring.isDrained(ring.self()) && drain.reason().equals(reason), reason);
+    return when(ring.health().isDrained(ring.self()) && drain.reason().equals(reason), reason);
   }
 
   private @Nullable String missingRing() {
@@ -179,12 +181,13 @@ final class StateCheck implements NodeState {
     }
     String missing =
         which.apply(
-            new QuorumCheck(ownership, ring.keyspaces().all(), ring::isReachable, this::hasVote));
+            new QuorumCheck(
+                ownership, ring.keyspaces().all(), ring.health()::isReachable, this::hasVote));
     if (missing == null) {
       return null;
     }
     List<String> unreachable =
-        members().filter(name -> !ring.isReachable(name)).map(NodeName::value).toList();
+        members().filter(name -> !ring.health().isReachable(name)).map(NodeName::value).toList();
     return unreachable.isEmpty()
         ? missing
         : missing + "; unreachable: " + String.join(" ", unreachable);

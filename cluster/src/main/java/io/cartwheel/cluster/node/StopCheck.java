@@ -50,15 +50,15 @@ final class StopCheck {
 
   private static @Nullable String troubleOf(NodeName member, Ring ring, Membership membership) {
     int unscanned = membership.heartbeats().unscannedOf(member);
-    if (!ring.isReachable(member)) {
+    if (!ring.health().isReachable(member)) {
       return "is unreachable";
     } else if (unscanned > 0) {
       return "is still catching up, with " + unscanned + " partitions to scan";
-    } else if (ring.isStopping(member)) {
+    } else if (ring.health().isStopping(member)) {
       return "is drained or stopping";
-    } else if (ring.isDiskLow(member)) {
+    } else if (ring.health().isDiskLow(member)) {
       return "is low on disk space";
-    } else if (ring.isStalled(member)) {
+    } else if (ring.health().isStalled(member)) {
       return "has a storage engine that accepts no writes";
     }
     return membership.heartbeats().isInSync(member) ? null : "is still catching up";

@@ -35,7 +35,7 @@ record WarmUp(Ring ring, Disk disk, HashRoots roots, PeerReports reports) {
   /** Whether this node has caught up, or the cluster cannot spare it. */
   boolean isOverAfter(long millis) {
     return (millis >= MAX_MILLIS && roots.unready().isEmpty())
-        || !ring.isWhole()
+        || !ring.health().isWhole()
         || isAnyPeerUnfit()
         || !canBeSpared()
         || hasCaughtUp();
@@ -43,12 +43,12 @@ record WarmUp(Ring ring, Disk disk, HashRoots roots, PeerReports reports) {
 
   /** Whether a reachable peer leaves its writes to others too. */
   boolean isAnyPeerUnfit() {
-    return ring.reachable().stream()
-        .anyMatch(peer -> ring.isStopping(peer) || ring.isDiskLow(peer));
+    return ring.health().reachable().stream()
+        .anyMatch(peer -> ring.health().isStopping(peer) || ring.health().isDiskLow(peer));
   }
 
   private boolean hasCaughtUp() {
-    return ring.reachable().stream().allMatch(reports::hasReported)
+    return ring.health().reachable().stream().allMatch(reports::hasReported)
         && IntStream.range(0, ring.requireTable().partitions())
             .allMatch(partition -> roots.isReady(partition) && !reports.areHintsForUs(partition));
   }

@@ -142,7 +142,7 @@ final class CacheSweeper implements Saved {
     if (batch == null) {
       isRunning = false;
     } else if (shard.nanos() - batch.begunNanos < FLOORS_UNTIL_DUE * floorNanos
-        || !shard.ring().isWhole()) {
+        || !shard.health().isWhole()) {
       stepLater();
     } else if (reaper.isBusy()) {
       shard.loop().schedule(BUSY_MILLIS, this::step);

@@ -113,7 +113,7 @@ public final class ExpiryShard implements ShardService, RowListener {
       index.onVisited();
     }
     index.rebuildIfMostlyGarbage();
-    if (shard.ring().isWhole()) {
+    if (shard.health().isWhole()) {
       awaitsMembers = false;
     }
     if (ports.isSettlingBusy().getAsBoolean()) {
@@ -177,7 +177,7 @@ public final class ExpiryShard implements ShardService, RowListener {
     if (overdueMillis >= deadRows.toleranceMillis()) {
       // A node that is away may hold a PERSIST.
       if (row.siblings().stream().anyMatch(Sibling::isCollection)) {
-        awaitsMembers = !shard.ring().isWhole();
+        awaitsMembers = !shard.health().isWhole();
         if (!awaitsMembers) {
           ports.settle().accept(key);
         }

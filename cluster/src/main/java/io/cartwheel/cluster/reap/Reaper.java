@@ -158,7 +158,7 @@ final class Reaper {
     // Requests to a stalled owner would keep this busy, and the sweeper from its other work.
     if (waitingBytes >= MAX_WAITING_BYTES
         || !isSettled(reaping)
-        || others.stream().anyMatch(shard.ring()::isStalled)) {
+        || others.stream().anyMatch(shard.health()::isStalled)) {
       return false;
     }
     underWay.add(reaping);
@@ -330,7 +330,7 @@ final class Reaper {
     }
     return owners.epoch() == reaping.epoch
         && owners.isSettled()
-        && shard.ring().isWhole()
+        && shard.health().isWhole()
         && !isAnyHandingOn.test(reaping.partition);
   }
 

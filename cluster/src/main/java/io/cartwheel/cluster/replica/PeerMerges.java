@@ -133,7 +133,7 @@ final class PeerMerges {
           swap != null
               && asked.hintFor() == null
               && !asked.toDisk()
-              && !ring.isDiskLow(ring.self())
+              && !ring.health().isDiskLow(ring.self())
               && updates.trySwap(swap, this);
       if (isSwapped) {
         return true;
@@ -204,7 +204,7 @@ final class PeerMerges {
 
     private StoredRow merge(Row theirs, StoredRow ours) {
       StoredRow merged = ours.merge(theirs);
-      lacksSpace |= ring.isDiskLow(ring.self()) && merged.row().hasValueBeside(ours.row());
+      lacksSpace |= ring.health().isDiskLow(ring.self()) && merged.row().hasValueBeside(ours.row());
       for (int i = 0; i < ours.row().count(); i++) {
         Sibling sibling = ours.row().sibling(i);
         heldMore |=

@@ -104,7 +104,7 @@ public final class Summaries {
    * @param done run on any thread; never if the disk fails or hangs
    */
   public void save(Runnable done) {
-    if (!isEnabled || !ring.isActive(Feature.SUMMARIES) || ring.isDiskLow(ring.self())) {
+    if (!isEnabled || !ring.isActive(Feature.SUMMARIES) || ring.health().isDiskLow(ring.self())) {
       done.run();
       return;
     }

@@ -10,18 +10,18 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.ring.PartitionTable;
-import java.util.Collections;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster as a node's shards see it: who owns what, at which epoch, and who can be reached.
+ * The cluster as a node's shards see it: who owns what, at which epoch, and under which policies.
  * Safe for use by all threads.
  */
 public interface Ring {
   /** This node. */
   NodeName self();
+
+  /** Which nodes can be reached, and are fit for work; always the same object. */
+  PeerHealth health();
 
   /** The effective policy of every key; the same object until it changes. */
   Keyspaces keyspaces();
@@ -61,9 +61,7 @@ public interface Ring {
   }
 
   /** The other clusters that share this one's data. */
-  default LinkedSites sites() {
-    return LinkedSites.NONE;
-  }
+  LinkedSites sites();
 
   /** The current table, or null if this node has none yet. */
   @Nullable PartitionTable table();
@@ -80,125 +78,13 @@ public interface Ring {
   /** Who owns what by the current table and members, or null if this node has no table yet. */
   @Nullable Ownership ownership();
 
-  /** Whether a node can be reached now, as far as this one knows; this node always can. */
-  boolean isReachable(NodeName node);
-
-  /**
-   * Whether a node that may have clients can be reached: a member, or one of the {@link #gateways}.
-   */
-  default boolean mayBeServing(NodeName node) {
-    return isReachable(node) || gateways().contains(node);
-  }
-
-  /**
-   * The reachable nodes outside the ring that serve clients under a lease from this member:
-   * gateways, and nodes that have left. They never count as {@linkplain #isReachable reachable}.
-   */
-  default SortedSet<NodeName> gateways() {
-    return Collections.emptySortedSet();
-  }
-
-  /**
-   * Whether the node is one of the {@link #gateways}, or a silent one whose lease has yet to end.
-   */
-  default boolean hasLease(NodeName node) {
-    return false;
-  }
-
-  /** The reachable peers and gateways; the set is the caller's. */
-  default SortedSet<NodeName> servingPeers() {
-    SortedSet<NodeName> nodes = new TreeSet<>(reachable());
-    nodes.addAll(gateways());
-    return nodes;
-  }
-
   /** Whether this node has the table, but is no member: it is a gateway, or has left. */
-  default boolean isOutside() {
-    return false;
-  }
-
-  /**
-   * For how long nothing has come from a peer, not even a heartbeat, or it has been deaf; {@link
-   * Long#MAX_VALUE} without a connection. It counts for less while this machine is short of
-   * processors.
-   */
-  default long silentNanos(NodeName peer) {
-    return Long.MAX_VALUE;
-  }
-
-  /**
-   * Whether a member has been silent too briefly to rule out a stall of {@link
-   * io.cartwheel.cluster.ring.Consistency#MAX_STALL_MILLIS}, although it may be unreachable.
-   */
-  default boolean mayBePaused(NodeName member) {
-    return false;
-  }
-
-  /**
-   * At a gateway, whether the members that it reaches report no failure of this one. Always false
-   * at a member.
-   */
-  default boolean isReachedByMembers(NodeName member) {
-    return false;
-  }
-
-  /** Whether a node, perhaps this one, may have restarted and not been in sync since. */
-  default boolean isRecovering(NodeName node) {
-    return false;
-  }
-
-  /** Whether a peer's heartbeats show that it receives nothing from this node. */
-  default boolean isDeaf(NodeName peer) {
-    return false;
-  }
-
-  /** Whether an unreachable peer has been heard from, and {@link #isReachable} is yet to say so. */
-  boolean isAboutToBeReachable(NodeName peer);
-
-  /**
-   * Since when some peer or other can be reached, by this process's monotonic clock; {@link
-   * Long#MIN_VALUE} while none can.
-   */
-  long metNanos();
-
-  /** The peers that can be reached now, in order of their names. */
-  SortedSet<NodeName> reachable();
-
-  /** Whether every member can be reached. */
-  boolean isWhole();
-
-  /**
-   * Whether no member has failed, so that a slow one is only busy. One may be down for maintenance:
-   * it was drained first, and no keyspace depends on it.
-   */
-  default boolean isHealthy() {
-    return isWhole();
-  }
-
-  /** Whether a node last said that it takes no more values, because its disk is low on space. */
-  boolean isDiskLow(NodeName node);
-
-  /** Whether a node last said that its storage engine has made no progress for seconds. */
-  default boolean isStalled(NodeName node) {
-    return false;
-  }
-
-  /** Whether a node misses writes although it may be reachable, because of its disk. */
-  default boolean isImpaired(NodeName node) {
-    return isDiskLow(node) || isStalled(node);
-  }
-
-  /** The same for any reachable peer. */
-  default boolean isAnyPeerImpaired() {
-    return reachable().stream().anyMatch(this::isImpaired);
-  }
+  boolean isOutside();
 
   /**
    * The id of the data directory with which a node, perhaps this one, last connected; 0 if unknown.
    */
-  default long directoryOf(NodeName node) {
-    return 0;
-  }
+  long directoryOf(NodeName node);
 
   /**
    * Whether an administrator has said that the node is gone for good. Another one may have come
@@ -221,20 +107,10 @@ public interface Ring {
   /** Whether an administrator has said that the node is to leave, or is gone. */
   boolean isToGo(NodeName node);
 
-  /** Whether a node is drained, or a peer is about to end: others should coordinate writes. */
-  boolean isStopping(NodeName node);
-
-  /** Whether a node, perhaps this one, last said that it is drained. */
-  default boolean isDrained(NodeName node) {
-    return false;
-  }
-
   /**
    * Whether this node leaves writes to others: while it is drained, and while peers may think so.
    */
-  default boolean holdsWrites() {
-    return false;
-  }
+  boolean holdsWrites();
 
   /** Takes in an entry from a peer; {@link #table} shows it at once. */
   void learn(int partition, PartitionTable.Entry entry);
@@ -291,7 +167,7 @@ public interface Ring {
    * which lacks the latest rows, only if there is no other.
    */
   default NodeName headOf(Owners owners) {
-    return owners.head(this::isReachable, this::isImpaired);
+    return owners.head(health()::isReachable, health()::isImpaired);
   }
 
   /** Whether this node is the {@linkplain #headOf head} of the entry's owners. */
@@ -304,16 +180,13 @@ public interface Ring {
    * or else a fallback.
    */
   default NodeName coordinatorOf(Owners owners) {
-    NodeName head = owners.head(node -> isReachable(node) && !isDrained(node), this::isImpaired);
-    head = isReachable(head) ? head : headOf(owners);
-    return isReachable(head)
+    NodeName head =
+        owners.head(
+            node -> health().isReachable(node) && !health().isDrained(node), health()::isImpaired);
+    head = health().isReachable(head) ? head : headOf(owners);
+    return health().isReachable(head)
         ? head
-        : owners.fallbacks().stream().filter(this::isReachable).findFirst().orElse(self());
-  }
-
-  /** Whether a row that brings a value may be sent to a node. */
-  default boolean takesValues(NodeName node) {
-    return !isDiskLow(node) && isReachable(node);
+        : owners.fallbacks().stream().filter(health()::isReachable).findFirst().orElse(self());
   }
 
   /** The answer to a request if this node and the asker know different entries, else null. */
@@ -336,17 +209,11 @@ public interface Ring {
   }
 
   /** Whether all members have been in sync for a while, and none holds rows for another. */
-  default boolean isConverged() {
-    return isWhole();
-  }
+  boolean isConverged();
 
   /** Whether a member that does not own the partition is known to hold hints of it. */
-  default boolean isHintedAtFallback(int partition) {
-    return false;
-  }
+  boolean isHintedAtFallback(int partition);
 
   /** Which writes a read that begins now is sure to find. */
-  default Completeness completeness() {
-    return Completeness.FULL;
-  }
+  Completeness completeness();
 }

@@ -101,6 +101,10 @@ public final class Shard {
     return node.ring;
   }
 
+  public PeerHealth health() {
+    return node.ring.health();
+  }
+
   public NodeName self() {
     return node.ring.self();
   }

@@ -25,7 +25,7 @@ public interface ShardService {
   /** A peer can be reached now, or cannot any more. */
   default void onReachability(NodeName peer, boolean reachable) {}
 
-  /** The same for one of {@link Ring#gateways}. */
+  /** The same for one of {@link PeerHealth#gateways}. */
   default void onGateway(NodeName gateway, boolean reachable) {}
 
   /** A gateway has been gone for long, and nothing is to be kept about it. */

@@ -3,7 +3,8 @@
  * each of its loops, and each shard has the same {@link io.cartwheel.cluster.shard.ShardService}s:
  * coordination, the replica, the count of keys, hinted handoff, anti-entropy, reaping. {@link
  * io.cartwheel.cluster.shard.Shards} hands each message to the part that takes it. The parts learn
- * who owns what from {@link io.cartwheel.cluster.shard.Ring}, and ask their peers through {@link
+ * who owns what from {@link io.cartwheel.cluster.shard.Ring} and who is alive from {@link
+ * io.cartwheel.cluster.shard.PeerHealth}, and ask their peers through {@link
  * io.cartwheel.cluster.shard.Calls}. {@link io.cartwheel.cluster.shard.Batcher} joins what a turn
  * has for one peer into one message.
  *

@@ -84,7 +84,7 @@ final class Leadership {
   private boolean isSoleCoordinator(int partition) {
     return ports.coordinates(partition)
         && (shard.ring().owners(partition).ownPlace() == 0
-            || !view.fitness().anyReachesMoreThan(shard.ring().reachable().size()));
+            || !view.fitness().anyReachesMoreThan(shard.health().reachable().size()));
   }
 
   private long caughtUpTime(int partition) {
@@ -115,7 +115,7 @@ final class Leadership {
     BitSet ledBefore = led;
     led = new BitSet();
     BitSet toCatchUp = new BitSet();
-    boolean canStore = !shard.ring().isImpaired(shard.self());
+    boolean canStore = !shard.health().isImpaired(shard.self());
     Handicap ofNode = judgeNode(canStore);
     for (int p = shard.index(); p < ports.partitions(); p += shard.share().shards()) {
       if (shard.ring().owners(p).ownPlace() < 0) {
@@ -140,7 +140,7 @@ final class Leadership {
     faultNanos = fault == Handicap.NONE ? faultNanos : tickNanos;
     return fault
         .or(tickNanos - faultNanos < HOLD_DOWN_NANOS ? Handicap.UNSTEADY : Handicap.NONE)
-        .or(shard.ring().isDrained(shard.self()) ? Handicap.DRAINED : Handicap.NONE);
+        .or(shard.health().isDrained(shard.self()) ? Handicap.DRAINED : Handicap.NONE);
   }
 
   private Handicap judgeReplica(int partition, boolean hasMissedWrites) {
@@ -183,7 +183,7 @@ final class Leadership {
   /** A node that has just started or woken up gives the other owners time to report. */
   private Handicap handicapOf(NodeName owner, int partition) {
     Handicap reported = view.fitness().handicapOf(owner, partition);
-    if (reported != null && shard.ring().isReachable(owner)) {
+    if (reported != null && shard.health().isReachable(owner)) {
       return reported;
     }
     return tickNanos - listeningSinceNanos < SiteReports.FRESH_NANOS

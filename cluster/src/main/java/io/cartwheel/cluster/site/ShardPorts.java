@@ -51,7 +51,9 @@ public record ShardPorts(
   boolean coordinates(int partition) {
     Ring ring = shard.ring();
     return canCompare(partition)
-        && ring.owners(partition).head(ring::isReachable, ring::isDrained).equals(ring.self());
+        && ring.owners(partition)
+            .head(ring.health()::isReachable, ring.health()::isDrained)
+            .equals(ring.self());
   }
 
   /** Whether this node owns the partition, and has built its hash trees. */

@@ -75,7 +75,7 @@ final class SiteBarriers {
     private void flush() {
       needsFlush = false;
       SiteCalls calls = new SiteCalls(shard, () -> needsFlush = true);
-      SortedSet<NodeName> members = shard.ring().servingPeers();
+      SortedSet<NodeName> members = shard.health().servingPeers();
       members.add(shard.self());
       for (NodeName member : members) {
         calls.ask(

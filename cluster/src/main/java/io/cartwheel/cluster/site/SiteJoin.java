@@ -88,7 +88,7 @@ final class SiteJoin {
 
   /** Links end first, and writes resume only if no member has met the other sites by then. */
   void undo(Consumer<@Nullable String> done) {
-    Step whole = end -> end.accept(first.ring().isWhole() ? null : NOT_WHOLE);
+    Step whole = end -> end.accept(first.health().isWhole() ? null : NOT_WHOLE);
     runAlone(
         whole.then(write(edit -> List.of(entryWith(List.of())))).then(whole).then(liftFence()),
         done);
@@ -171,12 +171,12 @@ final class SiteJoin {
   private Step check(boolean needsFence) {
     return done -> {
       Ring ring = first.ring();
-      if (!ring.isWhole()) {
+      if (!ring.health().isWhole()) {
         done.accept(NOT_WHOLE);
       } else if (ring.isActive(Feature.SITE_EMPTINESS_CHECK)) {
         askMembers(needsFence, done);
       } else if (ring.keyspaces().all().stream()
-          .allMatch(keyspace -> keyspace.n() > ring.reachable().size())) {
+          .allMatch(keyspace -> keyspace.n() > ring.health().reachable().size())) {
         // Version 2 cannot ask the members, but this node has a copy of every key.
         isEmpty(isEmpty -> done.accept(isEmpty ? null : NOT_EMPTY));
       } else {
@@ -188,7 +188,7 @@ final class SiteJoin {
 
   private void askMembers(boolean needsFence, Consumer<@Nullable String> done) {
     SiteCalls calls = new SiteCalls(first, () -> done.accept(NOT_WHOLE));
-    SortedSet<NodeName> members = new TreeSet<>(first.ring().reachable());
+    SortedSet<NodeName> members = new TreeSet<>(first.health().reachable());
     members.add(first.self());
     List<EmptyChecked> answers = new ArrayList<>();
     for (NodeName member : members) {

@@ -169,7 +169,7 @@ final class SiteSender implements RowListener, ShardService {
     long nanos = shard.clock().monotonicNanos();
     long now = shard.hybrid().now();
     BitSet led = new BitSet();
-    boolean isCalm = shard.ring().isWhole() && nanos - state.nanos < SiteReports.FRESH_NANOS;
+    boolean isCalm = shard.health().isWhole() && nanos - state.nanos < SiteReports.FRESH_NANOS;
     int partitions = sites.isEmpty() || shard.ring().table() == null ? 0 : ports.partitions();
     for (int p = shard.index(); p < partitions; p += shard.share().shards()) {
       if (leadership.leads(p)) {

@@ -144,14 +144,14 @@ public final class Sites implements ShardService {
   private void tick() {
     first.loop().schedule(SiteSender.TICK_MILLIS, this::tick);
     view.reports()
-        .retain(node -> links.connected().contains(node) || first.ring().isReachable(node));
+        .retain(node -> links.connected().contains(node) || first.health().isReachable(node));
     links.maintain();
     rollbacks.onTick();
     onTick.run();
     if (view.isLinked() && first.ring().isActive(Feature.SITES)) {
       Report report = report();
       view.reports().onReport(view.directory().ownId(), first.self(), report);
-      first.ring().reachable().forEach(member -> first.send(member, report));
+      first.health().reachable().forEach(member -> first.send(member, report));
       links.connected().forEach(node -> first.send(node, report));
     }
     if (view.isLinked()
@@ -159,7 +159,7 @@ public final class Sites implements ShardService {
         && first.ring().isActive(Feature.SITE_FITNESS)) {
       SiteMessages.Fitness fitness = fitness();
       view.fitness().compareRoutes(fitness);
-      first.ring().reachable().forEach(member -> first.send(member, fitness));
+      first.health().reachable().forEach(member -> first.send(member, fitness));
     }
     view.updateStableTime();
     if (first.ring().table() != null) {
@@ -222,7 +222,7 @@ public final class Sites implements ShardService {
             .toArray();
     return new SiteMessages.Fitness(
         0,
-        first.ring().reachable().size(),
+        first.health().reachable().size(),
         heard.length,
         Arrays.stream(heard).sum(),
         Arrays.copyOf(handicaps, length),

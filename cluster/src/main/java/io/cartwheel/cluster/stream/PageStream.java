@@ -103,7 +103,7 @@ public final class PageStream {
     if (cursor.isCancelled()
         || !caller.isWaiting()
         || ports.ring().epochOf(source.partition()) != source.epoch()
-        || ports.ring().isDiskLow(shard.self())) {
+        || shard.health().isDiskLow(shard.self())) {
       end(End.PARTLY);
     }
     return !isEnded;

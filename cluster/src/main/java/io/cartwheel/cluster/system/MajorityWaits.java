@@ -95,7 +95,7 @@ final class MajorityWaits {
     for (NodeName member : all) {
       if (wait.isDone.test(member)) {
         done++;
-      } else if (shard.ring().isReachable(member)) {
+      } else if (shard.health().isReachable(member)) {
         pending++;
       }
     }
@@ -103,12 +103,12 @@ final class MajorityWaits {
     long limitMillis =
         done >= needed
             ? graceMillis
-            : shard.ring().isHealthy() && pending > 0
+            : shard.health().isHealthy() && pending > 0
                 ? (long) TIMEOUTS_WHILE_HEALTHY * timeoutMillis
                 : timeoutMillis;
     // A deleted user must not log in at a gateway after the command has been answered.
     boolean awaitsGateway =
-        areWrites && done >= needed && !shard.ring().gateways().stream().allMatch(wait.isDone);
+        areWrites && done >= needed && !shard.health().gateways().stream().allMatch(wait.isDone);
     boolean mayImprove = pending > 0 || awaitsGateway || (done < needed && wait.awaitsLinks);
     if (mayImprove && waitedMillis < limitMillis) {
       return false;

@@ -86,7 +86,7 @@ final class PeerExchange {
 
   /** Sends whatever is due. */
   void advance() {
-    boolean isGateway = shard.ring().gateways().contains(peer);
+    boolean isGateway = shard.health().gateways().contains(peer);
     if (pushed != null
         && covers(local.storedVersion(), pushed.version())
         && (!isGateway || local.relayToGateways(pushed.version()))) {

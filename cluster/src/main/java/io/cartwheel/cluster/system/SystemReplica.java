@@ -347,7 +347,7 @@ public final class SystemReplica implements SystemDatabase, ShardService {
         offered = state.version();
         shard.loop().execute(SystemReplica.this::advance);
       }
-      return shard.ring().gateways().stream().allMatch(gateway -> hasStored(gateway, version));
+      return shard.health().gateways().stream().allMatch(gateway -> hasStored(gateway, version));
     }
 
     @Override

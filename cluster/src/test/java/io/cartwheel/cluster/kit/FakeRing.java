@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.kit;
 
+import io.cartwheel.cluster.collection.Completeness;
 import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.ring.KeyspaceChange;
 import io.cartwheel.cluster.ring.Keyspaces;
@@ -8,13 +9,17 @@ import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.ring.PartitionTable;
+import io.cartwheel.cluster.shard.LinkedSites;
+import io.cartwheel.cluster.shard.PeerHealth;
 import io.cartwheel.cluster.shard.Ring;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.SortedSet;
 import java.util.TreeSet;
 
 /** The cluster as a test sets it, seen from one node. */
-public class FakeRing implements Ring {
+public class FakeRing implements Ring, PeerHealth {
   /** Null where there is none. */
   public PartitionTable table;
 
@@ -157,5 +162,95 @@ public class FakeRing implements Ring {
   @Override
   public final void ask(NodeName peer, int partition) {
     asked.add(peer);
+  }
+
+  @Override
+  public final PeerHealth health() {
+    return this;
+  }
+
+  @Override
+  public boolean isHealthy() {
+    return isWhole();
+  }
+
+  @Override
+  public long silentNanos(NodeName peer) {
+    return Long.MAX_VALUE;
+  }
+
+  @Override
+  public boolean isDeaf(NodeName peer) {
+    return false;
+  }
+
+  @Override
+  public boolean mayBePaused(NodeName member) {
+    return false;
+  }
+
+  @Override
+  public boolean isReachedByMembers(NodeName member) {
+    return false;
+  }
+
+  @Override
+  public SortedSet<NodeName> gateways() {
+    return Collections.emptySortedSet();
+  }
+
+  @Override
+  public boolean hasLease(NodeName node) {
+    return false;
+  }
+
+  @Override
+  public boolean isRecovering(NodeName node) {
+    return false;
+  }
+
+  @Override
+  public boolean isStalled(NodeName node) {
+    return false;
+  }
+
+  @Override
+  public boolean isDrained(NodeName node) {
+    return false;
+  }
+
+  @Override
+  public LinkedSites sites() {
+    return LinkedSites.NONE;
+  }
+
+  @Override
+  public boolean isOutside() {
+    return false;
+  }
+
+  @Override
+  public long directoryOf(NodeName node) {
+    return 0;
+  }
+
+  @Override
+  public boolean holdsWrites() {
+    return false;
+  }
+
+  @Override
+  public boolean isConverged() {
+    return isWhole();
+  }
+
+  @Override
+  public boolean isHintedAtFallback(int partition) {
+    return false;
+  }
+
+  @Override
+  public Completeness completeness() {
+    return Completeness.FULL;
   }
 }

@@ -30,12 +30,12 @@ final class Suspicions {
       return;
     }
     Ring ring = NodeProbe.ring(observer.node);
-    if (ring.isHealthy()) {
+    if (ring.health().isHealthy()) {
       trustingNanos.put(observer.index, time.monotonicNanos());
     }
-    if (ring.reachable().size() + 1 < machines.size() && ring.table() != null) {
+    if (ring.health().reachable().size() + 1 < machines.size() && ring.table() != null) {
       for (Machine other : machines) {
-        if (!ring.isReachable(new NodeName(other.toString()))) {
+        if (!ring.health().isReachable(new NodeName(other.toString()))) {
           suspectedNanos.put(other.index, time.monotonicNanos());
         }
       }

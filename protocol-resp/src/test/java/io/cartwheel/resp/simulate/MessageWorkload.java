@@ -201,7 +201,7 @@ final class MessageWorkload implements Workload {
         NodeName first =
             NodeProbe.ownersOf(node, new Key(database, key.getBytes(StandardCharsets.UTF_8)))
                 .first();
-        all.add(List.of(key, first, NodeProbe.ring(node).isDrained(first)));
+        all.add(List.of(key, first, NodeProbe.ring(node).health().isDrained(first)));
       }
     }
     return all;

@@ -107,7 +107,7 @@ public abstract class CoordinatorCall extends Operation implements Calls.TimedAn
       return true;
     }
     long waitedNanos = shard.time().machineNanos() - silentSinceNanos;
-    if (shard.ring().isReachable(target) && (waitedNanos < timeoutNanos || isTargetBusy())) {
+    if (shard.health().isReachable(target) && (waitedNanos < timeoutNanos || isTargetBusy())) {
       // The send queue is full, which is no reason to bypass that node.
       retryAfter(passedOver, shard.settings().retryPauseNanos());
     } else {

@@ -4,7 +4,7 @@ import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.Quorum;
-import io.cartwheel.cluster.shard.Ring;
+import io.cartwheel.cluster.shard.PeerHealth;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -47,17 +47,17 @@ public record FallbackRule(RequestShard shard, Consistency level, boolean isForL
 
   /** Whether a request may go on without this owner. */
   public boolean hasFailed(NodeName owner) {
-    Ring ring = shard.ring();
-    if (!isForLock && ring.isReachedByMembers(owner)) {
+    PeerHealth health = shard.health();
+    if (!isForLock && health.isReachedByMembers(owner)) {
       // At worst this gateway's link has failed, so the fallbacks hold none of the owner's rows. A
       // commit cannot wait for that link, because its locks would hold up all other clients.
       return false;
     }
-    if (ring.isReachable(owner)) {
+    if (health.isReachable(owner)) {
       // A storage engine that has made no progress for seconds still serves reads.
-      return isForLock && ring.isStalled(owner);
+      return isForLock && health.isStalled(owner);
     }
-    return !shard.isConnecting() && !(level.isTransactional() && ring.mayBePaused(owner));
+    return !shard.isConnecting() && !(level.isTransactional() && health.mayBePaused(owner));
   }
 
   /** Whether an owner counts only like a fallback, unless it says that its replica is in sync. */
@@ -65,7 +65,7 @@ public record FallbackRule(RequestShard shard, Consistency level, boolean isForL
     // The locks of linearizable keys are stored.
     return level != Consistency.LINEARIZABLE
         && (isForLock || level.isTransactional())
-        && shard.ring().isRecovering(owner);
+        && shard.health().isRecovering(owner);
   }
 
   /** Whether enough nodes respond for a quorum, and only this rule makes a request wait. */
@@ -90,6 +90,6 @@ public record FallbackRule(RequestShard shard, Consistency level, boolean isForL
     // A little less than a read-check waits, so that its refusal finds the owner silent here too.
     long limitNanos = shard.settings().attemptTimeoutNanos() * 5 / 6;
     return node.equals(shard.self())
-        || (shard.ring().isReachable(node) && shard.ring().silentNanos(node) < limitNanos);
+        || (shard.health().isReachable(node) && shard.health().silentNanos(node) < limitNanos);
   }
 }

@@ -100,16 +100,21 @@ public record KeyReplicas(EntryId entry, Keyspace keyspace, Owners owners, Quoru
           keys.get(k)
                   .policy()
                   .read()
-                  .isMetBy(all, i -> ring.isDiskLow(all.get(i)) && ring.isReachable(all.get(i)))
-              && owners.committed().stream().noneMatch(ring::takesValues);
+                  .isMetBy(
+                      all,
+                      i ->
+                          ring.health().isDiskLow(all.get(i))
+                              && ring.health().isReachable(all.get(i)))
+              && owners.committed().stream().noneMatch(ring.health()::takesValues);
       Quorum quorum = keys.get(k).policy().write(w);
       if (canMiss
-          || ring.isDiskLow(coordinator)
-          || !quorum.isMetBy(all, i -> ring.takesValues(all.get(i)))) {
+          || ring.health().isDiskLow(coordinator)
+          || !quorum.isMetBy(all, i -> ring.health().takesValues(all.get(i)))) {
         int withSpace =
             canMiss
                 ? 0
-                : Math.min(quorum.size(), (int) all.stream().filter(ring::takesValues).count());
+                : Math.min(
+                    quorum.size(), (int) all.stream().filter(ring.health()::takesValues).count());
         return AttemptResult.of(Outcome.NO_SPACE, withSpace, quorum.size());
       }
     }
@@ -118,7 +123,7 @@ public record KeyReplicas(EntryId entry, Keyspace keyspace, Owners owners, Quoru
 
   private static boolean isAnyDiskLow(Ring ring, List<NodeName> nodes) {
     for (int i = 0; i < nodes.size(); i++) {
-      if (ring.isDiskLow(nodes.get(i)) && ring.isReachable(nodes.get(i))) {
+      if (ring.health().isDiskLow(nodes.get(i)) && ring.health().isReachable(nodes.get(i))) {
         return true;
       }
     }

@@ -44,7 +44,7 @@ public final class PeerReplies {
 
   /** Sends a reply as soon as it can leave, and then releases what was reserved for its result. */
   public void send(NodeName to, Message.Reply reply) {
-    if (shard.send(to, reply) || !shard.ring().mayBeServing(to)) {
+    if (shard.send(to, reply) || !shard.health().mayBeServing(to)) {
       onGone(reply);
       return;
     }
@@ -59,7 +59,7 @@ public final class PeerReplies {
     Set<NodeName> full = new HashSet<>();
     for (Iterator<Waiting> all = waiting.iterator(); all.hasNext(); ) {
       Waiting next = all.next();
-      boolean isLost = !shard.ring().mayBeServing(next.to);
+      boolean isLost = !shard.health().mayBeServing(next.to);
       if (isLost || (!full.contains(next.to) && shard.send(next.to, next.reply))) {
         onGone(next.reply);
         all.remove();

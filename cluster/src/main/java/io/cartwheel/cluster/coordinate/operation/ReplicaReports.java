@@ -31,7 +31,7 @@ public final class ReplicaReports {
     }
     BitSet partitions = current.get(node);
     // A stalled node answers no scan, and so would never take back what it has said.
-    return partitions != null && partitions.get(partition) && !shard.ring().isStalled(node);
+    return partitions != null && partitions.get(partition) && !shard.health().isStalled(node);
   }
 
   /** The node has said whether its replica is current. */

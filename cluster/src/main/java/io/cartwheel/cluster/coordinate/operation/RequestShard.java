@@ -19,6 +19,7 @@ import io.cartwheel.cluster.shard.InSyncState;
 import io.cartwheel.cluster.shard.KeyLocks;
 import io.cartwheel.cluster.shard.LocalElements;
 import io.cartwheel.cluster.shard.LocalRows;
+import io.cartwheel.cluster.shard.PeerHealth;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.shard.Votes;
@@ -67,8 +68,8 @@ public final class RequestShard {
     this.reports = new ReplicaReports(shard, ports.freshness());
     this.replies = new PeerReplies(shard, settings);
     this.merges = new MergeOutbox(shard);
-    this.isReachable = ring()::isReachable;
-    this.mayCoordinate = node -> ring().takesValues(node) && !ring().isStopping(node);
+    this.isReachable = health()::isReachable;
+    this.mayCoordinate = node -> health().takesValues(node) && !health().isStopping(node);
   }
 
   public EventLoop loop() {
@@ -81,6 +82,10 @@ public final class RequestShard {
 
   public Ring ring() {
     return shard.ring();
+  }
+
+  public PeerHealth health() {
+    return shard.health();
   }
 
   public Calls calls() {
@@ -114,7 +119,7 @@ public final class RequestShard {
     }
     int reachable = 0;
     for (NodeName owner : ring().ownersOf(key).committed()) {
-      reachable += ring().isReachable(owner) ? 1 : 0;
+      reachable += health().isReachable(owner) ? 1 : 0;
     }
     return reachable < Consistency.STRICT_QUORUM
         ? AttemptResult.of(Outcome.UNREAD, reachable, Consistency.STRICT_QUORUM)
@@ -142,7 +147,7 @@ public final class RequestShard {
     if (!rows().isStalled()) {
       return null;
     }
-    return ring().isHealthy() && !rows().isStalledForLong()
+    return health().isHealthy() && !rows().isStalledForLong()
         ? AttemptResult.BUSY
         : AttemptResult.refused(Outcome.STALLED);
   }
@@ -355,7 +360,7 @@ public final class RequestShard {
    * come one by one, so that says nothing about them yet.
    */
   public boolean isConnecting() {
-    return !ring().isWhole() && isMomentAgo(ring().metNanos());
+    return !health().isWhole() && isMomentAgo(health().metNanos());
   }
 
   /**

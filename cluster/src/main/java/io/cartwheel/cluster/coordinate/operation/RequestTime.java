@@ -2,7 +2,7 @@ package io.cartwheel.cluster.coordinate.operation;
 
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.LocalRows;
-import io.cartwheel.cluster.shard.Ring;
+import io.cartwheel.cluster.shard.PeerHealth;
 import io.cartwheel.cluster.shard.Shard;
 
 /**
@@ -36,7 +36,7 @@ public final class RequestTime implements Deadline.Time {
   /** The same for a reading of {@link #machineNanos} that has been taken in this turn. */
   @Override
   public long nanosAt(long machineNanos) {
-    return pauseAwareClock.at(machineNanos, shard.ring().isWhole());
+    return pauseAwareClock.at(machineNanos, shard.health().isWhole());
   }
 
   /** When the loop began what it is doing, by the machine's clock: to measure how long it takes. */
@@ -89,12 +89,12 @@ public final class RequestTime implements Deadline.Time {
    * before it counts as unreachable.
    */
   public boolean isBusy(NodeName node) {
-    long silentNanos = node.equals(shard.self()) ? 0 : shard.ring().silentNanos(node);
+    long silentNanos = node.equals(shard.self()) ? 0 : shard.health().silentNanos(node);
     long limitNanos = (long) (settings.attemptTimeoutNanos() * pauseAwareClock.patience());
     boolean wasDeaf = pauseAwareClock.resumedNanos() > machineNanos() - limitNanos;
     return (silentNanos < limitNanos || (wasDeaf && silentNanos != Long.MAX_VALUE))
-        && shard.ring().isReachable(node)
-        && shard.ring().isHealthy();
+        && shard.health().isReachable(node)
+        && shard.health().isHealthy();
   }
 
   /**
@@ -107,9 +107,9 @@ public final class RequestTime implements Deadline.Time {
    */
   @Override
   public boolean grantsMoreTime(long begunMachineNanos, int neededNodes, boolean mayAwaitDisk) {
-    Ring ring = shard.ring();
+    PeerHealth health = shard.health();
     boolean willPeersAnswer =
-        ring.isWhole() || (neededNodes <= 1 + ring.reachable().size() && ring.isHealthy());
+        health.isWhole() || (neededNodes <= 1 + health.reachable().size() && health.isHealthy());
     return (willPeersAnswer || (mayAwaitDisk && rows.isDiskSlow()))
         && !rows.isStalledForLong()
         && !isOutOfPatience(begunMachineNanos, BUSY_TIMEOUTS);

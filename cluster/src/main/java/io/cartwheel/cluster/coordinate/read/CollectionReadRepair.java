@@ -71,7 +71,7 @@ public final class CollectionReadRepair extends QuorumRead {
   /** The nodes that the executor is going to unlock. Any other would be left to lock recovery. */
   private static List<NodeName> lockable(RequestShard shard, Owners owners) {
     List<NodeName> nodes = new ArrayList<>(owners.selfFirst().subList(0, owners.copies()));
-    nodes.addAll(owners.fallbacksInUse(shard.ring()::isReachable));
+    nodes.addAll(owners.fallbacksInUse(shard.health()::isReachable));
     return nodes;
   }
 

@@ -106,7 +106,7 @@ public final class CopiesOperation extends Operation implements Calls.Answer {
   }
 
   private void ask(NodeName node, LongFunction<Message> question) {
-    if (shard.ring().isReachable(node) && call(node, this, question) != 0) {
+    if (shard.health().isReachable(node) && call(node, this, question) != 0) {
       awaited.add(node);
     }
   }

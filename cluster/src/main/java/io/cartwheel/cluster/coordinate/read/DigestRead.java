@@ -117,7 +117,7 @@ final class DigestRead extends Operation implements Calls.TimedAnswer {
   private static boolean isCurrent(RequestShard shard, Owners owners, NodeName node) {
     return !node.equals(shard.self())
         && shard.reports().isCurrent(owners.partition(), node)
-        && shard.ring().isReachable(node);
+        && shard.health().isReachable(node);
   }
 
   /** Returns false if there is nobody left to ask. */

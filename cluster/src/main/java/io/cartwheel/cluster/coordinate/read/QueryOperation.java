@@ -108,7 +108,7 @@ public final class QueryOperation<R> extends UpdateCall<R> {
   /** No other node can stand in for the one that holds a snapshot, so waiting for one is no use. */
   @Override
   protected boolean hasTimedOut() {
-    boolean isLost = readsSnapshots() && !shard.ring().isReachable(target);
+    boolean isLost = readsSnapshots() && !shard.health().isReachable(target);
     return isLost ? deadline.leftNanos() <= 0 : super.hasTimedOut();
   }
 

@@ -189,7 +189,7 @@ public abstract class QuorumRead extends Operation implements Calls.TimedAnswer 
    * without it could miss what it holds, or bring in a second coordinator while both are healthy.
    */
   private boolean isLearning(NodeName node) {
-    return tracker.isOwner(node) && tracker.isAwaited(node) && shard.ring().isReachable(node);
+    return tracker.isOwner(node) && tracker.isAwaited(node) && shard.health().isReachable(node);
   }
 
   private void askAgain(NodeName owner) {

@@ -87,10 +87,12 @@ public final class CountOperation extends Operation implements Calls.TimedAnswer
     return ring.owners(partition).committed().stream()
         .filter(
             owner ->
-                ring.isReachable(owner) && !failed.contains(owner) && !counting.contains(owner))
+                ring.health().isReachable(owner)
+                    && !failed.contains(owner)
+                    && !counting.contains(owner))
         .min(
             Comparator.<NodeName, Boolean>comparing(silent::contains)
-                .thenComparing(ring::isImpaired))
+                .thenComparing(ring.health()::isImpaired))
         .orElse(null);
   }
 

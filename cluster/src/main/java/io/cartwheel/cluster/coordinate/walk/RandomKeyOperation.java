@@ -97,7 +97,9 @@ public final class RandomKeyOperation extends Operation implements Calls.Answer 
       scanFrom(0, inDoubt());
     } else if (deadline.hasPassed()) {
       giveUp();
-    } else if (!shard.ring().isReachable(node) || shard.ring().isStalled(node) || !tryAsk(node)) {
+    } else if (!shard.health().isReachable(node)
+        || shard.health().isStalled(node)
+        || !tryAsk(node)) {
       skip(node);
     } else {
       awaitAnswer();

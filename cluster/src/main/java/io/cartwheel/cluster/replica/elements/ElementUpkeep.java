@@ -119,7 +119,8 @@ public final class ElementUpkeep {
                   && !index.needsSweep()
                   && !held.open.pages.hasJournal();
           Ring ring = ports.shard().ring();
-          long leaving = queued + (expired > 0 && ring.isWhole() && ring.heads(key) ? expired : 0);
+          long leaving =
+              queued + (expired > 0 && ring.health().isWhole() && ring.heads(key) ? expired : 0);
           held.open.read(
               ElementIndex::nextExpiryMillis,
               millis -> done.accept(leaving, isAtRest ? millis : 0));

@@ -290,7 +290,7 @@ final class RangeSync {
     if (!theirs.isWhole()
         || shard.hybrid().nowMillis() - askedMillis > open.ports.oldestMergeMillis()
         || (merged >= MAX_FOREIGN_ROWS && !owners.isSelfKeeper())
-        || (shard.ring().isDiskLow(shard.self()) && theirs.hasValueBeside(own.row()))) {
+        || (shard.health().isDiskLow(shard.self()) && theirs.hasValueBeside(own.row()))) {
       end(null);
       return own;
     }

@@ -106,7 +106,7 @@ public final class RecordDelivery extends Operation {
         new BulkMessages.Part(share.partition(), owners.epoch(), share.slices().get(0));
     Consumer<NodeName> tell = to -> send.accept(to, part);
     owners.committed().forEach(tell);
-    owners.fallbacksInUse(shard.ring()::isReachable).forEach(tell);
+    owners.fallbacksInUse(shard.health()::isReachable).forEach(tell);
   }
 
   public void start() {
@@ -255,8 +255,8 @@ public final class RecordDelivery extends Operation {
     private boolean isLeftToWitnesses() {
       return rule().level().isTransactional()
           && owners.committed().stream()
-              .filter(owner -> lacksRows(owner) && !shard.ring().isReachable(owner))
-              .anyMatch(shard.ring()::isReachedByMembers);
+              .filter(owner -> lacksRows(owner) && !shard.health().isReachable(owner))
+              .anyMatch(shard.health()::isReachedByMembers);
     }
 
     private FallbackRule rule() {

@@ -144,7 +144,7 @@ public final class RecordSender extends Operation {
    */
   private boolean mayAwaitMemory() {
     return CommitRecord.isLarge(record.chunkCount(), encoded.length)
-        && shard.ring().isHealthy()
+        && shard.health().isHealthy()
         && shard.time().mayAwaitLock(progressNanos);
   }
 

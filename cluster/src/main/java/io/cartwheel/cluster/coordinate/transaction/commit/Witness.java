@@ -166,7 +166,7 @@ public final class Witness {
   public void onInquire(NodeName from, Inquire asked) {
     Kept kept = records.get(asked.attemptId());
     boolean isOpen = kept == null ? !isFenced(asked.attempt()) : !kept.record.isComplete();
-    if (isOpen && shard.ring().mayBeServing(asked.attempt().executor())) {
+    if (isOpen && shard.health().mayBeServing(asked.attempt().executor())) {
       new SecondOpinion(from, asked).start();
     } else {
       decide(from, asked);
@@ -310,7 +310,7 @@ public final class Witness {
       Attempt attempt = record.attempt();
       if (isTakenOver
           || unanswered++ == PATIENCE
-          || !shard.ring().mayBeServing(attempt.executor())) {
+          || !shard.health().mayBeServing(attempt.executor())) {
         takeOver();
       } else {
         call(attempt.executor(), this::onExecutor, id -> new Inquire(id, attempt, false));

@@ -233,7 +233,7 @@ final class Batch extends Operation implements BatchAttempt.Listener {
     }
     KeyReplicas replicas = KeyReplicas.of(shard.ring(), key);
     Quorum needed = replicas.policy().lock();
-    return replicas.owners().count(shard.ring()::isReachable) < needed.size();
+    return replicas.owners().count(shard.health()::isReachable) < needed.size();
   }
 
   /** The members that do not use the key which has failed go on without those that do. */
@@ -269,7 +269,7 @@ final class Batch extends Operation implements BatchAttempt.Listener {
   @Override
   protected void onReachable(NodeName peer) {
     suspects.remove(peer);
-    if (shard.ring().isWhole()) {
+    if (shard.health().isWhole()) {
       // That failure is over, and must not count against the next one.
       faultNanos = NO_FAULT;
     }

@@ -288,7 +288,7 @@ final class BatchAttempt implements Run.Host {
         // The coordinator's disk may have filled up since it was chosen.
         boolean hasOtherCoordinator =
             !noSpace.tooFewHaveSpace()
-                && !shard.ring().isDiskLow(sources.coordinatorOf(key.replicas().owners()));
+                && !shard.health().isDiskLow(sources.coordinatorOf(key.replicas().owners()));
         workspace.abort(
             hasOtherCoordinator
                 ? Abort.of(Abort.Cause.FAULT)
@@ -332,7 +332,7 @@ final class BatchAttempt implements Run.Host {
   private int reachablePeers(List<NodeName> nodes) {
     int reachable = 0;
     for (NodeName node : nodes) {
-      reachable += !node.equals(shard.self()) && shard.ring().isReachable(node) ? 1 : 0;
+      reachable += !node.equals(shard.self()) && shard.health().isReachable(node) ? 1 : 0;
     }
     return reachable;
   }

@@ -128,7 +128,7 @@ final class KeyRequests {
         hasAskedPeer = true;
         shard.metrics().transactions.rounds.inc();
       }
-      if (shard.ring().isReachable(target)) {
+      if (shard.health().isReachable(target)) {
         send(this::question, shard.settings().resendNanos(0, 1 + timesResent));
       } else {
         failOver();
@@ -189,7 +189,7 @@ final class KeyRequests {
 
     @Override
     protected void failOver() {
-      abort(Abort.Cause.FAULT, lastRefusal(), locksQuorum() && shard.ring().isReachable(target));
+      abort(Abort.Cause.FAULT, lastRefusal(), locksQuorum() && shard.health().isReachable(target));
     }
 
     @Override

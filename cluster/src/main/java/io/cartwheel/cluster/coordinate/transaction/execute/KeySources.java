@@ -50,14 +50,15 @@ record KeySources(
         || !owners.include(coordinator)
         || !key.policy()
             .lock()
-            .isMetBy(owners.committed(), i -> ring.isReachable(owners.committed().get(i)))) {
+            .isMetBy(
+                owners.committed(), i -> ring.health().isReachable(owners.committed().get(i)))) {
       return Source.QUORUM;
     }
     if (owners.ownPlace() < 0) {
       return Source.COORDINATOR;
     }
     return (isLarge || executor.shard().freshness().isSurelyCurrent(key.partition()))
-            && !ring.isDiskLow(ring.self())
+            && !ring.health().isDiskLow(ring.self())
         ? Source.OWN_REPLICA
         : Source.QUORUM;
   }
@@ -81,7 +82,7 @@ record KeySources(
         node ->
             owners.include(node)
                 && !node.equals(blocked)
-                && ring.isReachable(node)
+                && ring.health().isReachable(node)
                 && !suspects.contains(node));
   }
 

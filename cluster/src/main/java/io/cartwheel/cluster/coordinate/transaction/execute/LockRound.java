@@ -98,7 +98,7 @@ final class LockRound extends Operation {
   }
 
   private long graceNanos() {
-    return graceNanos > 0 && shard.ring().isHealthy() ? graceNanos : 0;
+    return graceNanos > 0 && shard.health().isHealthy() ? graceNanos : 0;
   }
 
   @Override

@@ -52,7 +52,9 @@ final class Validation {
     List<NodeName> owners = key.replicas().owners().committed();
     for (int i = 0; i < owners.size() && missing > 0; i++) {
       NodeName owner = owners.get(i);
-      if (!owner.equals(coordinator) && !owner.equals(ring.self()) && ring.isReachable(owner)) {
+      if (!owner.equals(coordinator)
+          && !owner.equals(ring.self())
+          && ring.health().isReachable(owner)) {
         peers.add(new Item(owner, key, Role.REPLICA));
         missing--;
       }

@@ -58,18 +58,19 @@ final class WitnessChoice {
    * the death of the other witness leaves nothing in doubt.
    */
   private static boolean mayAnswer(Ring ring, NodeName node) {
-    return ring.isReachable(node)
-        || (ring.mayBePaused(node)
-            && ring.silentNanos(node) != Long.MAX_VALUE
-            && !ring.reachable().isEmpty());
+    return ring.health().isReachable(node)
+        || (ring.health().mayBePaused(node)
+            && ring.health().silentNanos(node) != Long.MAX_VALUE
+            && !ring.health().reachable().isEmpty());
   }
 
   private static int penalty(Ring ring, NodeName node, List<NodeName> chosen) {
     Ownership ownership = Objects.requireNonNull(ring.ownership());
-    boolean isFit = !ring.isStopping(node) && !ring.isToGo(node) && !ring.isImpaired(node);
+    boolean isFit =
+        !ring.health().isStopping(node) && !ring.isToGo(node) && !ring.health().isImpaired(node);
     return (ownership.shareRack(node, ring.self()) ? IN_EXECUTORS_RACK : 0)
         + (!chosen.isEmpty() && ownership.shareRack(node, chosen.get(0)) ? IN_WITNESS_RACK : 0)
-        + (ring.isReachable(node) ? 0 : UNREACHABLE)
+        + (ring.health().isReachable(node) ? 0 : UNREACHABLE)
         + (isFit ? 0 : ABOUT_TO_GO);
   }
 }

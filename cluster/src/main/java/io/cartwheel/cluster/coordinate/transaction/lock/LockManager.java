@@ -178,7 +178,7 @@ public final class LockManager {
       refusal = AttemptResult.NOT_SERVING;
     } else if (awaitsHandover(asked)) {
       refusal = AttemptResult.BUSY;
-    } else if (shard.ring().isDeaf(from)) {
+    } else if (shard.health().isDeaf(from)) {
       // It would never learn of the lock, and nobody could ask it to give way.
       refusal = AttemptResult.BUSY;
     } else if (shard.rows().isStalled()) {
@@ -204,8 +204,10 @@ public final class LockManager {
     }
     // A lock obliges this node to store the rows, so it leaves the lock to two owners with space.
     boolean leavesItToOthers =
-        ring.isDiskLow(shard.self())
-            && ring.ownersOf(asked.key()).committed().stream().filter(ring::takesValues).count()
+        ring.health().isDiskLow(shard.self())
+            && ring.ownersOf(asked.key()).committed().stream()
+                    .filter(ring.health()::takesValues)
+                    .count()
                 >= Consistency.STRICT_QUORUM;
     return !asked.attempt().isStrict() || shard.votes().abstainsOn(asked.key()) || leavesItToOthers;
   }

@@ -61,7 +61,7 @@ final class LockRecovery extends Operation {
       giveUp();
     } else if (asksWitnesses) {
       askWitnesses();
-    } else if (isSilent || !shard.ring().mayBeServing(attempt.executor())) {
+    } else if (isSilent || !shard.health().mayBeServing(attempt.executor())) {
       turnToWitnesses();
     } else {
       call(attempt.executor(), this::onExecutor, id -> new Inquire(id, attempt, false));

@@ -80,7 +80,7 @@ final class LockRepair {
 
     void askOwners() {
       for (NodeName owner : owners.selfFirst().subList(1, owners.copies())) {
-        if (shard.ring().isReachable(owner) && pulling.add(owner)) {
+        if (shard.health().isReachable(owner) && pulling.add(owner)) {
           held.pull(owner, hasAll -> onPulled(owner, hasAll));
         }
       }

@@ -89,7 +89,7 @@ final class SliceMerger {
 
     /** A stored lock must not end without its rows, so they go into the disk's reserve. */
     private boolean isDiskLow() {
-      return shard.ring().isDiskLow(shard.self()) && !holders.isStrict(asked.attemptId());
+      return shard.health().isDiskLow(shard.self()) && !holders.isStrict(asked.attemptId());
     }
 
     private List<StoredRow> merge(List<KeyedRow> rows, List<StoredRow> ours, boolean isDiskLow) {

@@ -93,7 +93,7 @@ final class StrictRecovery extends Operation {
     boolean isExecutorMissing =
         hasExecutorAbstained
             || silentTimeouts >= BLOCKED_TIMEOUTS
-            || !shard.ring().mayBeServing(attempt.executor());
+            || !shard.health().mayBeServing(attempt.executor());
     if (isExecutorMissing || isBlocked) {
       isBlocked = isExecutorMissing;
       onBlocked.accept(isBlocked);

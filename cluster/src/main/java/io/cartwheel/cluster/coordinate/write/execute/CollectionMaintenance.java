@@ -125,7 +125,7 @@ public final class CollectionMaintenance {
     }
     boolean isCurrent = shard.freshness().isCurrent(shard.ring().ownersOf(key).partition());
     LinkedSites sites = shard.ring().sites();
-    Scope scope = !isCurrent ? Scope.ELEMENTS : shard.ring().isWhole() ? Scope.ALL : Scope.HEAD;
+    Scope scope = !isCurrent ? Scope.ELEMENTS : shard.health().isWhole() ? Scope.ALL : Scope.HEAD;
     MaintenanceUpdate update =
         new MaintenanceUpdate(
             sites.settles(key) ? scope : Scope.FOREIGN_HEAD,
@@ -175,7 +175,9 @@ public final class CollectionMaintenance {
     Ring ring = shard.ring();
     return ring.table() != null
         && ring.ownersOf(key)
-            .head(node -> ring.isReachable(node) && !ring.isDrained(node), ring::isImpaired)
+            .head(
+                node -> ring.health().isReachable(node) && !ring.health().isDrained(node),
+                ring.health()::isImpaired)
             .equals(ring.self());
   }
 }

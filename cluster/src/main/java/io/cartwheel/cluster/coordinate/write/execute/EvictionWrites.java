@@ -83,8 +83,8 @@ public final class EvictionWrites {
         // The former level can apply until the change to a cache is done.
         && !ring.keyspaces().of(key).consistency().isTransactional()
         && shard.hybrid().expiry().source() != TimeSource.NONE
-        && !shard.isMomentAgo(ring.metNanos())
-        && ring.reachable().size() + 1 >= replicas.policy().w();
+        && !shard.isMomentAgo(ring.health().metNanos())
+        && ring.health().reachable().size() + 1 >= replicas.policy().w();
   }
 
   /** All replicas tend to choose the same victims; this saves the later ones a read quorum. */

@@ -27,7 +27,7 @@ public final class FailbackGuard {
   /** Whether this node has started, woken, or ceased to be alone, only a moment ago. */
   public static boolean isReturning(RequestShard shard, int partition) {
     return shard.isMomentAgo(
-        Math.max(shard.ring().metNanos(), shard.freshness().wokenNanos(partition)));
+        Math.max(shard.health().metNanos(), shard.freshness().wokenNanos(partition)));
   }
 
   /** Whether a write must not be executed now. It is refused as busy, and so is routed anew. */
@@ -46,7 +46,7 @@ public final class FailbackGuard {
     Predicate<NodeName> mayCoordinate = shard.coordinators(owners);
     // In this order: a peer ceases to be the former only when it has become the latter.
     return owners.reachableBefore(
-            node -> shard.ring().isAboutToBeReachable(node) || mayCoordinate.test(node))
+            node -> shard.health().isAboutToBeReachable(node) || mayCoordinate.test(node))
         != null;
   }
 }

@@ -94,7 +94,7 @@ final class PipelineState {
     // A line that moves is back-pressure, not a fault: like a lock, it must not use up a timeout.
     while (bytes > 0
         && !waiters.isEmpty()
-        && shard.ring().isHealthy()
+        && shard.health().isHealthy()
         && shard.time().isOutOfPatience(waiters.element().sinceMachineNanos, 1)) {
       shard.loop().execute(waiters.remove().sendBack);
     }

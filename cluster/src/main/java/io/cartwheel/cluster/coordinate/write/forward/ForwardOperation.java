@@ -147,7 +147,7 @@ public final class ForwardOperation<R> extends UpdateCall<R> {
     return attempts.isRetry()
         || (passedOver != null
             && route.owners().precedes(passedOver, shard.self())
-            && shard.ring().isReachable(passedOver));
+            && shard.health().isReachable(passedOver));
   }
 
   @Override

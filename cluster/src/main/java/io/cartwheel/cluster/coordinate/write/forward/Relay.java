@@ -55,7 +55,7 @@ final class Relay extends Operation implements Calls.TimedAnswer {
                     from.update().encode(),
                     pending.write(),
                     true));
-    if (id == 0 && shard.ring().isReachable(to)) {
+    if (id == 0 && shard.health().isReachable(to)) {
       onBusy();
     } else if (id == 0) {
       coordinateHere();

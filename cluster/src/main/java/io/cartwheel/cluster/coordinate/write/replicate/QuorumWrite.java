@@ -70,7 +70,7 @@ public abstract class QuorumWrite {
   }
 
   protected boolean mayTake(NodeName node) {
-    return shard.ring().isReachable(node);
+    return shard.health().isReachable(node);
   }
 
   /** Whether an owner has yet to be sent the rows. */

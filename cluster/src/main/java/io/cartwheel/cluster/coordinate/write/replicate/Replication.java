@@ -134,7 +134,7 @@ final class Replication extends QuorumWrite implements MergeOutbox.Part, LargeSt
 
   @Override
   protected boolean mayTake(NodeName node) {
-    return mutation.hasNewValue() ? shard.ring().takesValues(node) : super.mayTake(node);
+    return mutation.hasNewValue() ? shard.health().takesValues(node) : super.mayTake(node);
   }
 
   @Override
