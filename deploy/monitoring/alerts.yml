@@ -9,7 +9,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} does not answer scrapes"
-          description: Restart the node. If it will not come back, use RING REPLACE or RING REMOVE.
+          description: Restart the node. If a member will not come back, use RING REPLACE or RING REMOVE.
       - alert: CartwheelMembersUnreachable
         expr: cartwheel_members - cartwheel_members_reachable > 0
         for: 2m
@@ -18,12 +18,19 @@ groups:
           summary: "{{ $labels.instance }} cannot reach {{ $value }} of the members"
           description: RING NODES names them. If they answer scrapes, check the network between the nodes.
       - alert: CartwheelNotReady
-        expr: cartwheel_ready == 0 unless cartwheel_drained == 1
+        expr: cartwheel_ready == 0 unless cartwheel_drained == 1 unless cartwheel_lease_missing == 1
         for: 30s
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} cannot serve all requests"
           description: /health/ready on that node gives the reason.
+      - alert: CartwheelGatewayWithoutLease
+        expr: cartwheel_lease_missing == 1
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "The gateway {{ $labels.instance }} refuses data commands"
+          description: No member accepts it. /health/ready gives the reason; check its seeds, secret and certificate.
       - alert: CartwheelDegraded
         # Storage and blocked keys have alerts of their own.
         expr: >-
@@ -73,7 +80,8 @@ groups:
           summary: "{{ $labels.instance }} stores no more values"
           description: Add disk space or nodes, or delete keys.
       - alert: CartwheelDiskFilling
-        expr: predict_linear(cartwheel_storage_disk_free_bytes[6h], 24 * 3600) < 0
+        # A gateway has no disk, and reports -1.
+        expr: predict_linear(cartwheel_storage_disk_free_bytes[6h], 24 * 3600) < 0 and cartwheel_storage_disk_free_bytes >= 0
         for: 1h
         labels: {severity: warning}
         annotations:

@@ -1,9 +1,17 @@
 package io.cartwheel.server;
 
 import io.cartwheel.server.settings.Settings;
+import io.cartwheel.server.support.Address;
 import io.cartwheel.server.support.UserError;
 import io.cartwheel.storage.StorageException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The checks of a start that concern the settings and the files that they name. It binds no port
@@ -27,6 +35,47 @@ final class DryRun {
       settings.toNodeSettings(settings.waitingBytes(heapBytes), security.forPeers());
     } catch (StorageException e) {
       throw UserError.usage(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** What would not fail a start, but is probably a mistake. */
+  static List<String> warnings(Settings settings) {
+    return Stream.concat(
+            Stream.ofNullable(Preflight.secretProblem(settings)),
+            Stream.ofNullable(seedProblem(settings)))
+        .toList();
+  }
+
+  /**
+   * The default peer port follows the port for clients, so it can move away from the seeds
+   * unnoticed.
+   */
+  private static @Nullable String seedProblem(Settings settings) {
+    Address own = Address.parse(settings.peerAnnounce());
+    if (settings.isGateway() || own == null) {
+      return null;
+    }
+    List<Address> onThisHost =
+        settings.list("cluster.seeds").stream()
+            .map(seed -> Objects.requireNonNull(Address.parse(seed.toString())))
+            .filter(seed -> isSameHost(seed.host(), own.host()))
+            .toList();
+    if (onThisHost.isEmpty()
+        || onThisHost.stream()
+            .anyMatch(seed -> seed.port() == own.port() || seed.port() == settings.peerPort())) {
+      return null;
+    }
+    return "the seed %s names this host, but this node's peer port is %d; unless another node listens there, set cartwheel.peer.port = %d"
+        .formatted(onThisHost.get(0), settings.peerPort(), onThisHost.get(0).port());
+  }
+
+  private static boolean isSameHost(String one, String other) {
+    try {
+      return one.equalsIgnoreCase(other)
+          || !Collections.disjoint(
+              List.of(InetAddress.getAllByName(one)), List.of(InetAddress.getAllByName(other)));
+    } catch (UnknownHostException e) {
+      return false;
     }
   }
 }

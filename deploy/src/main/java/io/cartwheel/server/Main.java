@@ -68,9 +68,7 @@ public final class Main {
     SettingSources sources = readSources(file, overrides);
     Settings settings = new Settings(sources.texts());
     DryRun.check(settings);
-    return Stream.concat(
-            sources.warnings().stream(), Stream.ofNullable(Preflight.secretProblem(settings)))
-        .toList();
+    return Stream.concat(sources.warnings().stream(), DryRun.warnings(settings).stream()).toList();
   }
 
   private static void startNode(String file, List<String> overrides) {

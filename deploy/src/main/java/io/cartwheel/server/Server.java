@@ -20,7 +20,7 @@ import io.cartwheel.resp.server.Backend;
 import io.cartwheel.resp.server.RespServer;
 import io.cartwheel.resp.server.flow.ServerLimits;
 import io.cartwheel.server.client.ServerUrl;
-import io.cartwheel.server.console.NodeReporter;
+import io.cartwheel.server.console.ReportProbe;
 import io.cartwheel.server.migration.ImportHost;
 import io.cartwheel.server.migration.NodeMigrations;
 import io.cartwheel.server.settings.SecuritySettings;
@@ -207,7 +207,7 @@ final class Server implements AutoCloseable {
               node::checkpoint,
               node.checkpoints(),
               migrations,
-              NodeReporter.secretProbe(node.inspector()),
+              new ReportProbe(node.inspector(), node.ring()),
               () -> System.exit(0));
       node.checkpoints().serve(process);
       RespServer resp =

@@ -3,6 +3,7 @@ package io.cartwheel.server;
 import io.cartwheel.cluster.node.Checkpoints;
 import io.cartwheel.resp.command.Migrations;
 import io.cartwheel.resp.command.NodeProcess;
+import io.cartwheel.resp.command.PeerProbe;
 import io.cartwheel.storage.DataDirectory;
 import io.cartwheel.storage.StorageException;
 import java.io.IOException;
@@ -36,7 +37,7 @@ final class ServerProcess implements NodeProcess, Checkpoints.Maker {
   private final Consumer<Path> copy;
   private final Checkpoints others;
   private final Migrations migrations;
-  private final SecretProbe secretProbe;
+  private final PeerProbe peerProbe;
   private final Runnable exit;
 
   /** What LASTSAVE shows while a member has no checkpoint. A restart must not advance it. */
@@ -73,7 +74,7 @@ final class ServerProcess implements NodeProcess, Checkpoints.Maker {
       Consumer<Path> copy,
       Checkpoints others,
       Migrations migrations,
-      SecretProbe secretProbe,
+      PeerProbe peerProbe,
       Runnable exit) {
     this.data = data;
     this.directory = data.resolve(DIRECTORY);
@@ -81,7 +82,7 @@ final class ServerProcess implements NodeProcess, Checkpoints.Maker {
     this.copy = copy;
     this.others = others;
     this.migrations = migrations;
-    this.secretProbe = secretProbe;
+    this.peerProbe = peerProbe;
     this.exit = exit;
     this.createdMillis = Math.min(clusterMillis.getAsLong(), createdMillis(data));
     long latestMillis = latestMillis();
@@ -119,8 +120,8 @@ final class ServerProcess implements NodeProcess, Checkpoints.Maker {
   }
 
   @Override
-  public SecretProbe secretProbe() {
-    return secretProbe;
+  public PeerProbe peers() {
+    return peerProbe;
   }
 
   @Override

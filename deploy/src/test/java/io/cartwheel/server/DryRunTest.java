@@ -13,6 +13,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,13 +22,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 class DryRunTest {
   @TempDir Path directory;
 
-  private void check(String... overrides) {
+  private List<String> check(String... overrides) {
     SettingSources sources = new SettingSources();
     sources.addOverride("node.data-dir=" + directory.resolve("data"));
     for (String override : overrides) {
       sources.addOverride(override);
     }
-    DryRun.check(new Settings(sources.texts()));
+    Settings settings = new Settings(sources.texts());
+    DryRun.check(settings);
+    return DryRun.warnings(settings);
   }
 
   @Test
@@ -65,5 +68,23 @@ class DryRunTest {
     UserError error = assertThrows(UserError.class, () -> check(overrides.split(" ")));
     assertEquals(UserError.USAGE, error.exitCode());
     assertTrue(error.getMessage().contains(name), error.getMessage());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "cluster.seeds=127.0.0.1:16379,127.0.0.2:16380 | 1",
+        "cluster.seeds=localhost:16379 | 1",
+        "cluster.seeds=127.0.0.1:16379 peer.port=16379 | 0",
+        "cluster.seeds=127.0.0.1:16379,127.0.0.1:16380 | 0",
+        "cluster.seeds=127.0.0.2:16379 | 0",
+        "cluster.seeds=127.0.0.1:16379 node.role=gateway | 0"
+      })
+  void seedOnThisHostWithAnotherPort_isAWarning(String overrides, int count) {
+    List<String> warnings = check(("resp.port=6380 " + overrides).split(" "));
+
+    assertEquals(count, warnings.size(), warnings::toString);
+    warnings.forEach(text -> assertTrue(text.endsWith("peer.port = 16379"), text));
   }
 }

@@ -146,6 +146,9 @@ public enum Feature {
 
   /** Members tell their gateways the logins and settings that those inherit. */
   GATEWAY_INHERITANCE(6),
+
+  /** Questions about a gateway's state, settings and credentials, if its release supports them. */
+  GATEWAY_REPORTS(6),
   ;
 
   private final int version;

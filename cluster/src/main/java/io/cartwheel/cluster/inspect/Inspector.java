@@ -21,6 +21,7 @@ import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.MalformedException;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -144,6 +145,16 @@ public final class Inspector implements ConflictsView, HotKeysView, FlushesView,
     reporter = own;
   }
 
+  /** Collects a report from those of these nodes that answer. */
+  public void reports(
+      String name, Collection<NodeName> nodes, Consumer<SortedMap<NodeName, byte[]>> done) {
+    ask(
+        nodes,
+        Topic.REPORT.question(out -> out.writeString(name)),
+        in -> in.readRaw(in.remaining()),
+        done);
+  }
+
   /** Collects a report from each node that answers, this one among them. */
   public void reports(String name, Consumer<SortedMap<NodeName, byte[]>> done) {
     askAll(
@@ -201,6 +212,14 @@ public final class Inspector implements ConflictsView, HotKeysView, FlushesView,
       Consumer<SortedMap<NodeName, T>> done) {
     SortedSet<NodeName> nodes = home.health().servingPeers();
     nodes.add(home.self());
+    ask(nodes, question, read, done);
+  }
+
+  private <T> void ask(
+      Collection<NodeName> nodes,
+      LongFunction<Message> question,
+      Function<ByteReader, T> read,
+      Consumer<SortedMap<NodeName, T>> done) {
     home.loop()
         .execute(
             () -> FanOut.ofTopic(home, read, done).ask(nodes, node -> question, PATIENCE_MILLIS));

@@ -195,6 +195,7 @@ class ConsoleTest {
             return String.join(";", browser.texts("#gateways td"))
                 .matches("shop-1.*;\\d+\\.\\d+.*;1;[1-9].*;Up");
           });
+      browser.awaitText(".gateway-load", "req/s through 1 gateway");
       browser.awaitText("#health", "all 3 nodes are up");
       for (int width : List.of(375, 1360)) {
         browser.emulate(width, 1100, "light");

@@ -53,7 +53,7 @@ public final class Cli {
   private List<Callable<Integer>> subcommands() {
     return List.of(
         new ServerCommand(node.starter, node.check),
-        new GatewayCommand(node.starter),
+        new GatewayCommand(node.starter, node.check),
         new LocalCommand(main),
         new RingCommand(),
         new ImportCommand(scratch),

@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
     description = {
       "Check a node and its cluster, and say what to do.",
       "Asks every member about clocks, descriptors, disk, heap, settings, hints, racks and certificates, and"
-          + " changes nothing. The exit code is 1 if a check fails; warnings leave it 0.",
+          + " changes nothing. The members relay the reports of their gateways. The exit code is 1 if a check fails; warnings leave it 0.",
       NodeOptions.PASSWORD_HELP
     })
 final class DoctorCommand implements Callable<Integer> {

@@ -43,10 +43,18 @@ final class GatewayCommand implements Callable<Integer> {
       description = "One setting, as in -Dcartwheel.cluster.name=production.")
   private List<String> overrides = new ArrayList<>();
 
-  private final NodeStarter starter;
+  @Option(
+      names = "--check",
+      description =
+          "Test the settings and the files that they name, and exit. It uses no port, so the gateway may be running.")
+  private boolean onlyChecks;
 
-  GatewayCommand(NodeStarter starter) {
+  private final NodeStarter starter;
+  private final SettingsCheck check;
+
+  GatewayCommand(NodeStarter starter, SettingsCheck check) {
     this.starter = starter;
+    this.check = check;
   }
 
   @Override
@@ -59,7 +67,11 @@ final class GatewayCommand implements Callable<Integer> {
     if (port != null) {
       settings.add("resp.port=" + port);
     }
-    starter.start(configFile, settings);
+    if (onlyChecks) {
+      check.print(configFile, settings);
+    } else {
+      starter.start(configFile, settings);
+    }
     return 0;
   }
 }

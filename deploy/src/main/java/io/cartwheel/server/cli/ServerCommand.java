@@ -59,8 +59,7 @@ final class ServerCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     if (onlyChecks) {
-      check.check(configFile, overrides).forEach(text -> System.err.println("warning: " + text));
-      System.out.println("The settings are valid.");
+      check.print(configFile, overrides);
     } else {
       starter.start(configFile, overrides);
     }

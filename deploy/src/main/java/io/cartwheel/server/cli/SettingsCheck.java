@@ -11,4 +11,10 @@ public interface SettingsCheck {
    * @return the warnings that a start would log
    */
   List<String> check(String configFile, List<String> overrides);
+
+  /** Runs the check for {@code --check}, and prints its outcome. */
+  default void print(String configFile, List<String> overrides) {
+    check(configFile, overrides).forEach(text -> System.err.println("warning: " + text));
+    System.out.println("The settings are valid.");
+  }
 }

@@ -42,18 +42,22 @@ public final class NodeClient implements Closeable {
 
   /** Sends a command, and returns the items of its reply; nested arrays are flattened. */
   public List<String> items(String... words) throws IOException {
-    Reply reply;
-    try {
-      connection.send(List.of(words));
-      reply = connection.receive();
-    } catch (LinkException e) {
-      throw e.reason();
-    }
+    Reply reply = reply(words);
     List<String> items = new ArrayList<>();
     if (!Replies.isNull(reply)) {
       flatten(reply, items);
     }
     return items;
+  }
+
+  /** Sends a command, and returns its reply as it is. */
+  public Reply reply(String... words) throws IOException {
+    try {
+      connection.send(List.of(words));
+      return Replies.checked(connection.receive());
+    } catch (LinkException e) {
+      throw e.reason();
+    }
   }
 
   private static void flatten(Reply reply, List<String> items) throws IOException {

@@ -1,5 +1,6 @@
 package io.cartwheel.server.console;
 
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.node.RingAdmin;
 import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.request.Result;
@@ -55,19 +56,18 @@ final class ClusterStatus {
       List<TrafficHistory.Sample> samples) {}
 
   /**
-   * A gateway that holds a lease from this node.
+   * A gateway that holds a lease.
    *
    * @param status null unless it has answered
    */
   record Gateway(
       String name, boolean reachable, long requestsPerSecond, Reports.@Nullable NodeStatus status) {
-    static Gateway of(RingView.Gateway known, Map<String, StatusReport> all) {
-      String name = known.member().name().value();
-      StatusReport report = all.get(name);
+    static Gateway of(Reports.GatewayStatus known) {
+      StatusReport report = known.report();
       return new Gateway(
-          name,
+          known.name(),
           known.reachable(),
-          known.load().requestsPerSecond(),
+          known.requestsPerSecond(),
           report == null ? null : report.status());
     }
   }
@@ -104,6 +104,13 @@ final class ClusterStatus {
     Map<String, StatusReport> all = reports.statuses();
     Map<String, Traffic> traffic = new HashMap<>();
     all.forEach((name, report) -> traffic.put(name, report.traffic()));
+    List<Reports.GatewayStatus> gateways = gateways(all);
+    for (Reports.GatewayStatus gateway : gateways) {
+      StatusReport report = gateway.report();
+      if (report != null) {
+        traffic.putIfAbsent(gateway.name(), report.traffic());
+      }
+    }
     history.add(nowMillis, traffic);
     backlogs = backlogs(all);
     RingView ring = node.ring();
@@ -119,7 +126,7 @@ final class ClusterStatus {
         ClusterHealth.of(nodes, ring.state().snapshot())
             .with(sites == null ? List.of() : sites.status().links()),
         nodes,
-        ring.gateways().stream().map(gateway -> Gateway.of(gateway, all)).toList(),
+        gateways.stream().map(Gateway::of).toList(),
         sites == null ? null : SiteStatus.of(sites.status()),
         List.copyOf(backlogs.values()),
         ring.admin().progress(),
@@ -130,6 +137,19 @@ final class ClusterStatus {
                 .filter(Objects::nonNull)
                 .flatMap(List::stream)),
         history.samples());
+  }
+
+  private List<Reports.GatewayStatus> gateways(Map<String, StatusReport> all) {
+    RingView ring = node.ring();
+    if (!ring.isGateway() || !Feature.GATEWAY_REPORTS.isActiveAt(ring.admin().upgrade().active())) {
+      return Reports.GatewayStatus.of(ring.gateways(), all);
+    }
+    return ring.members().stream()
+        .map(peer -> peer.member().name())
+        .filter(member -> all.containsKey(member.value()))
+        .findFirst()
+        .map(reports::gatewaysOf)
+        .orElse(List.of());
   }
 
   private void onKeysCounted(Result<List<KeyCount>> counts) {

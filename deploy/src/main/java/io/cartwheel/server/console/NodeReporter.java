@@ -10,8 +10,9 @@ import io.cartwheel.cluster.state.Condition;
 import io.cartwheel.cluster.state.NodeState;
 import io.cartwheel.cluster.transport.frame.TransportMetrics;
 import io.cartwheel.resp.command.CommandTable;
-import io.cartwheel.resp.command.NodeProcess;
+import io.cartwheel.resp.command.PeerProbe.GatewayReport;
 import io.cartwheel.resp.command.Services;
+import io.cartwheel.resp.command.server.InfoSections;
 import io.cartwheel.resp.metrics.SlowLog;
 import io.cartwheel.server.console.Reports.NodeStatus;
 import io.cartwheel.server.console.Reports.SlowCommand;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes this node's {@link Reports}, for the console of whichever node asks. */
+/** Writes this node's {@link Reports}, for whichever node asks. */
 public final class NodeReporter implements Inspector.Reporter {
   private static final Logger log = LoggerFactory.getLogger(NodeReporter.class);
 
@@ -52,25 +53,36 @@ public final class NodeReporter implements Inspector.Reporter {
     this.inspector = inspector;
   }
 
-  /** Uses the status report, which nodes of every release give. */
-  public static NodeProcess.SecretProbe secretProbe(Inspector inspector) {
-    return (peer, isUnsaved) ->
-        inspector.reports(
-            Reports.STATUS,
-            all -> {
-              byte[] json = all.get(peer);
-              StatusReport report = json == null ? null : Json.read(json, StatusReport.class);
-              isUnsaved.accept(report != null && report.unsavedSecret());
-            });
-  }
-
   @Override
   public void report(String name, Consumer<byte[]> reply) {
     if (name.equals(Reports.STATUS)) {
       inspector.hintCounts(hints -> replyOnWorker(() -> statusReport(hints), reply));
     } else if (name.equals(Reports.SLOW_LOG)) {
       replyOnWorker(this::slowCommands, reply);
+    } else if (name.equals(Reports.GATEWAY)) {
+      replyOnWorker(this::gatewayReport, reply);
+    } else if (name.equals(Reports.GATEWAY_STATUSES)) {
+      relayGatewayStatuses(reply);
     }
+  }
+
+  private GatewayReport gatewayReport() {
+    return new GatewayReport(
+        node.ring().self().value(),
+        InfoSections.fieldsOf(node, "server", "clients", "memory", "ring"),
+        node.config().all());
+  }
+
+  private void relayGatewayStatuses(Consumer<byte[]> reply) {
+    List<RingView.Gateway> gateways = node.ring().gateways();
+    inspector.reports(
+        Reports.STATUS,
+        gateways.stream().map(gateway -> gateway.member().name()).toList(),
+        answers ->
+            replyOnWorker(
+                () ->
+                    Reports.GatewayStatus.of(gateways, Reports.parse(answers, StatusReport.class)),
+                reply));
   }
 
   private void replyOnWorker(Supplier<Object> report, Consumer<byte[]> reply) {

@@ -1,14 +1,17 @@
 package io.cartwheel.server.console;
 
 import io.cartwheel.cluster.inspect.Inspector;
+import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.state.Condition;
 import io.cartwheel.cluster.state.NodeState;
 import io.cartwheel.server.client.ReportedState;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +21,10 @@ import org.jspecify.annotations.Nullable;
 final class Reports {
   static final String STATUS = "status";
   static final String SLOW_LOG = "slowlog";
+  static final String GATEWAY = "gateway";
+
+  /** A member collects these for a gateway, which has no link to the other gateways. */
+  static final String GATEWAY_STATUSES = "gateway-statuses";
 
   private final Inspector inspector;
 
@@ -69,6 +76,26 @@ final class Reports {
     }
   }
 
+  /**
+   * A gateway as one member sees it.
+   *
+   * @param report null unless the gateway has answered
+   */
+  record GatewayStatus(
+      String name, boolean reachable, long requestsPerSecond, @Nullable StatusReport report) {
+    static List<GatewayStatus> of(
+        List<RingView.Gateway> gateways, Map<String, StatusReport> reports) {
+      List<GatewayStatus> statuses = new ArrayList<>();
+      for (RingView.Gateway gateway : gateways) {
+        String name = gateway.member().name().value();
+        statuses.add(
+            new GatewayStatus(
+                name, gateway.reachable(), gateway.load().requestsPerSecond(), reports.get(name)));
+      }
+      return statuses;
+    }
+  }
+
   /** As the metrics of the scrub. */
   record ScrubStatus(long ageMillis, long percent, long findings) {}
 
@@ -89,6 +116,18 @@ final class Reports {
 
   private <T> SortedMap<String, T> collect(String name, Class<T> type) {
     SortedMap<NodeName, byte[]> answers = Waiting.forResult(done -> inspector.reports(name, done));
+    return parse(answers, type);
+  }
+
+  /** Empty if the member does not answer. */
+  List<GatewayStatus> gatewaysOf(NodeName member) {
+    SortedMap<NodeName, byte[]> answer =
+        Waiting.forResult(done -> inspector.reports(GATEWAY_STATUSES, List.of(member), done));
+    return parse(answer, GatewayStatus[].class).values().stream().flatMap(Stream::of).toList();
+  }
+
+  /** Leaves out the answers that are not of this type. */
+  static <T> SortedMap<String, T> parse(Map<NodeName, byte[]> answers, Class<T> type) {
     SortedMap<String, T> reports = new TreeMap<>();
     answers.forEach(
         (node, json) -> {

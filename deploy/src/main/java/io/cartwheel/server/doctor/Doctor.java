@@ -32,7 +32,7 @@ public final class Doctor {
       checks.put("sites", List.of());
     }
     if (!survey.gatewayNames().isEmpty()) {
-      checks.put("gateways", GatewayCheck.examine(survey));
+      checks.put("gateways", GatewayCheck.examine(survey, clusterWide));
     }
     StateFindings.addTo(checks, survey);
     return checks;

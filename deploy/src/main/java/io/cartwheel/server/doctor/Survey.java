@@ -24,7 +24,8 @@ import java.util.stream.Stream;
  * @param nodes the reports of the nodes that answered
  * @param silent why each of the other members gave no report, by name
  */
-public record Survey(List<Fields> ring, List<NodeReport> nodes, Map<String, String> silent) {
+public record Survey(
+    List<Fields> ring, List<NodeReport> nodes, Map<String, String> silent, GatewaySurvey gateways) {
   /** Dead machines answer only by a timeout, so members are asked side by side. */
   private static final int PARALLEL_REQUESTS = 16;
 
@@ -67,12 +68,22 @@ public record Survey(List<Fields> ring, List<NodeReport> nodes, Map<String, Stri
     } finally {
       pool.shutdownNow();
     }
+    Map<String, Address> addresses = new TreeMap<>();
+    ring.forEach(
+        line ->
+            addresses.computeIfAbsent(line.text("name"), name -> Address.parse(line.text("resp"))));
+    addresses.put(nodes.get(0).name(), first);
+    GatewaySurvey gateways =
+        nodes.size() == 1 && nodes.get(0).isGateway()
+            ? GatewaySurvey.NONE
+            : GatewaySurvey.take(
+                nodes, node -> connector.connect(addresses.getOrDefault(node.name(), first)));
     // A gateway has no disk or hints to examine. Alone, it can still say why it reaches nobody.
     if (nodes.size() > 1) {
       nodes.removeIf(NodeReport::isGateway);
     }
     nodes.sort(Comparator.comparing(NodeReport::name));
-    return new Survey(ring, nodes, silent);
+    return new Survey(ring, nodes, silent, gateways);
   }
 
   private static NodeReport ask(Fields member, Connector connector) throws IOException {
@@ -94,13 +105,13 @@ public record Survey(List<Fields> ring, List<NodeReport> nodes, Map<String, Stri
 
   /** One line that says what was examined. */
   public String summary() {
-    int gateways = gatewayNames().size();
+    int gatewayCount = gatewayNames().size();
     return "cluster %s: %d of %d nodes answered%s"
         .formatted(
             nodes.get(0).info().text("cluster_name"),
             nodes.size(),
             nodes.size() + silent.size(),
-            gateways == 0 ? "" : "; gateways: " + gateways);
+            gatewayCount == 0 ? "" : "; gateways: " + gatewayCount);
   }
 
   /** One line on the node whose scrub ended longest ago; empty if none has a scrub. */
@@ -128,7 +139,12 @@ public record Survey(List<Fields> ring, List<NodeReport> nodes, Map<String, Stri
   }
 
   List<String> gatewayNames() {
-    return gatewayLines().map(line -> line.text("name")).distinct().sorted().toList();
+    return Stream.concat(
+            gatewayLines().map(line -> line.text("name")),
+            gateways.reports().stream().map(NodeReport::name))
+        .distinct()
+        .sorted()
+        .toList();
   }
 
   /** The largest N of any keyspace. */

@@ -41,6 +41,11 @@ public final class StateGauges {
                       ? 1
                       : 0),
           new Computed(
+              gauge(
+                  "lease.missing",
+                  "1 if this gateway or former member has no lease, and so refuses data commands, else 0"),
+              node -> lacksLease(node.ring()) ? 1 : 0),
+          new Computed(
               gauge("members", "nodes that belong to the cluster"),
               node -> node.ring().members().size()),
           new Computed(
@@ -109,6 +114,11 @@ public final class StateGauges {
       registry.register(gauge.metric.name(), (Gauge<Long>) () -> gauge.value.applyAsLong(node));
     }
     return registry;
+  }
+
+  /** A gateway that no member has accepted yet has not even a ring. */
+  private static boolean lacksLease(RingView ring) {
+    return ring.lacksLease() || (ring.isGateway() && ring.ownership() == null);
   }
 
   private static long backupAgeMillis(Services node) {

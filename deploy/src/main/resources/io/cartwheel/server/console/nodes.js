@@ -1,6 +1,7 @@
 // What several pages say about nodes.
 
-import { sum } from "./format.js";
+import { h } from "./dom.js";
+import { plural, shortCount, sum } from "./format.js";
 
 /** @import {Cluster, ClusterNode} from "./api.js" */
 
@@ -30,4 +31,14 @@ export function stateOf(node) {
     return { label: node.badge.label, tone: "warning" };
   }
   return node.role === "leaving" ? { label: "Leaving", tone: "warning" } : { label: "Up", tone: "ok" };
+}
+
+/**
+ * A member's rate covers only its own clients, so a list of members needs this note beside it.
+ * @param {Cluster} cluster
+ */
+export function gatewayLoad({ gateways }) {
+  const rate = sum(gateways, (gateway) => (gateway.reachable ? gateway.requestsPerSecond : 0));
+  const text = `Plus ${shortCount(rate)} req/s through ${plural(gateways.length, "gateway")}`;
+  return gateways.length > 0 && h("p", { class: "caption gateway-load" }, text);
 }

@@ -3,7 +3,7 @@
 import { chart } from "./chart.js";
 import { h, patch } from "./dom.js";
 import { count, latency, plural, shortCount, size, sum } from "./format.js";
-import { conflictCount, members, nodeLink, stateOf } from "./nodes.js";
+import { conflictCount, gatewayLoad, members, nodeLink, stateOf } from "./nodes.js";
 import { badge, card, emptyState, icon, muted, pageHeading, table } from "./widgets.js";
 
 /** @import {Cluster, ClusterNode, Health, Site} from "./api.js" */
@@ -51,7 +51,7 @@ export function overviewPage() {
     onCluster(cluster) {
       patch(health, healthBanner(cluster.health));
       patch(figures, mainFigures(cluster));
-      patch(nodes, nodesCard(members(cluster)));
+      patch(nodes, nodesCard(cluster));
       gateways.hidden = cluster.gateways.length === 0;
       patch(gateways, gateways.hidden ? [] : gatewaysCard(cluster));
       site.hidden = cluster.site === null;
@@ -144,8 +144,9 @@ function siteCard({ name, state, homes }) {
   return card(`Site ${name}`, badge(state, state === "active" ? "ok" : "neutral"), body);
 }
 
-/** @param {ClusterNode[]} nodes */
-function nodesCard(nodes) {
+/** @param {Cluster} cluster */
+function nodesCard(cluster) {
+  const nodes = members(cluster);
   const named = nodes.length <= MAX_NAMED_NODES;
   const links = nodes.map((node) => {
     const { label, tone } = stateOf(node);
@@ -160,5 +161,6 @@ function nodesCard(nodes) {
     "Nodes",
     h("a", { href: "#/ring" }, "Ring"),
     h("div", { class: named ? "node-list" : "node-grid" }, links),
+    gatewayLoad(cluster),
   );
 }

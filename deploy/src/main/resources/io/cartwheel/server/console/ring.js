@@ -4,7 +4,7 @@ import { activityCard } from "./activity.js";
 import { getRing } from "./api.js";
 import { h, patch } from "./dom.js";
 import { count, duration, shortCount, size } from "./format.js";
-import { inOrder, members, nodeLink, stateOf } from "./nodes.js";
+import { gatewayLoad, inOrder, members, nodeLink, stateOf } from "./nodes.js";
 import { colourOf, wheel } from "./wheel.js";
 import { badge, bar, card, emptyState, muted, pageHeading, table } from "./widgets.js";
 
@@ -34,7 +34,7 @@ export function ringPage() {
       filter.hidden = cluster.nodes.length < MIN_NODES_TO_FILTER;
       patch(drawing, (ring && wheelCard(members(cluster), ring, selected)) || null);
       patch(activity, activityCard(cluster));
-      patch(nodes, nodeTable(cluster, selected, filter.value.trim().toLowerCase()));
+      patch(nodes, [nodeTable(cluster, selected, filter.value.trim().toLowerCase()), gatewayLoad(cluster)]);
     }
   }
 

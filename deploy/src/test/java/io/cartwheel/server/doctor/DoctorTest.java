@@ -200,7 +200,7 @@ class DoctorTest {
           }
         });
     List<String> found = new ArrayList<>();
-    Doctor.examine(new Survey(ring, reports, silent), Set.of("reap.floor"))
+    Doctor.examine(new Survey(ring, reports, silent, GatewaySurvey.NONE), Set.of("reap.floor"))
         .forEach(
             (check, findings) ->
                 findings.forEach(

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.cluster.format.DataFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
@@ -54,10 +55,11 @@ class GatewayCheckTest {
     return new Survey(
         Stream.of(members).map(member -> new Fields(Map.of("name", member.name()))).toList(),
         List.of(members),
-        Map.of());
+        Map.of(),
+        GatewaySurvey.NONE);
   }
 
   private static List<String> problemsOf(Survey survey) {
-    return GatewayCheck.examine(survey).stream().map(Finding::problem).toList();
+    return GatewayCheck.examine(survey, Set.of()).stream().map(Finding::problem).toList();
   }
 }

@@ -1,6 +1,5 @@
 package io.cartwheel.resp.command;
 
-import io.cartwheel.cluster.ring.NodeName;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -28,16 +27,7 @@ public interface NodeProcess {
   /** Its imports from Redis, and its snapshots in Redis's format. */
   Migrations migrations();
 
-  SecretProbe secretProbe();
-
-  /** Asks another node whether a restart would undo a change of its {@code cluster.secret}. */
-  @FunctionalInterface
-  interface SecretProbe {
-    /**
-     * @param isUnsaved called once, on any thread; with false if the node does not tell
-     */
-    void ask(NodeName node, Consumer<Boolean> isUnsaved);
-  }
+  PeerProbe peers();
 
   /** The copies of this node. */
   Saves saves();

@@ -1,8 +1,12 @@
 package io.cartwheel.resp.fake;
 
+import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.resp.command.Migrations;
 import io.cartwheel.resp.command.NodeProcess;
+import io.cartwheel.resp.command.PeerProbe;
+import io.cartwheel.resp.command.PeerProbe.GatewayReport;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Queue;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -19,8 +23,18 @@ public final class FakeProcess implements NodeProcess {
   private final Queue<Consumer<String>> saving = new ArrayDeque<>();
 
   @Override
-  public SecretProbe secretProbe() {
-    return (node, isUnsaved) -> isUnsaved.accept(false);
+  public PeerProbe peers() {
+    return new PeerProbe() {
+      @Override
+      public void hasUnsavedSecret(NodeName node, Consumer<Boolean> done) {
+        done.accept(false);
+      }
+
+      @Override
+      public void gatewayReports(Consumer<List<GatewayReport>> done) {
+        done.accept(List.of());
+      }
+    };
   }
 
   @Override

@@ -3,7 +3,7 @@ package io.cartwheel.resp.command.ring;
 import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.resp.command.Call;
-import io.cartwheel.resp.command.NodeProcess;
+import io.cartwheel.resp.command.PeerProbe;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
@@ -43,9 +43,9 @@ final class DrainCommands {
     if (node.equals(ring.self())) {
       return new Plan.Local(() -> verdict(ring, node, call.services().config().hasUnsavedSecret()));
     }
-    NodeProcess.SecretProbe probe = call.services().process().secretProbe();
+    PeerProbe peers = call.services().process().peers();
     return ReportPlans.<Boolean>of(
-        to -> probe.ask(node, to), isUnsaved -> verdict(ring, node, isUnsaved));
+        to -> peers.hasUnsavedSecret(node, to), isUnsaved -> verdict(ring, node, isUnsaved));
   }
 
   private static Reply verdict(RingView ring, NodeName node, boolean hasUnsavedSecret) {

@@ -38,7 +38,7 @@ public final class RingCommands {
                     + " | REPLACE node node | WEIGHT node weight | PLAN | COMMIT | CLEAR"
                     + " | TRANSFERS | HINTS [PAUSE | RESUME | DROP node [CONFIRM]]"
                     + " | EXPLAIN key [field] | CONFLICTS [cursor [COUNT count]]"
-                    + " | HOTKEYS [COUNT count]"
+                    + " | HOTKEYS [COUNT count] | GATEWAYS"
                     + " | SYNC | REPAIR [node] | COMPACT | SCRUB | IMPORT action | KEYSPACE action"
                     + " | DRAIN | UNDRAIN | OKTOSTOP [node] | UPGRADE action | SITE action"
                     + " | FLUSH action | READONLY | HELP")
@@ -66,6 +66,7 @@ public final class RingCommands {
                     ExplainCommand.spec(),
                     ConflictsCommand.spec(),
                     HotKeysCommand.spec(),
+                    GatewaysCommand.spec(),
                     change("join", 3)
                         .arguments("node")
                         .build(

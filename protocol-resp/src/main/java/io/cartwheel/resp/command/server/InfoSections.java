@@ -20,7 +20,7 @@ import java.util.Optional;
  * The sections of INFO, as of now. Fields that have no meaning here, but that clients look for, are
  * zero.
  */
-final class InfoSections {
+public final class InfoSections {
   private static final String NO_REPLICATION_ID = "0".repeat(40);
 
   private final Services services;
@@ -32,6 +32,16 @@ final class InfoSections {
   InfoSections(Services services, Optional<List<KeyCount>> keys) {
     this.services = services;
     this.keys = keys;
+  }
+
+  /** The fields of some sections other than {@code keyspace}, by name. */
+  public static Map<String, String> fieldsOf(Services node, String... sections) {
+    InfoSections info = new InfoSections(node, Optional.empty());
+    Map<String, String> texts = new LinkedHashMap<>();
+    for (String section : sections) {
+      info.fields(section).forEach((name, value) -> texts.put(name, String.valueOf(value)));
+    }
+    return texts;
   }
 
   /** The lines of a section, its heading first. */

@@ -23,6 +23,7 @@ final class GatewayRules {
       Set.of(
           "ring|conflicts",
           "ring|explain",
+          "ring|gateways",
           "ring|help",
           "ring|nodes",
           "ring|partitions",

@@ -1,0 +1,78 @@
+package io.cartwheel.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** What the doctor, the console and the metrics show of gateways. */
+@NullMarked
+@Tag("slow")
+class GatewayReportsTest extends GatewayFixture {
+  @Test
+  void doctor_namesCertificateAndSettings_whicheverNodeIsAsked() throws Exception {
+    OneNode member = member();
+    OneNode healthy = gateway(member, "node.name=healthy");
+    OneNode odd = gateway(member, "max-value-size=1MB");
+    configure(odd, certificate(authority("ca"), "127.0.0.1", 1));
+
+    for (OneNode asked : List.of(member, healthy, odd)) {
+      String findings = doctor(asked);
+      assertFinds("the certificate of shop-.* expires", findings);
+      assertFinds("max-value-size is '\\d+' at gateway shop-", findings);
+      assertEquals(
+          List.of(),
+          findings
+              .lines()
+              .filter(line -> line.contains("healthy") && !line.contains("may open only"))
+              .toList());
+    }
+  }
+
+  @Test
+  void report_holdsNoSecret_andNeedsAnAdministratorsRight() throws Exception {
+    OneNode member = member("cluster.secret=hidden");
+    gateway(member, "cluster.secret=hidden", "requirepass=hidden");
+
+    String report = ask(member, "RING GATEWAYS");
+    assertFinds("node.role\ngateway", report);
+    assertFalse(report.contains("hidden"), report);
+
+    assertEquals("OK", ask(member, "ACL SETUSER default -@admin +config|get"));
+    assertFinds("gateway shop-.* could not be checked .*NOPERM", doctor(member));
+  }
+
+  @Test
+  void console_countsAGatewaysTrafficAndClients_atEveryNode() throws Exception {
+    OneNode member = member();
+    OneNode busy = gateway(member);
+    OneNode idle = gateway(member, "node.name=idle");
+
+    try (OneNode.Connection client = busy.connect()) {
+      for (OneNode asked : List.of(member, idle, busy)) {
+        await(
+            () -> {
+              assertEquals("+OK", client.line("SET k v"));
+              return HttpCall.get(asked.httpPort(), "/api/cluster").body().replace("\"", "");
+            },
+            "name:shop-\\w+,reachable:true,requestsPerSecond:[1-9][^}]*clients:1,.*samples:.*requestsPerSecond:[1-9]");
+      }
+    }
+  }
+
+  @Test
+  void gatewayWithoutALease_saysSoInItsMetrics() throws Exception {
+    OneNode member = member();
+    OneNode gateway = gateway(member);
+    Callable<String> metrics = () -> HttpCall.get(gateway.httpPort(), "/metrics").body();
+    assertFinds("\ncartwheel_lease_missing 0", metrics.call());
+
+    member.close();
+
+    await(metrics, "\ncartwheel_lease_missing 1");
+  }
+}

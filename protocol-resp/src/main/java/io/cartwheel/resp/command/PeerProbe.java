@@ -1,0 +1,30 @@
+package io.cartwheel.resp.command;
+
+import io.cartwheel.cluster.ring.NodeName;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+
+/** Asks other nodes about their processes. Each callback is called once, on any thread. */
+@NullMarked
+public interface PeerProbe {
+  /**
+   * Tells whether a restart would undo a change of {@code cluster.secret}; false without an answer.
+   */
+  void hasUnsavedSecret(NodeName node, Consumer<Boolean> done);
+
+  /**
+   * Collects the reports of the gateways that answer: those of this member, or this gateway's own.
+   */
+  void gatewayReports(Consumer<List<GatewayReport>> done);
+
+  /**
+   * What a gateway says about itself. Members relay it, because a gateway usually listens only on
+   * its own machine.
+   *
+   * @param info the fields of INFO's sections server, clients, memory and ring
+   * @param settings what CONFIG GET shows, which includes no secret
+   */
+  record GatewayReport(String name, Map<String, String> info, Map<String, String> settings) {}
+}
