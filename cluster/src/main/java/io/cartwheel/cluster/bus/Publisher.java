@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.bus;
 
+import io.cartwheel.cluster.environment.Countdown;
 import io.cartwheel.cluster.message.ClusterEvent;
 import io.cartwheel.cluster.request.ChannelMessage;
 import io.cartwheel.cluster.request.Publication;

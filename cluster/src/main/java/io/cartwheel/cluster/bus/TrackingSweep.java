@@ -1,17 +1,17 @@
 package io.cartwheel.cluster.bus;
 
-import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.EventMessages;
-import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.shard.FanOut;
 import io.cartwheel.cluster.shard.Shard;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
@@ -54,8 +54,6 @@ final class TrackingSweep {
   /** The keys that have been asked about, with the nodes that have answered no. */
   private final Map<EntryId, Set<NodeName>> slice = new LinkedHashMap<>();
 
-  private final List<Long> openCalls = new ArrayList<>();
-  private EventLoop.Timer timer = () -> {};
   private long requestsUntilPass = LEAST_REQUESTS;
   private int keysLeft;
   private boolean isRunning;
@@ -93,42 +91,30 @@ final class TrackingSweep {
         questions.computeIfAbsent(reader, any -> new ArrayList<>()).add(key);
       }
     }
-    questions.forEach(this::ask);
-    timer = shard.loop().schedule(openCalls.isEmpty() ? 0 : timeoutMillis, this::endSlice);
+    FanOut.of(shard, EventMessages.Abandoned.class, result -> endSlice(result.answers()))
+        .ask(
+            questions.keySet(),
+            reader ->
+                id ->
+                    new EventMessages.FindAbandoned(
+                        id, Objects.requireNonNull(questions.get(reader))),
+            timeoutMillis);
   }
 
   /** A node that does not answer keeps its keys. */
-  private void ask(NodeName reader, List<EntryId> keys) {
-    if (shard.health().mayBeServing(reader)) {
-      long call =
-          shard.calls().ask(reader, id -> new EventMessages.FindAbandoned(id, keys), this::onReply);
-      if (call != 0) {
-        openCalls.add(call);
-      }
-    }
-  }
-
-  private void onReply(NodeName from, Message.Reply reply) {
-    if (reply instanceof EventMessages.Abandoned abandoned) {
-      for (EntryId key : abandoned.entries()) {
-        Set<NodeName> gone = slice.get(key);
-        if (gone != null) {
-          gone.add(from);
-        }
-      }
-    }
-    openCalls.remove(Long.valueOf(reply.id()));
-    if (openCalls.isEmpty()) {
-      timer.cancel();
-      endSlice();
-    }
-  }
-
-  private void endSlice() {
-    openCalls.forEach(shard.calls()::close);
-    openCalls.clear();
+  private void endSlice(Map<NodeName, EventMessages.Abandoned> answers) {
+    answers.forEach(
+        (reader, abandoned) -> {
+          for (EntryId key : abandoned.entries()) {
+            Set<NodeName> gone = slice.get(key);
+            if (gone != null) {
+              gone.add(reader);
+            }
+          }
+        });
     slice.forEach(table::release);
     slice.clear();
-    beginSlice();
+    // Slices that ask nobody end at once, and must not hold the loop for a whole pass.
+    shard.loop().schedule(0, this::beginSlice);
   }
 }

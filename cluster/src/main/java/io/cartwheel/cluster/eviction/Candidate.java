@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.eviction;
 
+import io.cartwheel.cluster.environment.Countdown;
 import io.cartwheel.cluster.message.CacheMessage.Victim;
 import io.cartwheel.cluster.replica.eviction.CollectionSizes.Sample;
 import io.cartwheel.cluster.replica.rows.VersionReader;
@@ -88,11 +89,11 @@ final class Candidate {
             enoughBytes,
             QueuedKey::bytesOf,
             samples -> {
-              Countdown parts = new Countdown(done);
+              Countdown parts = new Countdown();
               for (int i = 0; i < samples.size(); i++) {
-                unmeasured.get(i).onMeasured(shard, samples.get(i), parts.fork());
+                unmeasured.get(i).onMeasured(shard, samples.get(i), parts.add());
               }
-              parts.run();
+              parts.whenEnded(done);
             });
   }
 

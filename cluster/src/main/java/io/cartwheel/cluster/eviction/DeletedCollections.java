@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.eviction;
 
+import io.cartwheel.cluster.environment.Countdown;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.Frontier;
 import java.util.LinkedHashMap;
@@ -87,9 +88,9 @@ final class DeletedCollections {
     }
     int count = Math.min(KEYS_AT_ONCE, left.size());
     Runnable next = () -> sweep(left.subList(count, left.size()), deadlineNanos, done);
-    Countdown parts = new Countdown(() -> ports.shard().loop().execute(next));
-    left.subList(0, count).forEach(deleted -> await(deleted, deadlineNanos, parts.fork()));
-    parts.run();
+    Countdown parts = new Countdown();
+    left.subList(0, count).forEach(deleted -> await(deleted, deadlineNanos, parts.add()));
+    parts.whenEnded(() -> ports.shard().loop().execute(next));
   }
 
   private void await(Deleted deleted, long deadlineNanos, Runnable done) {

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.eviction;
 
 import com.codahale.metrics.MetricRegistry;
+import io.cartwheel.cluster.environment.Countdown;
 import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.CacheMessage;
 import io.cartwheel.cluster.message.CacheMessage.Evict;
@@ -207,17 +208,16 @@ public final class Evictor implements ShardService, CacheTraffic {
   /** Other caches have their turns meanwhile. */
   private void sweep(Cache cache) {
     cache.isSweeping = true;
-    Countdown parts =
-        new Countdown(
-            () -> {
-              cache.isSweeping = false;
-              advance();
-            });
+    Countdown parts = new Countdown();
     for (DeletedCollections ofShard : cache.deleted) {
-      Runnable swept = parts.fork();
+      Runnable swept = parts.add();
       ofShard.sweep(() -> home.loop().execute(swept));
     }
-    parts.run();
+    parts.whenEnded(
+        () -> {
+          cache.isSweeping = false;
+          advance();
+        });
   }
 
   private void onBatchEnded(Cache cache, Pass pass) {

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.eviction;
 
 import com.codahale.metrics.Counter;
+import io.cartwheel.cluster.environment.Countdown;
 import io.cartwheel.cluster.message.CacheMessage.Evict;
 import io.cartwheel.cluster.message.CacheMessage.EvictEnded;
 import io.cartwheel.cluster.message.CacheMessage.Victim;
@@ -10,13 +11,15 @@ import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.Share;
-import io.cartwheel.cluster.shard.Calls;
+import io.cartwheel.cluster.shard.CallGroup;
+import io.cartwheel.cluster.shard.FanOut;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.version.Row;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -54,7 +57,7 @@ final class Victims {
   void check(Cache cache, List<Candidate> candidates, long measuredBytes, Runnable done) {
     ShardWork<Candidate> work =
         (shard, own, parts) -> {
-          Runnable ended = parts.fork();
+          Runnable ended = parts.add();
           Candidate.check(
               shard,
               cache.deleted.get(shard.shard().index()),
@@ -78,28 +81,21 @@ final class Victims {
       NodeName node = ring.coordinatorOf(ring.ownersOf(victim.key()));
       byCoordinator.computeIfAbsent(node, any -> new ArrayList<>()).add(victim);
     }
-    AtomicInteger obsolete = new AtomicInteger();
-    Countdown parts = new Countdown(() -> done.accept(obsolete.get()));
-    byCoordinator.forEach((node, theirs) -> ask(node, theirs, obsolete, parts.fork()));
-    parts.run();
+    FanOut.of(home, EvictEnded.class, result -> onEvicted(result, done))
+        .askAll(
+            byCoordinator.keySet(),
+            node -> id -> new Evict(id, Objects.requireNonNull(byCoordinator.get(node))),
+            PATIENCE_MILLIS);
   }
 
-  private void ask(NodeName node, List<Victim> victims, AtomicInteger obsolete, Runnable done) {
-    // Counts below zero if both the reply and the timeout come, so it runs its task once.
-    Countdown first = new Countdown(done);
-    Calls.Answer answer =
-        (from, reply) -> {
-          obsolete.addAndGet(reply instanceof EvictEnded ended ? ended.obsolete() : 0);
-          first.run();
-        };
-    long call = home.calls().ask(node, id -> new Evict(id, victims), answer);
-    home.loop()
-        .schedule(
-            call == 0 ? 0 : PATIENCE_MILLIS,
-            () -> {
-              home.calls().close(call);
-              first.run();
-            });
+  private void onEvicted(FanOut.Result<EvictEnded> result, IntConsumer done) {
+    int obsolete = result.answers().values().stream().mapToInt(EvictEnded::obsolete).sum();
+    if (result.failures().containsValue(CallGroup.Failure.NOT_SENT)) {
+      // The link needs a turn to drain before the next batch.
+      home.loop().schedule(0, () -> done.accept(obsolete));
+    } else {
+      done.accept(obsolete);
+    }
   }
 
   /** A node, perhaps this one, takes this node for the victims' coordinator. */
@@ -108,7 +104,7 @@ final class Victims {
     ShardWork<Victim> work =
         (shard, own, parts) -> {
           for (Victim victim : own) {
-            Runnable ended = parts.fork();
+            Runnable ended = parts.add();
             shard
                 .coordinator()
                 .accept(
@@ -174,21 +170,21 @@ final class Victims {
       int index = Share.shardOf(keyOf.apply(item).partition(partitions), shards.size());
       byShard.computeIfAbsent(index, any -> new ArrayList<>()).add(item);
     }
-    Countdown all = new Countdown(done);
+    Countdown all = new Countdown();
     byShard.forEach(
         (index, own) -> {
           EvictionPorts shard = shards.get(index);
-          Runnable ended = all.fork();
-          Countdown parts = new Countdown(() -> home.loop().execute(ended));
+          Runnable ended = all.add();
+          Countdown parts = new Countdown();
           shard
               .shard()
               .loop()
               .execute(
                   () -> {
                     work.run(shard, own, parts);
-                    parts.run();
+                    parts.whenEnded(() -> home.loop().execute(ended));
                   });
         });
-    all.run();
+    all.whenEnded(done);
   }
 }

@@ -160,7 +160,7 @@ final class Census {
   static void relay(Shard shard, ByteReader in, long timeoutMillis, Consumer<byte[]> reply) {
     NodeName gateway = readName(in);
     byte[] relayed = in.readBytes();
-    FanOut.<byte[]>ofTopic(
+    Topic.<byte[]>fanOut(
             shard,
             answer -> answer.readRaw(answer.remaining()),
             answered -> {

@@ -62,7 +62,7 @@ final class ConflictListing {
       }
       plan.computeIfAbsent(owner, node -> new BitSet()).set(partition);
     }
-    FanOut.ofTopic(shard, ConflictListing::readPage, answers -> onAnswers(plan, answers))
+    Topic.fanOut(shard, ConflictListing::readPage, answers -> onAnswers(plan, answers))
         .ask(
             plan.keySet(), node -> question(Objects.requireNonNull(plan.get(node))), timeoutMillis);
   }

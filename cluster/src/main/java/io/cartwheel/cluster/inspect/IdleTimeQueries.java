@@ -135,7 +135,7 @@ final class IdleTimeQueries {
               ? ring.health().reachable().stream().limit(1).toList()
               : ring.sites().contacts();
       int needed = ring.isOutside() ? 1 : ring.sites().otherSiteCount();
-      FanOut.<byte[]>ofTopic(
+      Topic.<byte[]>fanOut(
               shard,
               in -> in.readRaw(in.remaining()),
               answers -> {

@@ -195,8 +195,7 @@ public final class Inspector implements ConflictsView, HotKeysView, FlushesView,
     home.loop()
         .execute(
             () ->
-                FanOut.ofTopic(home, OfNode::read, done)
-                    .ask(nodes, node -> question, timeoutMillis));
+                Topic.fanOut(home, OfNode::read, done).ask(nodes, node -> question, timeoutMillis));
   }
 
   @Override
@@ -222,7 +221,7 @@ public final class Inspector implements ConflictsView, HotKeysView, FlushesView,
       Consumer<SortedMap<NodeName, T>> done) {
     home.loop()
         .execute(
-            () -> FanOut.ofTopic(home, read, done).ask(nodes, node -> question, PATIENCE_MILLIS));
+            () -> Topic.fanOut(home, read, done).ask(nodes, node -> question, PATIENCE_MILLIS));
   }
 
   @Override

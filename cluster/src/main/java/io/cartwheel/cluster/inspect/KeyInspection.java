@@ -10,6 +10,7 @@ import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
+import io.cartwheel.cluster.shard.FanOut;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.version.ByteReader;
 import java.util.List;
@@ -26,8 +27,7 @@ final class KeyInspection {
       Shard home, Key key, long timeoutMillis, Consumer<SortedMap<NodeName, KeyCopy>> done) {
     LongFunction<Message> question =
         Topic.KEY.question(out -> out.writeVarint(key.database()).writeBytes(key.bytes()));
-    FanOut.ofTopic(
-            home, KeyCopy::read, copies -> addDigests(home, key, copies, timeoutMillis, done))
+    Topic.fanOut(home, KeyCopy::read, copies -> addDigests(home, key, copies, timeoutMillis, done))
         .ask(home.ring().ownersOf(key).preferenceList(), node -> question, timeoutMillis);
   }
 
@@ -44,9 +44,11 @@ final class KeyInspection {
             reply ->
                 reply instanceof ReadMessages.ElementsChecked told ? told.state().digest() : null,
             digests -> {
-              digests.forEach(
-                  (node, digest) ->
-                      copies.computeIfPresent(node, (same, copy) -> copy.withDigest(digest)));
+              digests
+                  .answers()
+                  .forEach(
+                      (node, digest) ->
+                          copies.computeIfPresent(node, (same, copy) -> copy.withDigest(digest)));
               done.accept(copies);
             })
         .ask(

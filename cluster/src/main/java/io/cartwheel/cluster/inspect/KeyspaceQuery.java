@@ -60,9 +60,9 @@ final class KeyspaceQuery {
             .toList();
     int members = ownership.memberCount();
     KeyspaceChange own = ring.keyspaceChange();
-    FanOut.<KeyspaceChange>ofTopic(
+    Topic.<KeyspaceChange>fanOut(
             shard, in -> readAnswer(in, own), answers -> onAnswers(answers, members))
-        .until(answered -> 2 * answered.size() > members)
+        .until(soFar -> 2 * soFar.answers().size() > members)
         .ask(
             asked, node -> Topic.KEYSPACES.question(out -> out.writeLong(own.id())), timeoutMillis);
   }

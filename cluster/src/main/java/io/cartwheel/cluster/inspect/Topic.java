@@ -2,9 +2,16 @@ package io.cartwheel.cluster.inspect;
 
 import io.cartwheel.cluster.message.AdminMessages;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.shard.FanOut;
+import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
+import java.util.SortedMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /** What a {@link AdminMessages.Inspect} asks about. */
 enum Topic {
@@ -35,6 +42,18 @@ enum Topic {
 
   Topic(int code) {
     this.code = code;
+  }
+
+  /** Collects the answers to a topic's question; {@code read} returns null to discard one. */
+  static <T> FanOut<T> fanOut(
+      Shard shard, Function<ByteReader, @Nullable T> read, Consumer<SortedMap<NodeName, T>> done) {
+    return new FanOut<>(
+        shard,
+        reply ->
+            reply instanceof AdminMessages.Inspected told
+                ? read.apply(new ByteReader(told.answer()))
+                : null,
+        result -> done.accept(result.answers()));
   }
 
   /** Makes the message for a call's id. */

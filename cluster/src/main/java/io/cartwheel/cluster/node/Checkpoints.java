@@ -1,13 +1,11 @@
 package io.cartwheel.cluster.node;
 
-import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.message.AdminMessages;
-import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.NodeName;
-import io.cartwheel.cluster.shard.Calls;
+import io.cartwheel.cluster.shard.CallGroup;
+import io.cartwheel.cluster.shard.FanOut;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.shard.ShardService;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -74,7 +72,8 @@ public final class Checkpoints {
   public void makeElsewhere(long roundMillis, Consumer<Boolean> done) {
     Consumer<Map<NodeName, Long>> judge =
         told -> done.accept(oldestOfOthers(told, Long.MAX_VALUE) != NONE);
-    shard.loop().execute(() -> new Asking(judge).start(roundMillis));
+    // A checkpoint can take any time, so only a lost peer ends the wait for one.
+    shard.loop().execute(() -> askPeers(roundMillis, CallGroup.NO_TIMEOUT, judge));
   }
 
   /**
@@ -90,7 +89,18 @@ public final class Checkpoints {
           lastTold.putAll(told);
           done.accept(oldestOfOthers(lastTold, ownMillis));
         };
-    shard.loop().execute(() -> new Asking(judge).start(NONE));
+    shard.loop().execute(() -> askPeers(NONE, timeoutMillis, judge));
+  }
+
+  private void askPeers(long roundMillis, long waitMillis, Consumer<Map<NodeName, Long>> done) {
+    new FanOut<Long>(
+            shard,
+            reply -> reply instanceof AdminMessages.CheckpointTold told ? told.lastMillis() : null,
+            result -> done.accept(result.answers()))
+        .ask(
+            shard.health().reachable(),
+            peer -> id -> new AdminMessages.Checkpoint(id, roundMillis),
+            waitMillis);
   }
 
   private long oldestOfOthers(Map<NodeName, Long> times, long atMost) {
@@ -121,61 +131,5 @@ public final class Checkpoints {
       }
       return true;
     };
-  }
-
-  /** One question to all others. */
-  private final class Asking implements Calls.Answer {
-    private final Consumer<Map<NodeName, Long>> done;
-    private final Map<NodeName, Long> told = new TreeMap<>();
-    private final List<Long> open = new ArrayList<>();
-    private EventLoop.@Nullable Timer timer;
-
-    Asking(Consumer<Map<NodeName, Long>> done) {
-      this.done = done;
-    }
-
-    /** A checkpoint takes as long as it takes, so only a lost peer ends the wait for one. */
-    void start(long roundMillis) {
-      for (NodeName peer : shard.health().reachable()) {
-        long id =
-            shard.calls().ask(peer, call -> new AdminMessages.Checkpoint(call, roundMillis), this);
-        if (id != 0) {
-          open.add(id);
-        }
-      }
-      if (open.isEmpty()) {
-        end();
-      } else if (roundMillis == NONE) {
-        timer = shard.loop().schedule(timeoutMillis, this::end);
-      }
-    }
-
-    @Override
-    public void onReply(NodeName from, Message.Reply reply) {
-      if (reply instanceof AdminMessages.CheckpointTold answer) {
-        told.put(from, answer.lastMillis());
-      }
-      onEnded(reply.id());
-    }
-
-    @Override
-    public void onDisconnected(long id, NodeName peer) {
-      onEnded(id);
-    }
-
-    private void onEnded(long id) {
-      shard.calls().close(id);
-      if (open.remove(id) && open.isEmpty()) {
-        end();
-      }
-    }
-
-    private void end() {
-      if (timer != null) {
-        timer.cancel();
-      }
-      open.forEach(shard.calls()::close);
-      done.accept(told);
-    }
   }
 }

@@ -6,10 +6,13 @@ import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.collection.PackRecord;
 import io.cartwheel.cluster.collection.StoredKey;
 import io.cartwheel.cluster.message.ElementState;
+import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.ReadMessages;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
+import io.cartwheel.cluster.shard.CallGroup;
 import io.cartwheel.cluster.shard.LocalElements;
+import io.cartwheel.cluster.shard.Question;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.version.Frontier;
 import io.cartwheel.cluster.version.Row;
@@ -19,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -230,31 +234,27 @@ final class PeerDigests {
     // Like the others, this node counts only with what a crash would leave it.
     open.ports.rows().atBoundary(() -> onSame.accept(shard.self()));
     // The questions ignore locks: a busy queue has changed again by the time one ends.
-    List<Long> calls = new ArrayList<>();
+    LongFunction<Message> check =
+        id ->
+            new ReadMessages.CheckElements(id, owners.partition(), owners.epoch(), open.key, true);
+    CallGroup calls = new CallGroup(shard);
     for (NodeName owner : owners.selfFirst().subList(1, owners.copies())) {
-      calls.add(
-          shard
-              .calls()
-              .ask(
-                  owner,
-                  id ->
-                      new ReadMessages.CheckElements(
-                          id, owners.partition(), owners.epoch(), open.key, true),
-                  (from, reply) -> {
-                    if (reply instanceof ReadMessages.ElementsChecked told
-                        && told.state().digest() == digest) {
-                      onSame.accept(from);
-                    }
-                  }));
+      calls.ask(
+          new Question<>(owner, ReadMessages.ElementsChecked.class, check),
+          SPENT_MILLIS,
+          told -> {
+            if (told.state().digest() == digest) {
+              onSame.accept(owner);
+            }
+          },
+          failure -> {});
     }
     asksForSpent = true;
-    shard
-        .loop()
-        .schedule(
-            SPENT_MILLIS,
-            () -> {
-              calls.forEach(shard.calls()::close);
-              asksForSpent = false;
-            });
+    calls.schedule(
+        SPENT_MILLIS,
+        () -> {
+          calls.close();
+          asksForSpent = false;
+        });
   }
 }
