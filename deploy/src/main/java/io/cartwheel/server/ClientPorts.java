@@ -85,7 +85,7 @@ final class ClientPorts {
     }
     UnixSocket socket = UnixSocket.of(settings);
     if (socket != null) {
-      socket.listen(resp);
+      socket.listen(staged -> resp.listenOnUnixSocket(staged, socket.path()));
       log.info("clients on this machine: {}", socket.path());
     }
     if (settings.number("tls-port") != 0) {

@@ -2,7 +2,6 @@ package io.cartwheel.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.cartwheel.resp.server.RespServer;
 import io.cartwheel.server.settings.Settings;
 import io.cartwheel.server.support.UserError;
 import java.io.IOException;
@@ -10,19 +9,29 @@ import java.net.ConnectException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.GroupPrincipal;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.attribute.UserPrincipalLookupService;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The Unix socket for Redis clients.
  *
  * @param mode its permission bits; 0 to leave them to the umask
+ * @param group null for the group of the process
  */
-record UnixSocket(Path path, int mode) {
+record UnixSocket(Path path, int mode, @Nullable GroupPrincipal group) {
   /** The limit of macOS; Linux allows four bytes more. Netty would cut a longer path short. */
   private static final int MAX_PATH_BYTES = 103;
+
+  /** A service's umask would leave the socket's group without any right. */
+  private static final String GROUP_MODE = "660";
 
   private static final String MODE_ATTRIBUTE = "unix:mode";
   private static final int FILE_TYPE_BITS = 0xf000;
@@ -45,7 +54,19 @@ record UnixSocket(Path path, int mode) {
       throw settings.wrong(
           "unixsocket", "a path of at most " + MAX_PATH_BYTES + " bytes, counted from /");
     }
-    return new UnixSocket(path, Integer.parseInt(digits, 8));
+    GroupPrincipal group = groupOf(settings);
+    String mode = group != null && digits.equals("0") ? GROUP_MODE : digits;
+    return new UnixSocket(path, Integer.parseInt(mode, 8), group);
+  }
+
+  private static @Nullable GroupPrincipal groupOf(Settings settings) {
+    String name = settings.text("unixsocketgroup");
+    UserPrincipalLookupService groups = FileSystems.getDefault().getUserPrincipalLookupService();
+    try {
+      return name.isEmpty() ? null : groups.lookupPrincipalByGroupName(name);
+    } catch (IOException unknown) {
+      throw settings.wrong("unixsocketgroup", "the name or number of a group of this machine");
+    }
   }
 
   /**
@@ -71,10 +92,55 @@ record UnixSocket(Path path, int mode) {
     }
   }
 
-  void listen(RespServer resp) throws IOException {
-    resp.listenOnUnixSocket(path);
+  /** Listens on a socket at the given path. */
+  @FunctionalInterface
+  interface Listener {
+    void bind(Path staged) throws IOException;
+  }
+
+  /**
+   * Binds the socket in a private directory, and moves it into place once it has its rights. A
+   * socket listens as soon as it is bound, and a connection outlasts any later change of rights.
+   */
+  void listen(Listener listener) throws IOException {
+    Path directory = createPrivateDirectory();
+    Path staged = directory.resolve("s");
+    try {
+      listener.bind(staged);
+      setRights(staged);
+      Files.move(staged, path, StandardCopyOption.ATOMIC_MOVE);
+    } finally {
+      Files.deleteIfExists(staged);
+      Files.delete(directory);
+    }
+  }
+
+  /** The name is short, because the staged socket's path has the same limit as any other. */
+  private Path createPrivateDirectory() throws IOException {
+    for (int attempt = 0; ; attempt++) {
+      try {
+        return Files.createDirectory(
+            path.resolveSibling("." + Integer.toString(attempt, Character.MAX_RADIX)),
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+      } catch (FileAlreadyExistsException taken) {
+        // Another node is starting in the same directory, or was killed while it did.
+      }
+    }
+  }
+
+  private void setRights(Path staged) throws IOException {
+    if (group != null) {
+      try {
+        Files.setAttribute(staged, "posix:group", group);
+      } catch (IOException e) {
+        throw new IOException(
+            "cannot give %s to the group %s; add the user %s to that group, or change cartwheel.unixsocketgroup"
+                .formatted(path, group.getName(), System.getProperty("user.name")),
+            e);
+      }
+    }
     if (mode != 0) {
-      Files.setAttribute(path, MODE_ATTRIBUTE, mode);
+      Files.setAttribute(staged, MODE_ATTRIBUTE, mode);
     }
   }
 

@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.security.auth.module.UnixSystem;
 import io.cartwheel.cluster.transport.loop.Io;
+import io.cartwheel.server.settings.Settings;
 import io.cartwheel.server.support.UserError;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
@@ -17,7 +19,9 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
@@ -47,7 +51,7 @@ class UnixSocketTest {
 
     try (OneNode node = new OneNode(directory.resolve("data"), settings);
         OneNode.Connection tcp = node.connectWhenServing()) {
-      assertEquals("rwxrw----", PosixFilePermissions.toString(Files.getPosixFilePermissions(path)));
+      assertEquals("rwxrw----", rightsOf(path));
       assertEquals("+OK\r\n$1\r\nv\r\n+OK\r\n", exchange(io, path, "SET k v\r\nGET k\r\n"));
       String client = exchange(io, path, "CLIENT INFO\r\n");
       assertTrue(client.contains(" addr=" + path + ":0 laddr=" + path + ":0 "), client);
@@ -58,6 +62,43 @@ class UnixSocketTest {
     }
 
     assertFalse(Files.exists(path));
+  }
+
+  @Test
+  void socket_isOutOfReach_untilItHasItsGroupAndRights() throws IOException {
+    Path path = directory.resolve("s");
+    Path taken = Files.createDirectory(directory.resolve(".0"));
+    long group = assignableGroup();
+    Settings settings =
+        new Settings(Map.of("unixsocket", path.toString(), "unixsocketgroup", "" + group));
+
+    try (ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+      UnixSocket.of(settings)
+          .listen(
+              staged -> {
+                server.bind(UnixDomainSocketAddress.of(staged));
+                assertEquals("rwx------", rightsOf(staged.getParent()));
+                assertFalse(Files.exists(path));
+              });
+      SocketChannel.open(UnixDomainSocketAddress.of(path)).close();
+    }
+
+    assertEquals("rw-rw----", rightsOf(path));
+    assertEquals((int) group, Files.getAttribute(path, "unix:gid"));
+    try (Stream<Path> files = Files.list(directory)) {
+      assertEquals(List.of(taken, path), files.sorted().toList());
+    }
+  }
+
+  /** Another group than the primary one, if this user may assign any. */
+  private static long assignableGroup() {
+    UnixSystem user = new UnixSystem();
+    LongStream allowed = user.getUid() == 0 ? LongStream.of(1) : LongStream.of(user.getGroups());
+    return allowed.filter(group -> group != user.getGid()).findFirst().orElse(user.getGid());
+  }
+
+  private static String rightsOf(Path path) throws IOException {
+    return PosixFilePermissions.toString(Files.getPosixFilePermissions(path));
   }
 
   @Test
@@ -77,6 +118,10 @@ class UnixSocketTest {
     assertRefused("unixsocket", directory.resolve("missing/s"), "its directory is missing");
     assertRefused("unixsocket", directory.resolve("s".repeat(100)), "at most 103 bytes");
     assertRefused("unixsocketperm", "680", "octal digits");
+    Settings unknownGroup =
+        new Settings(Map.of("unixsocket", "/s", "unixsocketgroup", "no-such-group"));
+    UserError error = assertThrows(UserError.class, () -> UnixSocket.of(unknownGroup));
+    assertTrue(error.getMessage().contains("a group of this machine"), error.getMessage());
   }
 
   private void assertRefused(String setting, Object value, String reason) {

@@ -101,7 +101,11 @@ public final class SettingTable {
               0,
               0,
               777,
-              "that socket's permissions in octal, such as 770; 0 leaves them to the umask"),
+              "that socket's permissions in octal, such as 770; 0 means 660 with unixsocketgroup, and else leaves them to the umask"),
+          text(
+              "unixsocketgroup",
+              "",
+              "that socket's group, to which the node's user must belong; the node's own group if empty"),
           text(
               "resp.announce",
               "",

@@ -29,8 +29,10 @@ import io.cartwheel.resp.server.flow.ConcurrencyLimiter;
 import io.cartwheel.resp.server.flow.ServerLimits;
 import io.cartwheel.resp.server.flow.SessionScheduler;
 import io.netty.channel.Channel;
+import io.netty.util.AttributeKey;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +42,9 @@ import org.jspecify.annotations.Nullable;
  * from sockets, or a simulation in memory. Safe for use by all threads.
  */
 public final class FrontEnd {
+  /** The path at which a client has reached a Unix socket, which was bound at another. */
+  static final AttributeKey<Path> SOCKET_PATH = AttributeKey.valueOf("socketPath");
+
   private static final long SWEEP_MILLIS = 1000;
 
   /**
@@ -214,7 +219,7 @@ public final class FrontEnd {
    */
   private static String text(Channel channel, @Nullable SocketAddress end) {
     if (!(end instanceof InetSocketAddress address)) {
-      return channel.parent().localAddress() + ":0";
+      return channel.attr(SOCKET_PATH).get() + ":0";
     }
     String ip = address.getAddress().getHostAddress();
     return (ip.indexOf(':') >= 0 ? "[" + ip + "]" : ip) + ":" + address.getPort();

@@ -143,13 +143,15 @@ public final class RespServer implements AutoCloseable {
   /**
    * As {@link #listen}, on a Unix socket, whose file is removed when the server closes.
    *
-   * @param path absolute, and absent
+   * @param staged where the socket is bound; absent
+   * @param path where the caller then moves it; absolute
    */
-  public void listenOnUnixSocket(Path path) throws IOException {
+  public void listenOnUnixSocket(Path staged, Path path) throws IOException {
     NodeServices face = frontEnd.face(backend.facts(), false);
     ServerBootstrap bootstrap =
         new ServerBootstrap()
             .channel(loops.io().unixServerChannel())
+            .childAttr(FrontEnd.SOCKET_PATH, path)
             .childHandler(
                 new ChannelInitializer<Channel>() {
                   @Override
@@ -159,7 +161,10 @@ public final class RespServer implements AutoCloseable {
                     accept(channel, face);
                   }
                 });
-    bind(bootstrap, loops.io().unixAddress(path), path.toString(), face);
+    bind(bootstrap, loops.io().unixAddress(staged), path.toString(), face)
+        .closeFuture()
+        // The next start removes a file that cannot be deleted here.
+        .addListener(ended -> path.toFile().delete());
   }
 
   private Channel bind(
