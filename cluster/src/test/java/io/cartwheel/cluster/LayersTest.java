@@ -23,6 +23,7 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.syntax.elements.ClassesShould;
 import com.tngtech.archunit.library.Architectures;
 import io.cartwheel.cluster.ring.PartitionTable;
+import io.cartwheel.cluster.shard.Calls;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.Calendar;
@@ -229,6 +230,30 @@ class LayersTest {
                 access ->
                     access.getTargetOwner().isEquivalentTo(PartitionTable.Entry.class)
                         && List.of("holder", "committed", "target").contains(access.getName())))
+        .check(CLASSES);
+  }
+
+  /**
+   * Services wait for peers with {@code CallGroup}, {@code FanOut} or {@code RepeatedCall}. The
+   * exceptions keep their own state for each call, or get replies in parts.
+   */
+  @Test
+  void servicesDoNotManageCallsByHand() {
+    noClasses()
+        .that(
+            resideOutsideOfPackage("io.cartwheel.cluster.shard..")
+                .and(resideOutsideOfPackage("io.cartwheel.cluster.coordinate.."))
+                .and(
+                    not(
+                        nameMatching(
+                            ".*\\.(DeliveryCall|EventStream|NodeBus|Reaper|RowSender)(\\$.*)?"))))
+        .should()
+        .accessTargetWhere(
+            describe(
+                "opens a call",
+                access ->
+                    access.getTargetOwner().isEquivalentTo(Calls.class)
+                        && List.of("ask", "expect").contains(access.getName())))
         .check(CLASSES);
   }
 

@@ -6,6 +6,8 @@ import io.cartwheel.cluster.message.Message.StaleEpoch;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.shard.CallGroup;
+import io.cartwheel.cluster.shard.Question;
 import io.cartwheel.cluster.stream.Cursor;
 import io.cartwheel.cluster.stream.PageStream;
 import io.cartwheel.cluster.stream.StreamSource;
@@ -14,9 +16,7 @@ import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.Durability;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
@@ -34,9 +34,8 @@ final class Conversation {
   private final RepairSettings settings;
   private final RepairMetrics metrics;
   private final NodeName peer;
-  private final Set<Long> questions = new LinkedHashSet<>();
+  private final CallGroup calls;
   private Runnable onFailed = () -> {};
-  private boolean ended;
   private long progressNanos;
   private long patienceMillis;
   private final BitSet filling = new BitSet();
@@ -49,6 +48,7 @@ final class Conversation {
     this.settings = settings;
     this.metrics = metrics;
     this.peer = peer;
+    this.calls = new CallGroup(ports.shard());
   }
 
   RepairPorts ports() {
@@ -65,12 +65,12 @@ final class Conversation {
   }
 
   boolean isEnded() {
-    return ended;
+    return calls.isClosed();
   }
 
   /** Ends the exchange early, unless it has ended already. */
   void fail() {
-    if (!ended) {
+    if (!isEnded()) {
       end();
       onFailed.run();
     }
@@ -78,8 +78,7 @@ final class Conversation {
 
   /** Ends the exchange; answers still to come are ignored. */
   void end() {
-    ended = true;
-    questions.forEach(ports.shard().calls()::close);
+    calls.close();
   }
 
   /**
@@ -113,22 +112,15 @@ final class Conversation {
    * @return false if the question was certainly not sent, so that no answer will come
    */
   boolean tryAsk(LongFunction<Message> question, Consumer<Message.Reply> answer) {
-    long[] asked = new long[1];
-    asked[0] =
-        ports
-            .shard()
-            .calls()
-            .ask(
-                peer,
-                question,
-                (from, reply) -> {
-                  questions.remove(asked[0]);
-                  onReply(reply, answer);
-                });
-    if (asked[0] != 0) {
-      questions.add(asked[0]);
-    }
-    return asked[0] != 0;
+    return calls.ask(
+        new Question<>(peer, Message.Reply.class, question),
+        CallGroup.NO_TIMEOUT,
+        reply -> onReply(reply, answer),
+        failure -> {
+          if (failure != CallGroup.Failure.NOT_SENT) {
+            fail();
+          }
+        });
   }
 
   private void onReply(Message.Reply reply, Consumer<Message.Reply> answer) {
@@ -148,7 +140,7 @@ final class Conversation {
   void afterPause(int rows, Runnable next) {
     Runnable unlessEnded =
         () -> {
-          if (!ended) {
+          if (!isEnded()) {
             next.run();
           }
         };
@@ -217,7 +209,7 @@ final class Conversation {
             new PageStream.Caller() {
               @Override
               public boolean isWaiting() {
-                return !ended;
+                return !isEnded();
               }
 
               @Override
@@ -231,7 +223,7 @@ final class Conversation {
               public void onEnded(PageStream.End end) {
                 streams--;
                 onProgress();
-                if (!ended) {
+                if (!isEnded()) {
                   onEnded.accept(end);
                 }
               }

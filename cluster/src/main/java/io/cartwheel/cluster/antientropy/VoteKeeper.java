@@ -12,8 +12,10 @@ import io.cartwheel.cluster.ring.OwnershipTransfer;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.Position;
 import io.cartwheel.cluster.ring.Share;
+import io.cartwheel.cluster.shard.CallGroup;
 import io.cartwheel.cluster.shard.Promise;
 import io.cartwheel.cluster.shard.Promises;
+import io.cartwheel.cluster.shard.Question;
 import io.cartwheel.cluster.shard.RecentCalls;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
@@ -26,6 +28,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongFunction;
 
 /**
  * Gains, stores and gives up the {@link Votes} of one shard. An owner inherits its vote from the
@@ -182,9 +185,8 @@ public final class VoteKeeper implements ShardService, Votes.Succession {
     private final long epoch;
     private final NodeName taker;
     private final long directory;
+    private final CallGroup calls = new CallGroup(shard);
     private int attempts;
-    private long call;
-    private boolean isAnswered;
 
     Bequest(int partition, OwnershipTransfer step, long epoch, long directory) {
       this.partition = partition;
@@ -195,21 +197,20 @@ public final class VoteKeeper implements ShardService, Votes.Succession {
     }
 
     void offer() {
-      shard.calls().close(call);
-      if (isAnswered || ++attempts > PASS_ATTEMPTS) {
+      if (++attempts > PASS_ATTEMPTS) {
         return;
       }
       // Until the entry is on the disk, a crash would leave this node the owner.
       if (ring.owners(partition).committed().equals(owners)) {
-        call =
-            shard
-                .calls()
-                .ask(
-                    taker,
-                    id -> new VoteMessages.PassVote(id, partition, epoch, directory),
-                    (from, reply) -> isAnswered = reply instanceof Verdict);
+        LongFunction<Message> pass =
+            id -> new VoteMessages.PassVote(id, partition, epoch, directory);
+        calls.ask(
+            new Question<>(taker, Verdict.class, pass),
+            PASS_MILLIS,
+            verdict -> calls.close(),
+            failure -> {});
       }
-      shard.loop().schedule(PASS_MILLIS, this::offer);
+      calls.schedule(PASS_MILLIS, this::offer);
     }
   }
 

@@ -1,11 +1,14 @@
 package io.cartwheel.cluster.handoff;
 
+import io.cartwheel.cluster.environment.Backoff;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.StreamMessages.TakePartition;
 import io.cartwheel.cluster.message.StreamMessages.Taken;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.shard.CallGroup;
+import io.cartwheel.cluster.shard.Question;
+import io.cartwheel.cluster.shard.RepeatedCall;
 import io.cartwheel.cluster.shard.Shard;
-import java.util.ArrayDeque;
 
 /**
  * Tells the taker to fetch a partition in pages, until it answers that it has all of them. To be
@@ -13,26 +16,19 @@ import java.util.ArrayDeque;
  */
 final class StreamTransfer implements Transfer {
   /** Covers a lost message, and restarts a stream that has failed. The pauses double. */
-  private static final long FIRST_REPEAT_NANOS = 1_000_000_000;
+  private static final long FIRST_REPEAT_MILLIS = 1_000;
 
   /** Well before the taker takes the move for abandoned. */
-  private static final long MAX_REPEAT_NANOS = 4_000_000_000L;
+  private static final long MAX_REPEAT_MILLIS = 4_000;
 
   /** A taker refuses until it has heard of the step, which takes a moment. */
-  private static final long REFUSED_NANOS = 20_000_000;
-
-  /** An answer may still be on its way when the question is repeated. */
-  private static final int MAX_CALLS = 16;
+  private static final long REFUSED_MILLIS = 20;
 
   private final Shard shard;
   private final int partition;
   private final NodeName taker;
   private final long move;
-
-  private final ArrayDeque<Long> calls = new ArrayDeque<>();
-
-  private long repeatNanos = FIRST_REPEAT_NANOS;
-  private long dueNanos;
+  private final RepeatedCall call;
   private boolean isTaken;
 
   /**
@@ -43,7 +39,9 @@ final class StreamTransfer implements Transfer {
     this.partition = partition;
     this.taker = taker;
     this.move = move;
-    this.dueNanos = shard.nanos();
+    this.call =
+        new RepeatedCall(
+            shard, new Backoff(FIRST_REPEAT_MILLIS, MAX_REPEAT_MILLIS), this::onFailure);
     // Owners that only change places have nothing to give each other in most keyspaces.
     this.isTaken =
         shard.ring().keyspaces().all().stream()
@@ -52,34 +50,27 @@ final class StreamTransfer implements Transfer {
 
   @Override
   public boolean step() {
-    if (!isTaken && shard.nanos() - dueNanos >= 0) {
-      dueNanos = shard.nanos() + repeatNanos;
-      repeatNanos = Math.min(MAX_REPEAT_NANOS, 2 * repeatNanos);
-      if (calls.size() == MAX_CALLS) {
-        shard.calls().close(calls.remove());
-      }
-      long epoch = shard.ring().epochOf(partition);
-      calls.add(
-          shard
-              .calls()
-              .ask(taker, id -> new TakePartition(id, partition, epoch, move), this::onReply));
+    if (!isTaken && !call.isOpen()) {
+      call.ask(new Question<>(taker, Taken.class, this::request), taken -> isTaken = true);
     }
     return isTaken;
   }
 
-  private void onReply(NodeName from, Message.Reply reply) {
-    if (reply instanceof Taken) {
-      isTaken = true;
+  private Message request(long id) {
+    return new TakePartition(id, partition, shard.ring().epochOf(partition), move);
+  }
+
+  private void onFailure(CallGroup.Failure failure) {
+    if (shard.ring().isGone(shard.self())) {
+      // A removed node neither advances nor ends its handovers.
       end();
-    } else {
-      dueNanos = shard.nanos() + REFUSED_NANOS;
-      repeatNanos = FIRST_REPEAT_NANOS;
+    } else if (failure == CallGroup.Failure.REFUSED) {
+      call.restartAfter(REFUSED_MILLIS);
     }
   }
 
   @Override
   public void end() {
-    calls.forEach(shard.calls()::close);
-    calls.clear();
+    call.close();
   }
 }

@@ -1,11 +1,11 @@
 package io.cartwheel.cluster.inspect;
 
-import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.AdminMessages;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.NodeName;
-import io.cartwheel.cluster.shard.Calls;
+import io.cartwheel.cluster.shard.CallGroup;
+import io.cartwheel.cluster.shard.Question;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.version.ByteReader;
@@ -14,7 +14,6 @@ import io.cartwheel.cluster.version.MalformedException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -64,8 +63,7 @@ final class Census {
   /** Where the question for each node has gone since the last repetition. */
   private final Map<NodeName, NodeName> sentTo = new TreeMap<>();
 
-  private final List<Long> calls = new ArrayList<>();
-  private EventLoop.@Nullable Timer timer;
+  private final CallGroup calls;
 
   Census(
       Shard shard,
@@ -73,6 +71,7 @@ final class Census {
       byte[] fields,
       BiConsumer<Outcome, SortedMap<NodeName, byte[]>> done) {
     this.shard = shard;
+    this.calls = new CallGroup(shard);
     this.question = new ByteWriter().writeByte(topic.code).writeRaw(fields).finish();
     this.done = done;
   }
@@ -89,12 +88,8 @@ final class Census {
       end(Outcome.TIMED_OUT);
       return;
     }
-    timer =
-        shard
-            .loop()
-            .schedule(
-                Math.min(waitMillis, leftMillis),
-                () -> repeat(2 * waitMillis, leftMillis - waitMillis));
+    calls.schedule(
+        Math.min(waitMillis, leftMillis), () -> repeat(2 * waitMillis, leftMillis - waitMillis));
     sentTo.clear();
     askMissing();
   }
@@ -106,7 +101,11 @@ final class Census {
       NodeName hop = nextHop(node, entry.getValue());
       isWaiting |= hop != null;
       if (hop != null && !hop.equals(sentTo.put(node, hop))) {
-        calls.add(shard.calls().ask(hop, questionFor(node, hop), new Pending(node)));
+        calls.ask(
+            new Question<>(hop, AdminMessages.Inspected.class, questionFor(node, hop)),
+            CallGroup.NO_TIMEOUT,
+            told -> onReply(node, hop, told.answer()),
+            this::onFailure);
       }
     }
     if (!isWaiting) {
@@ -130,6 +129,30 @@ final class Census {
         : Topic.RELAY.question(out -> out.writeString(node.value()).writeBytes(question));
   }
 
+  /** A lost relay is replaced at once; other failures wait for the next repetition. */
+  private void onFailure(CallGroup.Failure failure) {
+    if (failure == CallGroup.Failure.DISCONNECTED) {
+      askMissing();
+    }
+  }
+
+  private void onReply(NodeName node, NodeName hop, byte[] answer) {
+    List<NodeName> relays = missing.get(node);
+    if (relays == null) {
+      return;
+    }
+    try {
+      if (answer.length == 0) {
+        relays.remove(hop);
+      } else {
+        onAnswer(node, new ByteReader(answer));
+      }
+    } catch (MalformedException e) {
+      log.warn("{} answered a census with {}", hop, e.getMessage());
+    }
+    askMissing();
+  }
+
   private void onAnswer(NodeName node, ByteReader in) {
     List<NodeName> gateways = in.readList(Census::readName);
     answers.put(node, in.readBytes());
@@ -142,8 +165,7 @@ final class Census {
   }
 
   private void end(Outcome outcome) {
-    Objects.requireNonNull(timer).cancel();
-    calls.forEach(shard.calls()::close);
+    calls.close();
     done.accept(outcome, answers);
   }
 
@@ -176,38 +198,6 @@ final class Census {
       return new NodeName(in.readString());
     } catch (IllegalArgumentException e) {
       throw new MalformedException("an invalid node name");
-    }
-  }
-
-  /** Awaits one node's answer, from the node itself or from a relay. */
-  private final class Pending implements Calls.Answer {
-    private final NodeName node;
-
-    Pending(NodeName node) {
-      this.node = node;
-    }
-
-    @Override
-    public void onReply(NodeName from, Message.Reply reply) {
-      List<NodeName> relays = missing.get(node);
-      if (relays == null || !(reply instanceof AdminMessages.Inspected told)) {
-        return;
-      }
-      try {
-        if (told.answer().length == 0) {
-          relays.remove(from);
-        } else {
-          onAnswer(node, new ByteReader(told.answer()));
-        }
-      } catch (MalformedException e) {
-        log.warn("{} answered a census with {}", from, e.getMessage());
-      }
-      askMissing();
-    }
-
-    @Override
-    public void onDisconnected(long id, NodeName peer) {
-      askMissing();
     }
   }
 }

@@ -2,11 +2,15 @@ package io.cartwheel.cluster.system;
 
 import static io.cartwheel.cluster.system.SystemState.covers;
 
+import io.cartwheel.cluster.environment.Backoff;
 import io.cartwheel.cluster.message.SystemMessages.SystemPage;
 import io.cartwheel.cluster.message.SystemMessages.SystemPull;
 import io.cartwheel.cluster.message.SystemMessages.SystemPush;
 import io.cartwheel.cluster.message.SystemMessages.SystemStored;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.shard.CallGroup;
+import io.cartwheel.cluster.shard.Question;
+import io.cartwheel.cluster.shard.RepeatedCall;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.version.NamedValue;
 import io.cartwheel.cluster.version.VersionVector;
@@ -19,6 +23,11 @@ import org.jspecify.annotations.Nullable;
  * another disk. On the shard's loop only.
  */
 final class PeerExchange {
+  /** The timeout doubles, so that a large page gets through a slow link in the end. */
+  private static final long FIRST_TIMEOUT_MILLIS = 400;
+
+  private static final long MAX_TIMEOUT_MILLIS = 60_000;
+
   /** This node's copy, and what the node wants of all peers. */
   interface Local {
     VersionVector version();
@@ -48,8 +57,8 @@ final class PeerExchange {
   private final Shard shard;
   private final NodeName peer;
   private final Local local;
-  private final RetriedCall<SystemPage> pull;
-  private final RetriedCall<SystemStored> push;
+  private final RepeatedCall pull;
+  private final RepeatedCall push;
 
   /** The values of the pages so far of a pull. */
   private final List<NamedValue> collected = new ArrayList<>();
@@ -64,8 +73,12 @@ final class PeerExchange {
     this.shard = shard;
     this.peer = peer;
     this.local = local;
-    this.pull = new RetriedCall<>(shard, peer, SystemPage.class, this::endPull);
-    this.push = new RetriedCall<>(shard, peer, SystemStored.class, local::onProgress);
+    this.pull = new RepeatedCall(shard, newBackoff(), this::onPullFailed);
+    this.push = new RepeatedCall(shard, newBackoff(), this::onPushFailed);
+  }
+
+  private static Backoff newBackoff() {
+    return new Backoff(FIRST_TIMEOUT_MILLIS, MAX_TIMEOUT_MILLIS);
   }
 
   boolean hasAnswered(long read) {
@@ -101,8 +114,8 @@ final class PeerExchange {
     }
     VersionVector offered = local.offeredVersion();
     if (!push.isOpen() && !hasStored(offered)) {
-      push.send(
-          id -> new SystemPush(id, offered),
+      push.ask(
+          new Question<>(peer, SystemStored.class, id -> new SystemPush(id, offered)),
           stored -> {
             storedThere = offered;
             local.onProgress();
@@ -124,8 +137,10 @@ final class PeerExchange {
   }
 
   private void askForPage(Cursor cursor) {
-    pull.send(
-        id -> new SystemPull(id, collected.isEmpty(), cursor.known), page -> onPage(cursor, page));
+    pull.ask(
+        new Question<>(
+            peer, SystemPage.class, id -> new SystemPull(id, collected.isEmpty(), cursor.known)),
+        page -> onPage(cursor, page));
   }
 
   private void onPage(Cursor cursor, SystemPage page) {
@@ -152,6 +167,22 @@ final class PeerExchange {
       askForPage(new Cursor(cursor.read, cursor.cause, known, page.version()));
     } else {
       endPull();
+    }
+  }
+
+  /** A silent pull starts over, because its pages keep this node from pulling from other peers. */
+  private void onPullFailed(CallGroup.Failure failure) {
+    if (failure == CallGroup.Failure.TIMED_OUT) {
+      pull.close();
+      endPull();
+    }
+  }
+
+  /** A silent push starts over, to offer the latest version. */
+  private void onPushFailed(CallGroup.Failure failure) {
+    if (failure == CallGroup.Failure.TIMED_OUT) {
+      push.close();
+      local.onProgress();
     }
   }
 

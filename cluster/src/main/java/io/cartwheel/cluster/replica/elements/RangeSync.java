@@ -17,17 +17,16 @@ import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
-import io.cartwheel.cluster.shard.Calls;
+import io.cartwheel.cluster.shard.CallGroup;
+import io.cartwheel.cluster.shard.Question;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
@@ -81,16 +80,16 @@ final class RangeSync {
   /** Each begins when no task is left. */
   private final ArrayDeque<Runnable> stages = new ArrayDeque<>();
 
-  private final Set<Long> calls = new LinkedHashSet<>();
+  private final CallGroup calls;
   private @Nullable ElementState state;
   private int running;
   private long merged;
   private boolean hasProgressed = true;
-  private boolean isEnded;
 
   RangeSync(OpenKey open, NodeName peer, Done done) {
     this.open = open;
     this.shard = open.ports.shard();
+    this.calls = new CallGroup(shard);
     this.peer = peer;
     this.owners = shard.ring().ownersOf(open.key);
     this.done = done;
@@ -106,20 +105,20 @@ final class RangeSync {
   private void watch() {
     if (!hasProgressed) {
       end(null);
-    } else if (!isEnded) {
+    } else {
       hasProgressed = false;
-      shard.loop().schedule(SILENCE_MILLIS, this::watch);
+      calls.schedule(SILENCE_MILLIS, this::watch);
     }
   }
 
   private void goOn() {
-    while (!isEnded && running < AT_ONCE && !tasks.isEmpty()) {
+    while (!calls.isClosed() && running < AT_ONCE && !tasks.isEmpty()) {
       running++;
       tasks.pop().run();
     }
     if (running == 0 && stages.isEmpty()) {
       end(state);
-    } else if (running == 0 && !isEnded) {
+    } else if (running == 0 && !calls.isClosed()) {
       running++;
       stages.remove().run();
     }
@@ -144,7 +143,7 @@ final class RangeSync {
               .read(
                   open.key,
                   own -> {
-                    if (isEnded) {
+                    if (calls.isClosed()) {
                       return;
                     }
                     if (!own.row().includes(checked.head(), shard.hybrid().expiry().nowMillis())) {
@@ -284,7 +283,7 @@ final class RangeSync {
   }
 
   private StoredRow merge(EntryId entry, StoredRow own, Row theirs, long askedMillis) {
-    if (isEnded || own.row().includes(theirs, shard.hybrid().expiry().nowMillis())) {
+    if (calls.isClosed() || own.row().includes(theirs, shard.hybrid().expiry().nowMillis())) {
       return own;
     }
     if (!theirs.isWhole()
@@ -301,39 +300,16 @@ final class RangeSync {
   /** Any other answer than the expected one ends it. */
   private <R extends Message.Reply> void ask(
       LongFunction<Message> question, Class<R> expected, Consumer<R> answer) {
-    long call =
-        shard
-            .calls()
-            .ask(
-                peer,
-                question,
-                new Calls.Answer() {
-                  @Override
-                  public void onReply(NodeName from, Message.Reply reply) {
-                    calls.remove(reply.id());
-                    if (expected.isInstance(reply)) {
-                      answer.accept(expected.cast(reply));
-                    } else {
-                      end(null);
-                    }
-                  }
-
-                  @Override
-                  public void onDisconnected(long id, NodeName from) {
-                    end(null);
-                  }
-                });
-    if (call == 0) {
-      end(null);
-    } else {
-      calls.add(call);
-    }
+    calls.ask(
+        new Question<>(peer, expected, question),
+        CallGroup.NO_TIMEOUT,
+        answer,
+        failure -> end(null));
   }
 
   private void end(@Nullable ElementState reached) {
-    if (!isEnded) {
-      isEnded = true;
-      calls.forEach(shard.calls()::close);
+    if (!calls.isClosed()) {
+      calls.close();
       shard
           .loop()
           .execute(
