@@ -278,6 +278,11 @@ final class NodeConfig implements ServerConfig {
   }
 
   @Override
+  public boolean isClientListClusterWide() {
+    return settings.text("resp.client-list-scope").equals("cluster");
+  }
+
+  @Override
   public boolean protectedMode() {
     return protectedMode;
   }

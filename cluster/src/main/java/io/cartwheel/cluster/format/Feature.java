@@ -146,6 +146,8 @@ public enum Feature {
 
   /** Members tell their gateways the logins and settings that those inherit. */
   GATEWAY_INHERITANCE(6),
+  /** A census that lists the clients of all nodes, or closes one. */
+  CLIENT_CENSUS(6),
 
   /** Questions about a gateway's state, settings and credentials, if its release supports them. */
   GATEWAY_REPORTS(6),

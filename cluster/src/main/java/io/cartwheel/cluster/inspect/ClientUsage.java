@@ -57,6 +57,8 @@ public final class ClientUsage implements UsageView, ShardService {
   /** The answer is empty until the front end has started. */
   private volatile UnaryOperator<byte[]> subscriptions = question -> new byte[0];
 
+  private volatile UnaryOperator<byte[]> clients = question -> new byte[0];
+
   public ClientUsage(
       Shard first, Supplier<List<NodeName>> members, int requestTimeoutMillis, long tableBytes) {
     this.shard = first;
@@ -97,10 +99,24 @@ public final class ClientUsage implements UsageView, ShardService {
 
   @Override
   public void askSubscriptions(byte[] question, Consumer<@Nullable List<byte[]>> done) {
+    askFrontEnds(Topic.SUBSCRIPTIONS, question, done);
+  }
+
+  @Override
+  public void serveClients(UnaryOperator<byte[]> answerer) {
+    clients = answerer;
+  }
+
+  @Override
+  public void askClients(byte[] question, Consumer<@Nullable List<byte[]>> done) {
+    askFrontEnds(Topic.CLIENTS, question, done);
+  }
+
+  private void askFrontEnds(Topic topic, byte[] question, Consumer<@Nullable List<byte[]>> done) {
     Census census =
         new Census(
             shard,
-            Topic.SUBSCRIPTIONS,
+            topic,
             question,
             (outcome, answers) ->
                 done.accept(
@@ -188,6 +204,8 @@ public final class ClientUsage implements UsageView, ShardService {
     int topic = question.readByte();
     if (topic == Topic.SUBSCRIPTIONS.code) {
       reply.accept(withGateways(subscriptions.apply(question.readRaw(question.remaining()))));
+    } else if (topic == Topic.CLIENTS.code) {
+      reply.accept(withGateways(clients.apply(question.readRaw(question.remaining()))));
     } else if (topic == Topic.IDLE_TIMES.code) {
       // The members change before the shard is told.
       reviewTopology();

@@ -30,6 +30,8 @@ enum Topic {
   KEYSPACES(6),
   /** The subscriptions of the node's clients, as part of a {@link Census}. */
   SUBSCRIPTIONS(20),
+  /** The node's clients, likewise. The question can also close one. */
+  CLIENTS(40),
   /** When the node's clients have last used some keys, likewise. */
   IDLE_TIMES(21),
   /** A question of a census, which a member passes on to one of its gateways. */

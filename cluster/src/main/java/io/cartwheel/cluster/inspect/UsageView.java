@@ -32,4 +32,13 @@ public interface UsageView {
    * @param done gets null if a node has neither answered nor failed for many request timeouts
    */
   void askSubscriptions(byte[] question, Consumer<@Nullable List<byte[]>> done);
+
+  /** Sets the function that answers {@link #askClients} here. It must not block. */
+  void serveClients(UnaryOperator<byte[]> answerer);
+
+  /**
+   * As {@link #askSubscriptions}, once {@link io.cartwheel.cluster.format.Feature#CLIENT_CENSUS} is
+   * active. A node can get the question twice.
+   */
+  void askClients(byte[] question, Consumer<@Nullable List<byte[]>> done);
 }

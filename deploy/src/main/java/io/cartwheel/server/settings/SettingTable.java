@@ -142,6 +142,15 @@ public final class SettingTable {
               List.of("node", "cluster"),
               false,
               "whose subscribers PUBSUB reports, except at the cluster port; a gateway's default is cluster"),
+          new Setting(
+              "resp.client-list-scope",
+              CHOICE,
+              "node",
+              0,
+              0,
+              List.of("node", "cluster"),
+              false,
+              "whose connections CLIENT LIST shows and CLIENT KILL ID closes, except at the cluster port"),
           number("sentinel.port", 0, 0, 65535, "port for clients of Redis Sentinel; 0 for none"),
           text(
               "sentinel.announce",

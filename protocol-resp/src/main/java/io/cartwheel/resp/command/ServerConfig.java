@@ -86,6 +86,9 @@ public interface ServerConfig {
   /** Whether PUBSUB reports on all members and gateways, and not only on this node. */
   boolean isPubSubClusterWide();
 
+  /** Whether CLIENT LIST does so too. Fixed at the start, because the clients' IDs depend on it. */
+  boolean isClientListClusterWide();
+
   /** Whether clients from other machines are refused while no password is set. */
   boolean protectedMode();
 

@@ -72,6 +72,11 @@ public interface Services {
     return null;
   }
 
+  /** The connections of all nodes; null if CLIENT LIST at this port shows only this node's. */
+  default @Nullable ClusterClients clientListScope() {
+    return null;
+  }
+
   /** The scripts that EVALSHA finds. */
   ScriptCache scripts();
 

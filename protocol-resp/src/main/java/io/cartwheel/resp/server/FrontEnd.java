@@ -58,6 +58,8 @@ public final class FrontEnd {
 
   private final ServerLimits limits;
   private final SessionRegistry registry;
+  private final ClientIds ids;
+  private final ClientCensus census;
   private final NodeServices services;
   private final List<SessionScheduler> shares = new ArrayList<>();
   private final PushRouter router;
@@ -75,6 +77,10 @@ public final class FrontEnd {
     Pause pause = new Pause(backend.clock());
     this.registry = new SessionRegistry(budget, pause);
     ServerConfig config = backend.config();
+    this.ids =
+        new ClientIds(
+            backend.ring().self() + backend.facts().runId(), config.isClientListClusterWide());
+    this.census = new ClientCensus(registry, ids, backend.ring(), config::clientsMaxMemoryBytes);
     this.clock = backend.clock();
     this.router =
         new PushRouter(
@@ -108,6 +114,7 @@ public final class FrontEnd {
             new Monitors(backend.clock()),
             router,
             new ClusterChannels(router.channels(), backend.ring().usage()),
+            census,
             scripts,
             new FunctionStore(backend.system()),
             new Flushes(
@@ -134,6 +141,7 @@ public final class FrontEnd {
     router.start();
     if (services.facts().mode() != ServerMode.SENTINEL) {
       services.clusterChannels().serve();
+      census.serve();
       services.flushes().serve(services.ring().flushes());
       shares.forEach(share -> share.loop.execute(() -> share.pauses.start(() -> closed)));
       shares.get(0).loop.execute(this::watchQuorum);
@@ -203,7 +211,7 @@ public final class FrontEnd {
     SessionScheduler scheduler = shares.get(loop);
     ClientState.Identity identity =
         new ClientState.Identity(
-            registry.nextId(),
+            ids.next(),
             text(channel, channel.remoteAddress()),
             text(channel, channel.localAddress()));
     Session session = new Session(channel, scheduler, face, limits, identity);

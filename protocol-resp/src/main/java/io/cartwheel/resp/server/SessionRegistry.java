@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +23,6 @@ import org.jspecify.annotations.Nullable;
 final class SessionRegistry implements Clients {
   private final ConcurrentSkipListMap<Long, Session> sessions = new ConcurrentSkipListMap<>();
   private final AtomicInteger count = new AtomicInteger();
-  private final AtomicLong lastId = new AtomicLong();
   private final ClientBudget budget;
   private final Pause pause;
   private final Eviction eviction = new Eviction();
@@ -38,10 +36,6 @@ final class SessionRegistry implements Clients {
   SessionRegistry(ClientBudget budget, Pause pause) {
     this.budget = budget;
     this.pause = pause;
-  }
-
-  long nextId() {
-    return lastId.incrementAndGet();
   }
 
   /** Takes a place; false if there is none left. */
@@ -186,7 +180,13 @@ final class SessionRegistry implements Clients {
             });
   }
 
-  private Stream<Session> matching(ClientFilter filter) {
+  /** Closes a connection for a client of another node, whose next listing must not show it. */
+  void killUnawaited(Session victim) {
+    kill(victim, () -> {});
+    leave(victim);
+  }
+
+  Stream<Session> matching(ClientFilter filter) {
     Stream<Session> candidates =
         filter.ids().isEmpty()
             ? sessions.values().stream()

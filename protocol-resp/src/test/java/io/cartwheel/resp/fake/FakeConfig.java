@@ -33,6 +33,7 @@ public class FakeConfig implements ServerConfig {
   public volatile EncodingLimits encodingLimits = EncodingLimits.DEFAULT;
   public volatile boolean protectedMode = true;
   public volatile boolean isPubSubClusterWide;
+  public volatile boolean isClientListClusterWide;
   public volatile long idleTimeoutMillis;
   public volatile long trackingTableMaxKeys = 1_000_000;
   public volatile long slowLogMicros = 10_000;
@@ -137,6 +138,11 @@ public class FakeConfig implements ServerConfig {
   @Override
   public boolean isPubSubClusterWide() {
     return isPubSubClusterWide;
+  }
+
+  @Override
+  public boolean isClientListClusterWide() {
+    return isClientListClusterWide;
   }
 
   @Override

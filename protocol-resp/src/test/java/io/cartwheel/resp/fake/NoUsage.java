@@ -32,4 +32,12 @@ final class NoUsage implements UsageView {
   public void askSubscriptions(byte[] question, Consumer<@Nullable List<byte[]>> done) {
     done.accept(List.of());
   }
+
+  @Override
+  public void serveClients(UnaryOperator<byte[]> answerer) {}
+
+  @Override
+  public void askClients(byte[] question, Consumer<@Nullable List<byte[]>> done) {
+    done.accept(List.of());
+  }
 }

@@ -4,9 +4,11 @@ import static io.cartwheel.resp.command.Handler.local;
 import static io.cartwheel.resp.command.connection.ClientSubcommand.admin;
 import static io.cartwheel.resp.command.connection.ClientSubcommand.plain;
 
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.resp.acl.Users;
 import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
+import io.cartwheel.resp.command.ClusterClients;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.CommandSpec.Order;
 import io.cartwheel.resp.command.Handler;
@@ -27,7 +29,10 @@ import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** CLIENT and its subcommands. They concern the node that the client speaks to. */
+/**
+ * CLIENT and its subcommands. They concern the client's own node, except for {@link
+ * ClusterClients}.
+ */
 final class ClientCommands {
   private static final List<String> TYPES = List.of("normal", "master", "replica", "pubsub");
 
@@ -141,7 +146,7 @@ final class ClientCommands {
         admin("list", -2, "2.4.0", "[TYPE type | ID client-id [client-id ...]]")
             .complexity("O(N) where N is the number of connections")
             .tips("nondeterministic_output")
-            .build("Lists the connections of this node.", local(ClientCommands::list)),
+            .build("Lists the connections of this node, or of all nodes.", ClientCommands::list),
         admin("no-evict", 3, "7.0.0", "ON | OFF")
             .build("Spares the connection when client memory is short.", onOff(Client::noEvict)),
         plain("no-touch", 3, "7.2.0", "ON | OFF")
@@ -202,12 +207,12 @@ final class ClientCommands {
     }
   }
 
-  private static Reply list(Call call) {
+  private static Plan list(Call call) {
     ClientFilter filter = ClientFilter.ANY;
     if (call.argc() == 4 && Args.is(call.arg(2), "type")) {
       String type = type(call.arg(3));
       if (type == null) {
-        return unknownType(call.arg(3));
+        return Plan.answering(unknownType(call.arg(3)));
       }
       filter = new ClientFilter(List.of(), null, null, null, type, 0, -1);
     } else if (call.argc() > 3 && Args.is(call.arg(2), "id")) {
@@ -215,14 +220,32 @@ final class ClientCommands {
       for (int i = 3; i < call.argc(); i++) {
         OptionalLong id = RedisNumbers.parseLong(call.arg(i));
         if (id.isEmpty()) {
-          return Reply.err("Invalid client ID");
+          return Plan.answering(Reply.err("Invalid client ID"));
         }
         ids.add(id.getAsLong());
       }
       filter = new ClientFilter(ids, null, null, null, null, 0, -1);
     } else if (call.argc() > 2) {
-      return Arguments.SYNTAX_ERROR;
+      return Plan.answering(Arguments.SYNTAX_ERROR);
     }
+    return list(call, filter);
+  }
+
+  private static Plan list(Call call, ClientFilter filter) {
+    ClusterClients cluster = clusterScope(call);
+    return cluster == null
+        ? new Plan.Local(() -> listHere(call, filter))
+        : new Plan.Task(done -> cluster.list(filter, done));
+  }
+
+  private static @Nullable ClusterClients clusterScope(Call call) {
+    ClusterClients cluster = call.services().clientListScope();
+    return cluster != null && Feature.CLIENT_CENSUS.isActiveAt(call.clusterVersion())
+        ? cluster
+        : null;
+  }
+
+  private static Reply listHere(Call call, ClientFilter filter) {
     StringBuilder lines = new StringBuilder();
     call.services().clients().infoLines(filter).forEach(line -> lines.append(line).append('\n'));
     return new Reply.Verbatim(lines.toString());
@@ -254,7 +277,16 @@ final class ClientCommands {
         return Plan.answering(wrong);
       }
     }
-    return kill(call, options.filter(call.client().id()), Reply::integer);
+    ClientFilter filter = options.filter(call.client().id());
+    ClusterClients cluster = clusterScope(call);
+    return cluster != null && namesForeignClient(call, filter.ids())
+        ? new Plan.Task(done -> cluster.kill(filter, done))
+        : kill(call, filter, Reply::integer);
+  }
+
+  private static boolean namesForeignClient(Call call, List<Long> ids) {
+    ClientFilter byId = new ClientFilter(ids, null, null, null, null, 0, -1);
+    return !ids.isEmpty() && call.services().clients().infoLines(byId).isEmpty();
   }
 
   private static Plan kill(Call call, ClientFilter filter, IntFunction<Reply> reply) {

@@ -7,6 +7,7 @@ import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.SystemDatabase;
 import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.resp.acl.AccessControl;
+import io.cartwheel.resp.command.ClusterClients;
 import io.cartwheel.resp.command.CommandTable;
 import io.cartwheel.resp.command.Databases;
 import io.cartwheel.resp.command.FunctionStore;
@@ -46,6 +47,7 @@ public record NodeServices(
     Monitors monitors,
     PushRouter switchboard,
     ClusterChannels clusterChannels,
+    ClusterClients clusterClients,
     ScriptCache scripts,
     FunctionStore functions,
     Flushes flushes,
@@ -60,10 +62,17 @@ public record NodeServices(
 
   @Override
   public @Nullable ClusterChannels pubSubScope() {
-    // Clients of Redis Cluster add the nodes up, and a Sentinel has channels of its own.
-    return config.isPubSubClusterWide() && !clusterFace && facts.mode() != ServerMode.SENTINEL
-        ? clusterChannels
-        : null;
+    return config.isPubSubClusterWide() && maySpeakForCluster() ? clusterChannels : null;
+  }
+
+  @Override
+  public @Nullable ClusterClients clientListScope() {
+    return config.isClientListClusterWide() && maySpeakForCluster() ? clusterClients : null;
+  }
+
+  /** Clients of Redis Cluster add the nodes up, and a Sentinel has its own channels and clients. */
+  private boolean maySpeakForCluster() {
+    return !clusterFace && facts.mode() != ServerMode.SENTINEL;
   }
 
   @Override
@@ -100,6 +109,7 @@ public record NodeServices(
         monitors,
         switchboard,
         clusterChannels,
+        clusterClients,
         scripts,
         functions,
         flushes,

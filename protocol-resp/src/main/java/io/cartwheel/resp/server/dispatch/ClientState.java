@@ -322,15 +322,20 @@ public final class ClientState implements Client, Receiver {
 
   @Override
   public String infoLine() {
+    return infoLine(identity.id);
+  }
+
+  /** The same line under the ID by which other nodes know the client. */
+  public String infoLine(long shownId) {
     ClientMemory memory = connection.memory();
     return "id="
-        + identity.id
+        + shownId
         + " addr="
         + identity.address
         + " laddr="
         + identity.localAddress
         + " fd="
-        + identity.id
+        + (identity.id & Integer.MAX_VALUE)
         + " name="
         + name
         + " age="
