@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The elements decide the key's type. Each write repeats the type in the head, for readers of
  * the head alone, and {@link #settle} repairs a head that concurrent writes have left wrong. The
- * draft keeps the head in step with its parts: {@link Edits} for single elements, {@link
- * FloorDraft} for bulk deletes, and {@link ValueDraft} for a string.
+ * draft keeps its parts in step: {@link HeadDraft} for the head, {@link Edits} for single elements,
+ * {@link FloorDraft} for bulk deletes, and {@link ValueDraft} for a string.
  *
  * <p>The constructor and every method may throw {@link CacheMiss} or {@link StepTooLarge}. The
  * draft must then be discarded, or rolled back if it is a {@link SharedDraft}, so code that works
@@ -44,7 +44,6 @@ public final class Draft {
   private final Keyspace keyspace;
   private ExecutionContext execution;
   private final StoredRow before;
-  private final Reading original;
   private final KeyWriter writer;
   private final Edits edits;
   private final FloorDraft floor;
@@ -52,25 +51,7 @@ public final class Draft {
   /** What the key shows while it has no elements. */
   private final ValueDraft value;
 
-  /** Null until the collection has been created. */
-  private @Nullable CollectionMetadata head;
-
-  private long expiryMillis;
-
-  /** When the collection that was there has expired; 0 if none has. */
-  private long expiredMillis;
-
-  private boolean isOverwritten;
-
-  /** Overwritten by more than an increment, so that nothing of the earlier value is left. */
-  private boolean isReplaced;
-
-  private boolean keepsImportMark;
-  private boolean isHeadChanged;
-  private boolean setsDeadline;
-
-  /** How often the key has been deleted, overwritten or given a deadline. */
-  private int headWrites;
+  private final HeadDraft head;
 
   /** Set once a write of an earlier command must leave a version, for those who watch the key. */
   private boolean hasEarlierChanges;
@@ -94,34 +75,18 @@ public final class Draft {
     execution.onRead(0, row.sizeBytes());
     this.edits = new Edits(stored, execution, writer::stamp);
     this.floor = new FloorDraft(edits, writer, keyspace, found.row(), known);
-    this.original = shown(row);
-    List<Sibling> strings = original.live();
-    for (int i = 0; i < row.count(); i++) {
-      if (row.sibling(i).isCollection()) {
-        expiredMillis = Math.max(expiredMillis, row.sibling(i).expiryMillis());
-      }
-    }
-    if (original.exists() && original.live().get(0).isCollection()) {
-      head = CollectionMetadata.merged(original.live().get(0), row, execution.nowMillis());
-      expiryMillis = original.live().get(0).expiryMillis();
-      expiredMillis = 0;
-      strings = row.count() == 1 ? List.of() : shown(row.without(Sibling::isCollection)).live();
-    } else if (expiredMillis != 0) {
+    this.head = new HeadDraft(edits, writer, keyspace, found.row(), row);
+    if (head.hasExpired()) {
       edits.clear();
     }
-    this.value = new ValueDraft(strings, writer);
+    this.value = new ValueDraft(head.valuesIn(row), writer);
     edits.hideExpired();
     if (edits.overdue() <= EXPIRED_SLICE) {
       removeExpired();
     }
     if (isOverdue() && edits.type() == NONE) {
-      head = null;
+      head.onEmptied();
     }
-  }
-
-  private Reading shown(Row row) {
-    return Reading.of(
-        row, keyspace.conflicts() == Keyspace.Conflicts.NEWEST, execution.nowMillis());
   }
 
   /**
@@ -194,7 +159,7 @@ public final class Draft {
 
   /** Whether no command has changed anything; expired fields may have been removed. */
   public boolean isMaintenance() {
-    return !isOverwritten && !setsDeadline && edits.hasOnlyExpired();
+    return head.isMaintenance();
   }
 
   /** As {@link Sibling#type}, or {@link #NONE}. A key that loses its last element is gone. */
@@ -205,15 +170,15 @@ public final class Draft {
 
   /** What a read of the key's own row showed before any change. */
   public Reading original() {
-    return original;
+    return head.original();
   }
 
   /** What a read would show after the changes so far. */
   public Reading reading() {
     return new Reading(
-        original.context(),
-        edits.type() == NONE ? value.siblings() : List.of(shownHead()),
-        isOverwritten ? List.of() : original.hidden());
+        original().context(),
+        edits.type() == NONE ? value.siblings() : List.of(head.shownHead(hasChanges())),
+        head.isOverwritten() ? List.of() : original().hidden());
   }
 
   /** Its elements of one kind. The caller has checked the type. */
@@ -230,42 +195,38 @@ public final class Draft {
 
   /** As {@link CollectionMetadata#note}; empty for a new collection. */
   public byte[] note() {
-    return head == null ? Element.NO_VALUE : head.note();
+    return head.note();
   }
 
   /** Sets the note, which is stored only together with another change. */
   public void note(byte[] note) {
-    head = new CollectionMetadata(born().bornMillis(), note);
+    head.note(note);
   }
 
   /** Sets when the collection expires, or {@link Sibling#NO_EXPIRY}. */
   public void expireAt(long millis) {
-    born();
-    expiryMillis = execution.storedExpiry(millis);
-    setsDeadline = true;
-    headWrites++;
-    isHeadChanged = true;
+    head.expireAt(millis);
   }
 
   /**
    * Deletes all that this replica holds of the key, of whatever type; see {@link ObservedRemoval}.
    */
   public void delete() {
-    headWrites++;
-    isOverwritten = true;
-    isReplaced = true;
+    overwrite(false);
+  }
+
+  private void overwrite(boolean isIncrement) {
     if (hasExpired()) {
       floor.deleteExpired();
     }
     edits.clear();
     value.clear();
-    head = null;
-    expiredMillis = 0;
+    head.overwrite(isIncrement);
   }
 
   /** For a delete that finds the key missing; see {@link HiddenValues#needTombstone}. */
   public void deleteHidden() {
-    if (!isOverwritten
+    if (!head.isOverwritten()
         && HiddenValues.needTombstone(
             before.row(), execution.coordinator().isLinked(), execution.nowMillis())) {
       delete();
@@ -297,13 +258,13 @@ public final class Draft {
       delete();
     } else {
       floor.deleteAsOf(snapshot.floor);
-      isHeadChanged = true;
+      head.markChanged();
     }
   }
 
   /** As {@link CollectionMetadata#bornMillis}; 0 if it is no collection. */
   public long bornMillis() {
-    return edits.type() == NONE ? 0 : born().bornMillis();
+    return edits.type() == NONE ? 0 : head.born().bornMillis();
   }
 
   /** Overwrites the key with a value that has no elements. */
@@ -315,33 +276,30 @@ public final class Draft {
   /** As {@link #set}, for the one string that is there, if any, plus some amount. */
   public void increment(byte[] sum, long sumExpiryMillis) {
     Sibling shown = reading().single();
-    boolean wasReplaced = isReplaced;
-    set(sum, shown == null ? Sibling.STRING : shown.type(), sumExpiryMillis);
-    isReplaced = wasReplaced;
-    value.markAsIncrement(shown, original.context());
+    overwrite(true);
+    value.set(sum, shown == null ? Sibling.STRING : shown.type(), sumExpiryMillis);
+    value.markAsIncrement(shown, original().context());
   }
 
   /** As {@link #set} or {@link #increment}, for a value that shares blocks with the one here. */
   public void edit(BlockString blocks, byte type, long valueExpiryMillis, boolean isIncrement) {
     Sibling shown = isIncrement ? reading().single() : null;
-    boolean wasReplaced = isReplaced;
-    delete();
+    overwrite(isIncrement);
     value.set(blocks, type, valueExpiryMillis);
     if (isIncrement) {
-      isReplaced = wasReplaced;
-      value.markAsIncrement(shown, original.context());
+      value.markAsIncrement(shown, original().context());
     }
   }
 
   /** The changes made here do not count as a client's: an imported key stays imported. */
   public void keepImportMark() {
-    keepsImportMark = true;
+    head.keepImportMark();
   }
 
   /** A command has ended: if it has emptied the collection, the next command creates a new one. */
   public void endCommand() {
     if (edits.type() == NONE && !edits.changed().isEmpty()) {
-      head = null;
+      head.onEmptied();
     }
   }
 
@@ -354,12 +312,14 @@ public final class Draft {
 
   /** Whether the collection that was there has expired. */
   public boolean hasExpired() {
-    return expiredMillis != 0;
+    return head.hasExpired();
   }
 
   /** Rewrites the head, unless the key {@link #isSettled}. */
   public void settle() {
-    isHeadChanged |= !isSettled();
+    if (!isSettled()) {
+      head.markChanged();
+    }
   }
 
   /** As {@link StoredKey#snapshot(StoredRow)}; without the changes made here. */
@@ -394,15 +354,13 @@ public final class Draft {
 
   /** Grows with each change of the key or an element. */
   int revision() {
-    return headWrites + edits.writes();
+    return head.writes() + edits.writes();
   }
 
   /** Whether {@link #finish} has rows to return. */
   boolean hasChanges() {
     boolean isInVain = type() == NONE && before.row().isEmpty() && floor.isEmpty();
-    return hasEarlierChanges
-        || !edits.changed().isEmpty()
-        || (!isInVain && (isOverwritten || isHeadChanged));
+    return hasEarlierChanges || !edits.changed().isEmpty() || (!isInVain && head.isChanged());
   }
 
   /**
@@ -428,12 +386,7 @@ public final class Draft {
     Runnable restoreWriter = writer.resume(next);
     Runnable restoreEdits = edits.resume(next);
     List<Sibling> savedValue = value.siblings();
-    CollectionMetadata savedHead = head;
-    long savedExpiryMillis = expiryMillis;
-    boolean wasOverwritten = isOverwritten;
-    boolean wasReplaced = isReplaced;
-    boolean wasHeadChanged = isHeadChanged;
-    boolean hadSetDeadline = setsDeadline;
+    Runnable restoreHead = head.savepoint();
     execution = next;
     return () -> {
       restoreWriter.run();
@@ -441,12 +394,7 @@ public final class Draft {
       value.restore(savedValue);
       floor.reset();
       execution = writer.execution();
-      head = savedHead;
-      expiryMillis = savedExpiryMillis;
-      isOverwritten = wasOverwritten;
-      isReplaced = wasReplaced;
-      isHeadChanged = wasHeadChanged;
-      setsDeadline = hadSetDeadline;
+      restoreHead.run();
     };
   }
 
@@ -455,14 +403,14 @@ public final class Draft {
     endCommand();
     writer.stamp();
     if (edits.type() != NONE) {
-      born();
+      head.born();
     }
   }
 
   /** At least what its rows will add to a {@link RemoteKey}, and what its reads keep alive. */
   long sizeBytes() {
     return (long) edits.writes() * (RemoteKey.ROW_OVERHEAD_BYTES + key().bytes().length)
-        + (long) edits.knownCount() * Edits.KNOWN_BYTES
+        + (long) edits.knownCount() * KnownElement.OVERHEAD_BYTES
         + 2 * (edits.writtenBytes() + value.longestBytes());
   }
 
@@ -471,74 +419,16 @@ public final class Draft {
     if (execution.isAbandoned() || !hasChanges()) {
       return List.of();
     }
-    if (isOverwritten) {
+    if (head.isOverwritten()) {
       floor.deleteAll();
     }
     edits.requirePages();
-    Row row = before.row();
-    Row beside =
-        isOverwritten
-            ? row.discard(row.context())
-            : CollectionMetadata.besideNext(row, execution.nowMillis());
+    Row next = head.nextRow(value).knowing(floor.nextContext(head.isOverwritten()));
     List<Made> made = new ArrayList<>(1 + edits.changed().size());
-    made.add(
-        new Made(
-            key(),
-            before,
-            new StoredRow(
-                beside.with(nextSibling()).knowing(floor.nextContext(isOverwritten)),
-                writer.stamp().mint())));
-    for (Edits.Known one : edits.changed()) {
+    made.add(new Made(key(), before, new StoredRow(next, writer.stamp().mint())));
+    for (KnownElement one : edits.changed()) {
       made.add(new Made(one.id(), one.stored(), new StoredRow(one.row(), null)));
     }
     return made;
-  }
-
-  private Sibling nextSibling() {
-    if (edits.type() != NONE) {
-      return headWith(writer.stamp()).marked(nextImportMark());
-    }
-    if (isOverwritten && !value.siblings().isEmpty()) {
-      return value.toStore().marked(nextImportMark());
-    }
-    // What has expired is reaped sooner than a tombstone.
-    return expiredMillis == 0
-        ? writer.stamp().tombstone(isOverwritten ? Sibling.STRING : Sibling.EMPTIED)
-        : writer.stamp().head(Sibling.EMPTIED, Element.NO_VALUE, expiredMillis).stripped();
-  }
-
-  /** A key is marked as imported only while it holds nothing that a client has written. */
-  private int nextImportMark() {
-    int mark = original.importMark();
-    if (execution.importMark() != Sibling.NOT_IMPORTED) {
-      boolean isClients = original.exists() && mark == Sibling.NOT_IMPORTED && !isReplaced;
-      return isClients ? Sibling.NOT_IMPORTED : execution.importMark();
-    }
-    return isMaintenance() || keepsImportMark ? mark : Sibling.NOT_IMPORTED;
-  }
-
-  /** A collection that no command has changed shows the time of its last write. */
-  private Sibling shownHead() {
-    boolean isAsStored = original.exists() && !hasChanges();
-    return headWith(isAsStored ? writer.stamp().at(original.live().get(0).time()) : writer.stamp());
-  }
-
-  private Sibling headWith(Stamp stamp) {
-    byte[] metadata = born().encode(before.row(), setsDeadline);
-    return stamp.head(edits.type(), metadata, expiryMillis);
-  }
-
-  private CollectionMetadata born() {
-    if (head == null) {
-      head = new CollectionMetadata(execution.nowMillis(), Element.NO_VALUE);
-      // No deadline of a collection that is known to have ended may take this one.
-      setsDeadline = isOverwritten || !before.row().isEmpty();
-      long ttlMillis = keyspace.defaultTtlMillis();
-      expiryMillis =
-          ttlMillis == 0
-              ? Sibling.NO_EXPIRY
-              : execution.storedExpiry(execution.nowMillis() + ttlMillis);
-    }
-    return head;
   }
 }

@@ -84,7 +84,7 @@ public final class Elements {
 
   /** The same for those that are going to be removed. */
   public void expectRemovals(List<byte[]> names) {
-    expect(names, edits.useToRemove(kind));
+    expect(names, ElementWrites.useToRemove(edits, kind));
   }
 
   private void expect(List<byte[]> names, Use use) {
@@ -103,10 +103,10 @@ public final class Elements {
    * @return whether there was none
    */
   public boolean put(Element element) {
-    Edits.Known known = edits.get(kind.stored(element.name()), useToPut());
+    KnownElement known = edits.get(kind.stored(element.name()), useToPut());
     boolean isNew = !Element.isIn(known.row());
     Element kept = kind.isUnited() ? known.element() : null;
-    edits.put(known, asStored(kept == null ? element : element.unitedWith(kept)));
+    ElementWrites.put(edits, known, asStored(kept == null ? element : element.unitedWith(kept)));
     return isNew;
   }
 
@@ -116,12 +116,12 @@ public final class Elements {
    * @param sum with its new value: decimal digits, or a {@link Score}
    */
   public void increment(Element sum) {
-    edits.increment(known(sum.name()), asStored(sum));
+    ElementWrites.increment(edits, known(sum.name()), asStored(sum));
   }
 
   /** Gives another expiry, or {@link Sibling#NO_EXPIRY}, to an element that is there. */
   public void expireAt(Element element, long millis) {
-    edits.renew(known(element.name()), asStored(element.expiringAt(millis)));
+    ElementWrites.renew(edits, known(element.name()), asStored(element.expiringAt(millis)));
   }
 
   /** The names of the first {@code most} fields whose expiry is {@link HeldExpiry held}. */
@@ -131,12 +131,12 @@ public final class Elements {
 
   /** Removes all known values of a name; returns what was there, or null. */
   public @Nullable Element remove(byte[] name) {
-    Edits.Known known = edits.get(kind.stored(name), edits.useToRemove(kind));
+    KnownElement known = edits.get(kind.stored(name), ElementWrites.useToRemove(edits, kind));
     Element element = known.element();
     if (element != null) {
-      edits.put(known, null);
+      ElementWrites.put(edits, known, null);
     } else {
-      edits.removeHidden(known);
+      ElementWrites.removeHidden(edits, known);
     }
     return element;
   }
@@ -156,7 +156,7 @@ public final class Elements {
     return millis == element.expiryMillis() ? element : element.expiringAt(millis);
   }
 
-  private Edits.Known known(byte[] name) {
+  private KnownElement known(byte[] name) {
     return edits.get(kind.stored(name), Use.READ);
   }
 }

@@ -143,7 +143,7 @@ public final class ExcerptReader {
     }
   }
 
-  /** Only the tombstone of a field matters to a command; see {@link Edits#removeHidden}. */
+  /** Only the tombstone of a field matters to a command; see {@link ElementWrites#removeHidden}. */
   private Row removedRow(byte[] element) {
     if (index.dead() == 0 || ElementKind.of(element) != ElementKind.FIELD) {
       return Row.EMPTY;

@@ -81,9 +81,9 @@ record ObservedRemoval(ElementIndex seen, Frontier floor) {
   /** Writes the tombstones for a draft that was cleared, except where it has written since. */
   void completeClearing(Edits edits) {
     List<Item> items = aboveFloor(edits.execution(), edits.execution().maxChanged());
-    for (Edits.Known known : edits.getAll(namesOf(items), Use.OVERWRITE)) {
+    for (KnownElement known : edits.getAll(namesOf(items), Use.OVERWRITE)) {
       if (!known.isChanged()) {
-        edits.put(known, null);
+        ElementWrites.put(edits, known, null);
       }
     }
   }
@@ -91,11 +91,11 @@ record ObservedRemoval(ElementIndex seen, Frontier floor) {
   /** Writes the tombstones for a later state of the key, except where an element has changed. */
   void removeUnchanged(Edits edits) {
     List<Item> items = aboveFloor(edits.execution(), edits.execution().maxChanged());
-    List<Edits.Known> rows = edits.getAll(namesOf(items), Use.READ);
+    List<KnownElement> rows = edits.getAll(namesOf(items), Use.READ);
     for (int i = 0; i < items.size(); i++) {
       Item then = items.get(i);
       if (Items.byName(then.key(), rows.get(i).row()).hash() == then.hash()) {
-        edits.put(rows.get(i), null);
+        ElementWrites.put(edits, rows.get(i), null);
       }
     }
   }
@@ -113,7 +113,7 @@ record ObservedRemoval(ElementIndex seen, Frontier floor) {
                 + Items.sizeBytes(item);
       }
     }
-    edits.getAll(namesOf(items), Use.READ).forEach(known -> edits.put(known, null));
+    edits.getAll(namesOf(items), Use.READ).forEach(known -> ElementWrites.put(edits, known, null));
   }
 
   private static List<byte[]> namesOf(List<Item> items) {

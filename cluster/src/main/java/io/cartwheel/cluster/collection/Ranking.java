@@ -293,7 +293,7 @@ public final class Ranking {
     }
     List<byte[]> stored = new ArrayList<>(items.size());
     items.forEach(item -> stored.add(item.key()));
-    for (Edits.Known known : edits.getAll(stored, areRange ? Use.READ_IN_RANGE : Use.READ)) {
+    for (KnownElement known : edits.getAll(stored, areRange ? Use.READ_IN_RANGE : Use.READ)) {
       elements.add(Objects.requireNonNull(known.element(), "an item without its row"));
     }
     return elements;
