@@ -21,12 +21,8 @@ final class HeapLayout {
 
   private HeapLayout() {}
 
-  static NodeMemory memoryOf(Settings settings, long heapBytes) {
-    long leftBytes =
-        heapBytes
-            - heapBytes / COLLECTOR_SHARE
-            - IDLE_BYTES
-            - (settings.isGateway() ? 0 : settings.engines().writeBufferBytes(heapBytes));
+  static NodeMemory memoryOf(Settings settings, long heapBytes, long writeBufferBytes) {
+    long leftBytes = heapBytes - heapBytes / COLLECTOR_SHARE - IDLE_BYTES - writeBufferBytes;
     HeapArrays arrays = HeapArrays.running();
     return new NodeMemory(
         Math.max(heapBytes / 4, leftBytes),

@@ -25,13 +25,15 @@ final class OpeningEngine {
     this.engine = engine;
   }
 
+  /** An empty engine in memory, which is open at once. */
+  static OpeningEngine withoutDirectory() {
+    return new OpeningEngine(
+        CompletableFuture.completedFuture(MemoryProvider.withoutDirectory(Node.TABLES)),
+        () -> false);
+  }
+
   /** Begins to open it. */
   static OpeningEngine start(Settings settings, Path data, int filesEach, boolean isCheckpoint) {
-    if (settings.isGateway()) {
-      return new OpeningEngine(
-          CompletableFuture.completedFuture(MemoryProvider.withoutDirectory(Node.TABLES)),
-          () -> false);
-    }
     String plugins = settings.text("node.plugins-dir");
     Path pluginsDirectory = plugins.isEmpty() ? null : Path.of(plugins);
     return new OpeningEngine(

@@ -1,9 +1,6 @@
 package io.cartwheel.server;
 
 import com.codahale.metrics.MetricRegistry;
-import io.cartwheel.cluster.environment.DiskSpace;
-import io.cartwheel.cluster.format.DataFormat;
-import io.cartwheel.cluster.membership.Build;
 import io.cartwheel.cluster.membership.Restore;
 import io.cartwheel.cluster.membership.StartRefusedException;
 import io.cartwheel.cluster.memory.NodeMemory;
@@ -112,19 +109,18 @@ final class Server implements AutoCloseable {
       Supplier<String> secretAtNextStart,
       Consumer<Throwable> onBroken) {
     Settings settings = StoredNames.withDirectory(given).forStart();
-    boolean isGateway = settings.isGateway();
     long heapBytes = Runtime.getRuntime().maxMemory();
     settings.checkFits(heapBytes);
     long startNanos = System.nanoTime();
     Path data = Path.of(settings.text("node.data-dir")).toAbsolutePath().normalize();
+    NodeRole role = NodeRole.of(settings, data);
     ClusterVersionFile.check(data);
     FileBudget files = FileBudget.of(settings, FileBudget.processLimit());
     Preflight.check(settings, data);
     HdrMetricRegistry metrics = new HdrMetricRegistry();
     NodeSecurity security = new NodeSecurity(settings, metrics, secretAtNextStart);
     OptionalLong checkpointMillis = CheckpointMark.find(data);
-    OpeningEngine engine =
-        OpeningEngine.start(settings, data, files.engineFiles(), checkpointMillis.isPresent());
+    OpeningEngine engine = role.openEngine(files.engineFiles(), checkpointMillis.isPresent());
     OptimizingCompiler.yieldToRequests();
     Commands.Catalogue commands = Commands.forNode(new PooledThreads());
     NodeMemory memory;
@@ -137,7 +133,7 @@ final class Server implements AutoCloseable {
         };
     try {
       settings = StoredNames.withOwner(settings, engine.owner());
-      memory = HeapLayout.memoryOf(settings, heapBytes);
+      memory = HeapLayout.memoryOf(settings, heapBytes, role.writeBufferBytes(heapBytes));
       node =
           NettyNode.open(
               settings
@@ -150,15 +146,11 @@ final class Server implements AutoCloseable {
               new NettyNode.Host(
                   settings.loops(),
                   Io.named(settings.text("node.io")),
-                  isGateway ? DiskSpace.AMPLE : new DataDisk(data, settings.minFreeDisk()),
+                  role.diskSpace(),
                   random(),
                   metrics,
                   haltNode,
-                  isGateway
-                      ? Build.GATEWAY
-                      : new Build(
-                          DataFormat.SUPPORTED,
-                          version -> ClusterVersionFile.tryWrite(data, version)),
+                  role.build(),
                   memory,
                   new SiteSettings(settings).endpoint(security.forPeers())));
     } catch (StartRefusedException e) {
@@ -173,12 +165,10 @@ final class Server implements AutoCloseable {
         Version.current(),
         settings.nodeName(),
         settings.text("cluster.name"),
-        isGateway ? "a gateway" : "data in " + data,
+        role.description(),
         settings.loops());
     try {
-      if (!isGateway) {
-        CheckpointMark.remove(data);
-      }
+      role.beforeStart();
       node.start();
       security.start(node::changeSecurity);
       ServerFacts facts =
@@ -229,11 +219,9 @@ final class Server implements AutoCloseable {
       ownServer.complete(resp);
       HttpPort http =
           HttpPort.open(settings, node, resp, commands.table(), files, security.forHttp());
-      if (isGateway) {
-        ClientPorts.awaitFirstLease(node.ring(), resp.services().acl().store()::isMissing);
-      }
+      role.beforeListening(node, resp);
       ClientPorts.listen(settings, resp, security.forClients());
-      logAddresses(settings);
+      log.info("{}", role.addresses());
       node.measure(() -> resp.services().frontMetrics().commandsPerSecond());
       SentinelServer sentinel =
           SentinelPort.open(
@@ -244,11 +232,7 @@ final class Server implements AutoCloseable {
               files,
               security);
       http.onStarted();
-      if (!isGateway) {
-        migrations.start();
-        node.whenRefilled(new NodeSalvage(settings)::deleteOldFiles);
-        node.whenReady(() -> log.info("serving"));
-      }
+      role.onStarted(node, migrations);
       return new Server(node, resp, sentinel, http, migrations, security);
     } catch (StorageException e) {
       node.halt();
@@ -259,18 +243,6 @@ final class Server implements AutoCloseable {
     } catch (IOException | IllegalStateException e) {
       node.close();
       throw new UserError(UserError.OTHER, String.valueOf(e.getMessage()));
-    }
-  }
-
-  private static void logAddresses(Settings settings) {
-    if (settings.isGateway()) {
-      log.info("clients: {}", settings.respAnnounce());
-    } else {
-      log.info(
-          "clients: {}, clients of Redis Cluster: {}, peers: {}",
-          settings.respAnnounce(),
-          settings.clusterAnnounce(),
-          settings.peerAnnounce());
     }
   }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.cluster.memory.CacheMemory;
 import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.server.settings.Settings;
+import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -16,7 +17,9 @@ class HeapLayoutTest {
   private static final long HEAP_BYTES = 3_641 * MIB;
 
   private static NodeMemory memoryWith(Map<String, String> texts) {
-    return HeapLayout.memoryOf(new Settings(texts), HEAP_BYTES);
+    Settings settings = new Settings(texts);
+    long writeBufferBytes = NodeRole.of(settings, Path.of("data")).writeBufferBytes(HEAP_BYTES);
+    return HeapLayout.memoryOf(settings, HEAP_BYTES, writeBufferBytes);
   }
 
   @Test

@@ -117,8 +117,7 @@ public final class Liveness {
 
   /** As {@link io.cartwheel.cluster.shard.PeerHealth#isReachedByMembers}; from any thread. */
   boolean isReachedByMembers(NodeName member) {
-    MembershipView view = views.current();
-    return view.isOutside() && areContactsReported() && contacts.isReachedByOthers(member, view);
+    return areContactsReported() && contacts.isReachedByOthers(member, views.current());
   }
 
   private boolean areContactsReported() {

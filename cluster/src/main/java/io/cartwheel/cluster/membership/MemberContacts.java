@@ -56,7 +56,8 @@ final class MemberContacts {
   /** Whether all members that the gateway reaches are in contact with this one; from any thread. */
   boolean isReachedByOthers(NodeName member, MembershipView view) {
     Set<NodeName> others = view.reachable().inOrder();
-    return view.hasMember(member)
+    return view.isOutside()
+        && view.hasMember(member)
         && !others.isEmpty()
         && others.stream().noneMatch(other -> missedBy(other).contains(member));
   }

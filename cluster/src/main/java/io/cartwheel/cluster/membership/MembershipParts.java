@@ -122,7 +122,9 @@ final class MembershipParts {
     this.memberSettings =
         new MemberSettings(self.name(), settings.shared(), new GossipHost(), versions);
     this.configured =
-        new ConfiguredKeyspaces(settings.keyspaces(), self.isGateway(), new GossipHost());
+        self.isGateway()
+            ? new GatewayKeyspaces(settings.keyspaces(), new GossipHost())
+            : settings::keyspaces;
     this.leases =
         new Leases(
             new GrantedLeases(
