@@ -255,11 +255,16 @@ public interface Coordinator {
 
     /** The same request from another position on. */
     public ScanRequest startingAt(long position) {
+      return startingAt(position, limit);
+    }
+
+    /** The same request from another position on, and with another {@link #limit}. */
+    public ScanRequest startingAt(long position, int pageKeys) {
       return new ScanRequest(
           database,
           position,
           to,
-          limit,
+          pageKeys,
           granularityBits,
           misses,
           partitions,

@@ -9,6 +9,7 @@ import io.cartwheel.resp.command.plan.WriteLedger;
 import io.cartwheel.resp.command.session.Client;
 import io.cartwheel.resp.command.session.Transaction;
 import io.cartwheel.resp.command.update.ScriptReport;
+import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.TentativeReads;
 import java.util.List;
 import java.util.function.Consumer;
@@ -114,6 +115,22 @@ public interface Call {
   /** As {@link Coordinator#scan}. In a script it also shows what that has written. */
   default void scan(Coordinator.ScanRequest request, Consumer<Result<Coordinator.ScanPage>> done) {
     services().coordinator().scan(request, done);
+  }
+
+  /** As {@link Coordinator#count}, for the database and the partitions of a scan. */
+  default void count(Coordinator.ScanRequest request, Consumer<Result<Long>> done) {
+    services().coordinator().count(request.database(), request.partitions(), done);
+  }
+
+  /**
+   * Counts a further part of a reply that the command collects, until the command is answered. From
+   * any thread.
+   *
+   * @param proceed run once there is memory for collecting more
+   * @param refuse gets the command's error instead, if the reply can never fit
+   */
+  default void onCollected(long bytes, Runnable proceed, Consumer<Reply> refuse) {
+    proceed.run();
   }
 
   /**

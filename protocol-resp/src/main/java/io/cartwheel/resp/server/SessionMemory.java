@@ -102,7 +102,9 @@ final class SessionMemory {
   }
 
   void onSecond(long silentMillis) {
-    executingBytes = parts.replies.isExecuting() ? parts.replies.wordBytes() : 0;
+    // Only the debtor's reply is sure to be completed without waiting for other clients.
+    long collectedBytes = budget.isDebtor() ? budget.promisedBytes() : 0;
+    executingBytes = parts.replies.isExecuting() ? parts.replies.wordBytes() + collectedBytes : 0;
     if (budget.isDebtor() && executingBytes == 0 && silentMillis >= SILENT_MILLIS) {
       budget.repay();
     }

@@ -3,7 +3,6 @@ package io.cartwheel.resp.command.cluster;
 import static io.cartwheel.resp.command.Handler.local;
 
 import io.cartwheel.cluster.node.RingView;
-import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.cluster.ring.Position;
@@ -18,6 +17,7 @@ import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.ring.PlanCommands;
+import io.cartwheel.resp.command.walk.KeyCollector;
 import io.cartwheel.resp.command.walk.KeyspaceScan;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
@@ -294,19 +294,19 @@ public final class ClusterCommands {
     if (slot < 0 || slot >= Position.SLOTS) {
       throw new ReplyException(Reply.err("Invalid slot"));
     }
-    Coordinator coordinator = call.services().coordinator();
     return new Plan.Task(
         done -> {
           AtomicLong count = new AtomicLong();
-          KeyspaceScan.gather(
-              coordinator::scan,
-              part(call, slot),
-              Long.MAX_VALUE,
-              key -> {
-                count.incrementAndGet();
-                return false;
+          KeyspaceScan.walk(
+              call::scan,
+              part(call, slot).firstPage(),
+              (page, proceed) -> {
+                count.addAndGet(page.keys().size());
+                proceed.run();
               },
-              none -> done.accept(Failures.orReply(none, keys -> Reply.integer(count.get()))));
+              failure ->
+                  done.accept(
+                      failure == null ? Reply.integer(count.get()) : Failures.reply(failure)));
         });
   }
 
@@ -316,19 +316,22 @@ public final class ClusterCommands {
     if (slot < 0 || slot >= Position.SLOTS || atMost < 0) {
       throw new ReplyException(Reply.err("Invalid slot or number of keys"));
     }
-    Coordinator coordinator = call.services().coordinator();
     return new Plan.Task(
-        done ->
-            KeyspaceScan.gather(
-                coordinator::scan,
-                part(call, slot),
-                atMost,
-                key -> true,
-                found -> done.accept(Failures.orReply(found, ClusterCommands::bulks))));
-  }
-
-  private static Reply bulks(List<byte[]> keys) {
-    return new Reply.Array(keys.stream().map(Reply::bulk).toList());
+        done -> {
+          KeyCollector keys = new KeyCollector(call::onCollected, name -> true, done);
+          KeyspaceScan.walk(
+              call::scan,
+              part(call, slot).firstPage(),
+              (page, proceed) -> {
+                long missing = atMost - keys.size();
+                if (page.keys().size() < missing) {
+                  keys.add(page.keys(), proceed);
+                } else {
+                  keys.add(page.keys().subList(0, (int) missing), () -> done.accept(keys.reply()));
+                }
+              },
+              failure -> done.accept(failure == null ? keys.reply() : Failures.reply(failure)));
+        });
   }
 
   /** Ends at 0, the end of the ring, for the last slot. */

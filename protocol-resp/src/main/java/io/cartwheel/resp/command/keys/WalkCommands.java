@@ -3,10 +3,7 @@ package io.cartwheel.resp.command.keys;
 import static io.cartwheel.resp.command.CommandSpec.command;
 
 import io.cartwheel.cluster.request.Coordinator;
-import io.cartwheel.cluster.request.Coordinator.ScanPage;
 import io.cartwheel.cluster.request.Coordinator.ScanRequest;
-import io.cartwheel.cluster.request.Result;
-import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
@@ -18,12 +15,11 @@ import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.type.DataTypes;
+import io.cartwheel.resp.command.walk.KeyCollector;
 import io.cartwheel.resp.command.walk.KeyspaceScan;
 import io.cartwheel.resp.protocol.GlobPattern;
 import io.cartwheel.resp.protocol.Reply;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +30,16 @@ final class WalkCommands {
 
   /** However large a COUNT: a page is held in memory, and fits into one message between nodes. */
   private static final int MAX_COUNT = 10_000;
+
+  private static final IntPredicate ANY_TYPE = type -> true;
+
+  /** A record, so that a script can tell whether two of its scans want the same type. */
+  private record TypeNamed(String name) implements IntPredicate {
+    @Override
+    public boolean test(int type) {
+      return name.equalsIgnoreCase(DataTypes.nameOf(type));
+    }
+  }
 
   private WalkCommands() {}
 
@@ -67,22 +73,26 @@ final class WalkCommands {
 
   private static Plan keys(Call call) {
     GlobPattern pattern = new GlobPattern(call.arg(1));
-    byte[] prefix = pattern.literalPrefix();
-    KeyspaceScan.Part part = new KeyspaceScan.Part(call.database(), 0, 0, call.services().scope());
+    ScanRequest first =
+        new KeyspaceScan.Part(call.database(), 0, 0, call.services().scope())
+            .firstPage()
+            .accepting(ANY_TYPE, key -> true)
+            .withPrefix(pattern.literalPrefix());
     return new Plan.Task(
-        done ->
-            KeyspaceScan.gather(
-                (request, onPage) -> call.scan(request.withPrefix(prefix), onPage),
-                part,
-                Long.MAX_VALUE,
-                pattern::matches,
-                keys -> done.accept(Failures.orReply(keys, WalkCommands::bulks))));
+        done -> {
+          KeyCollector keys = new KeyCollector(call::onCollected, pattern::matches, done);
+          KeyspaceScan.walk(
+              call::scan,
+              first,
+              (page, proceed) -> keys.add(page.keys(), proceed),
+              failure -> done.accept(failure == null ? keys.reply() : Failures.reply(failure)));
+        });
   }
 
   private static Plan scan(Call call) throws ReplyException {
     long cursor = cursor(call.arg(1));
     GlobPattern pattern = null;
-    IntPredicate types = type -> true;
+    IntPredicate types = ANY_TYPE;
     long count = DEFAULT_COUNT;
     for (int i = 2; i < call.argc(); i += 2) {
       if (Args.is(call.arg(i), "NOVALUES")) {
@@ -99,7 +109,7 @@ final class WalkCommands {
       } else if (Args.is(call.arg(i), "MATCH")) {
         pattern = new GlobPattern(value);
       } else if (Args.is(call.arg(i), "TYPE")) {
-        types = type -> Args.is(value, DataTypes.nameOf(type));
+        types = new TypeNamed(Args.text(value));
       } else {
         throw new ReplyException(Arguments.SYNTAX_ERROR);
       }
@@ -122,69 +132,7 @@ final class WalkCommands {
                 call.services().scope())
             .accepting(types, key -> true)
             .withPrefix(pattern == null ? new byte[0] : pattern.literalPrefix());
-    return new Plan.Task(
-        done ->
-            scanOnce(
-                call,
-                request,
-                count,
-                page -> done.accept(Failures.orReply(page, found -> reply(found, wanted)))));
-  }
-
-  /**
-   * Reads one page, or the whole database if it has no more than {@code count} keys. Applications
-   * rely on that, but a page ends early after many empty partitions or tombstones.
-   */
-  private static void scanOnce(
-      Call call, ScanRequest request, long count, Consumer<Result<ScanPage>> done) {
-    call.scan(
-        request,
-        first -> {
-          if (request.from() != 0
-              || first.failure() != null
-              || first.value().next() == 0
-              || first.value().keys().size() >= count) {
-            done.accept(first);
-            return;
-          }
-          Coordinator coordinator = call.services().coordinator();
-          coordinator.count(
-              request.database(),
-              request.partitions(),
-              size -> {
-                if (size.failure() == null && size.value() <= count) {
-                  extend(call, request, first.value(), count, done);
-                } else {
-                  done.accept(first);
-                }
-              });
-        });
-  }
-
-  /**
-   * Adds the following pages to the first, unless the database grows beyond {@code count}
-   * meanwhile.
-   */
-  private static void extend(
-      Call call, ScanRequest request, ScanPage first, long count, Consumer<Result<ScanPage>> done) {
-    List<Key> keys = new ArrayList<>(first.keys());
-    KeyspaceScan.walk(
-        call::scan,
-        request.startingAt(first.next()),
-        page -> {
-          keys.addAll(page);
-          return keys.size() <= count;
-        },
-        next ->
-            done.accept(
-                new Result<>(
-                    next.failure() == null ? new ScanPage(keys, next.value()) : first, null)));
-  }
-
-  private static Reply reply(ScanPage page, Predicate<byte[]> wanted) {
-    String next = Long.toString(page.next() >>> (64 - KeyspaceScan.CURSOR_BITS));
-    List<byte[]> keys = page.keys().stream().map(Key::bytes).filter(wanted).toList();
-    return new Reply.Array(List.of(Reply.bulk(next), bulks(keys)));
+    return new Plan.Task(done -> new ScanCall(call, request, count, wanted, done).start());
   }
 
   private static long cursor(byte[] word) throws ReplyException {
@@ -202,9 +150,5 @@ final class WalkCommands {
         done ->
             coordinator.randomKey(
                 call.database(), scope, key -> done.accept(Failures.orReply(key, Reply::bulk))));
-  }
-
-  private static Reply bulks(List<byte[]> keys) {
-    return new Reply.Array(keys.stream().map(Reply::bulk).toList());
   }
 }

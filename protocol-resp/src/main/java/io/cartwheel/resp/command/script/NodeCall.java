@@ -7,6 +7,7 @@ import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.Services;
 import io.cartwheel.resp.command.session.Client;
+import io.cartwheel.resp.protocol.Reply;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -16,7 +17,8 @@ import java.util.function.Consumer;
  * @param command as the script has called it
  * @param script the client's own call
  */
-record NodeCall(Call command, Call script, UncommittedKeys uncommitted) implements Call {
+record NodeCall(Call command, Call script, UncommittedKeys uncommitted, ScriptScans scans)
+    implements Call {
   @Override
   public String name() {
     return command.name();
@@ -54,12 +56,21 @@ record NodeCall(Call command, Call script, UncommittedKeys uncommitted) implemen
 
   @Override
   public void scan(ScanRequest request, Consumer<Result<ScanPage>> done) {
-    script.scan(
-        request,
-        page ->
-            done.accept(
-                page.failure() != null
-                    ? page
-                    : new Result<>(uncommitted.layOver(request, page.value()), null)));
+    Result<ScanPage> page = scans.scan(request);
+    done.accept(
+        page.failure() != null
+            ? page
+            : new Result<>(uncommitted.layOver(request, page.value()), null));
+  }
+
+  @Override
+  public void count(ScanRequest request, Consumer<Result<Long>> done) {
+    done.accept(scans.count(request));
+  }
+
+  @Override
+  public void onCollected(long bytes, Runnable proceed, Consumer<Reply> refuse) {
+    scans.onCollected(bytes);
+    proceed.run();
   }
 }

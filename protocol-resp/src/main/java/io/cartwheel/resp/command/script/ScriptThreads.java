@@ -1,5 +1,7 @@
 package io.cartwheel.resp.command.script;
 
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /**
@@ -17,6 +19,19 @@ public interface ScriptThreads {
    *     run that action, once, even before the request returns
    */
   void suspend(Consumer<Runnable> request);
+
+  /** Suspends the calling script thread until the request has handed over its result. */
+  default <T> T await(Consumer<Consumer<T>> request) {
+    AtomicReference<T> result = new AtomicReference<>();
+    suspend(
+        resume ->
+            request.accept(
+                value -> {
+                  result.set(value);
+                  resume.run();
+                }));
+    return Objects.requireNonNull(result.get());
+  }
 
   /** The processor time that the calling script thread has used. */
   long processorNanos();

@@ -227,15 +227,21 @@ final class ScriptTransaction implements Plan.ScriptRun {
       TransactionKeys keys,
       long heldBytes) {
     LongScripts.Run killable = new LongScripts.Run(script.call(), call.nowMillis());
+    ScriptScans scans =
+        new ScriptScans(
+            call,
+            resources.threads,
+            limitBytes - heldBytes,
+            bytes -> reserve(run, heldBytes + bytes));
     ScriptSupervisor supervisor =
         new ScriptSupervisor(
             resources,
             killable,
             call.services().config().scriptTimeLimitMillis(),
             run,
-            bytes -> reserve(run, heldBytes + bytes));
+            scans::onLuaMemory);
 
-    keys.beginScript(script.call(), steps.size() - index - 1, supervisor::check);
+    keys.beginScript(script.call(), steps.size() - index - 1, supervisor::check, scans);
     Meter meter = new Meter(supervisor);
     UpdateResult result;
     try (supervisor) {

@@ -34,6 +34,9 @@ final class TransactionKeys implements ScriptKeys {
   /** They ask the replicas, and cannot be told of uncommitted writes as a scan can. */
   private static final Set<String> COUNTS_COMMITTED_KEYS = Set.of("dbsize", "randomkey", "info");
 
+  /** These commands wait for each page on the script's thread, and answer before they return. */
+  private static final Set<String> SCANS = Set.of("keys", "scan");
+
   private final TransactionRun<UpdateResult> run;
   private final ScriptThreads threads;
   private final Call call;
@@ -43,6 +46,9 @@ final class TransactionKeys implements ScriptKeys {
   private Set<Key> declared = Set.of();
   private boolean hasUsedUndeclared;
   private @Nullable RunTouches touches;
+
+  /** Null outside scripts. */
+  private @Nullable ScriptScans scans;
 
   /** False outside scripts, where steps such as the check of WATCH compare versions. */
   private boolean sharesDrafts;
@@ -66,7 +72,8 @@ final class TransactionKeys implements ScriptKeys {
    * @param following how many steps of the transaction come after the script
    * @param listener run before each of its commands
    */
-  void beginScript(ScriptCall script, int following, Runnable listener) {
+  void beginScript(ScriptCall script, int following, Runnable listener, ScriptScans itsScans) {
+    scans = itsScans;
     readAhead.onScript(script.words().subList(script.keyCount(), script.words().size()), following);
     onCommand = listener;
     declared = new HashSet<>(script.keys());
@@ -134,6 +141,7 @@ final class TransactionKeys implements ScriptKeys {
 
   /** The steps that follow are not a script's commands, even if its last one has thrown. */
   void endScript() {
+    scans = null;
     sharesDrafts = false;
   }
 
@@ -190,7 +198,8 @@ final class TransactionKeys implements ScriptKeys {
       touches.onIdleTime(command.key());
     }
     uncommitted.refresh(this::read);
-    Plan plan = spec.plan(new NodeCall(command, call, uncommitted));
+    NodeCall atNode = new NodeCall(command, call, uncommitted, Objects.requireNonNull(scans));
+    Plan plan = spec.plan(atNode);
     if (plan instanceof Plan.Local local) {
       return local.reply();
     }
@@ -198,15 +207,12 @@ final class TransactionKeys implements ScriptKeys {
         plan instanceof Plan.Refined refined
             ? refined.refine().apply(ScriptExecutor.run(refined.read(), this))
             : (Plan.Task) plan;
+    if (!SCANS.contains(spec.name())) {
+      return threads.await(task.begin());
+    }
     AtomicReference<Reply> reply = new AtomicReference<>();
-    threads.suspend(
-        resume ->
-            task.begin()
-                .accept(
-                    answer -> {
-                      reply.set(answer);
-                      resume.run();
-                    }));
+    task.begin().accept(reply::set);
+    atNode.scans().onAnswered();
     return Objects.requireNonNull(reply.get());
   }
 

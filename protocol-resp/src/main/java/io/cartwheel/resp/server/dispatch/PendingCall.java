@@ -16,6 +16,7 @@ import io.cartwheel.resp.server.flow.ClientBudget;
 import io.cartwheel.resp.server.io.ReplyItems;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,6 +81,8 @@ public final class PendingCall extends ParsedCommand implements Recipient, Clien
     void onCapacity(PendingCall call, long bytes);
 
     void onDetached(PendingCall call);
+
+    void onCollected(PendingCall call, long bytes, Runnable proceed, Consumer<Reply> refuse);
 
     @Nullable ScriptListener newScriptListener();
   }
@@ -250,6 +253,11 @@ public final class PendingCall extends ParsedCommand implements Recipient, Clien
   @Override
   public void onAwaitingAllNodes() {
     client().run(this::detach);
+  }
+
+  @Override
+  public void onCollected(long partBytes, Runnable proceed, Consumer<Reply> refuse) {
+    client().run(() -> host.onCollected(this, partBytes, proceed, refuse));
   }
 
   @Override

@@ -11,6 +11,7 @@ import io.cartwheel.resp.server.flow.SessionBudget;
 import io.cartwheel.resp.server.flow.SessionScheduler;
 import io.cartwheel.resp.server.io.ReplyItems;
 import io.cartwheel.resp.server.io.SessionOutput;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,6 +34,7 @@ final class RunningCalls implements PendingCall.Host {
   private final CommandOrder order;
   private final SessionReplies replies;
   private final ReplyBudget budget;
+  private final CollectedReplies collected;
 
   /** How many of the calls may be answered with values. */
   private int values;
@@ -61,6 +63,7 @@ final class RunningCalls implements PendingCall.Host {
     this.order = order;
     this.replies = replies;
     this.budget = new ReplyBudget(budget, replies);
+    this.collected = new CollectedReplies(connection, budget, replies);
   }
 
   int values() {
@@ -103,6 +106,11 @@ final class RunningCalls implements PendingCall.Host {
       call.moveTo(State.DETACHED);
       connection.await();
     }
+  }
+
+  @Override
+  public void onCollected(PendingCall call, long bytes, Runnable proceed, Consumer<Reply> refuse) {
+    collected.onGrown(call, bytes, proceed, refuse);
   }
 
   @Override
@@ -299,5 +307,6 @@ final class RunningCalls implements PendingCall.Host {
             release(call.items());
           }
         });
+    collected.drop();
   }
 }

@@ -174,6 +174,14 @@ public final class SessionReplies {
         .orElse(null);
   }
 
+  /** The oldest EXEC that is running; null for none. */
+  @Nullable PendingCall runningExec() {
+    return pending.stream()
+        .filter(call -> call.isExec() && call.state().isRunning())
+        .findFirst()
+        .orElse(null);
+  }
+
   /** Whose reply leaves next: the oldest command, or an item of its reply; null for none. */
   public @Nullable PendingCall first() {
     PendingCall item = items.peek();

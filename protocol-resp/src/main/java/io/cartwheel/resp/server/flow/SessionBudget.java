@@ -110,6 +110,18 @@ public final class SessionBudget {
     promisedBytes += bytes;
   }
 
+  /** Takes and promises memory without asking, for a part of a reply that is there already. */
+  public void onCollected(long bytes) {
+    promisedBytes += bytes;
+    takenBytes += bytes;
+    scheduler.count(bytes);
+  }
+
+  /** The memory for replies that are not complete yet. */
+  public long promisedBytes() {
+    return promisedBytes;
+  }
+
   /** The reply has come, or never will. */
   public void onKept(long bytes) {
     promisedBytes -= bytes;

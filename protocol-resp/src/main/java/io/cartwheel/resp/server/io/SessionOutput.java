@@ -2,6 +2,7 @@ package io.cartwheel.resp.server.io;
 
 import io.cartwheel.cluster.environment.EventLoop.Phase;
 import io.cartwheel.resp.metrics.FrontMetrics;
+import io.cartwheel.resp.protocol.EncodedBulks;
 import io.cartwheel.resp.protocol.PackedBulks;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.protocol.ReplySink;
@@ -155,6 +156,8 @@ public final class SessionOutput {
   private static long sizeOf(List<Reply> items) {
     if (items instanceof PackedBulks packed) {
       return 16L + packed.sizeBytes();
+    } else if (items instanceof EncodedBulks encoded) {
+      return 16 + encoded.encodedBytes();
     }
     long size = 16;
     for (Reply item : items) {
@@ -211,6 +214,10 @@ public final class SessionOutput {
       addBulk(bulk.bytes());
     } else if (reply instanceof Reply.Bulk bulk && bulk.bytes().length > OWN_PIECE_BYTES) {
       addBulk(bulk.bytes());
+    } else if (reply instanceof Reply.Array array && array.items() instanceof EncodedBulks bulks) {
+      RespEncoder.beginArray(bulks.size(), sink);
+      cutSink();
+      bulks.forEachPage(this::add);
     } else if (reply instanceof Reply.Array array && !(array.items() instanceof PackedBulks)) {
       RespEncoder.beginArray(array.items().size(), sink);
       for (Reply item : array.items()) {

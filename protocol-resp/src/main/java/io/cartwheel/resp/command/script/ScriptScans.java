@@ -1,0 +1,76 @@
+package io.cartwheel.resp.command.script;
+
+import io.cartwheel.cluster.request.Coordinator.ScanPage;
+import io.cartwheel.cluster.request.Coordinator.ScanRequest;
+import io.cartwheel.cluster.request.Result;
+import io.cartwheel.resp.command.Call;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The scans of one run of a script, and their share of its memory. The {@link ScanCache} gets only
+ * memory that the script does not need. On the script's thread, which waits for each page.
+ */
+@NullMarked
+final class ScriptScans {
+  /** The cache takes at most one part in this many, because other transactions share the memory. */
+  private static final int CACHE_SHARE = 4;
+
+  private final Call call;
+  private final ScriptThreads threads;
+  private final long limitBytes;
+  private final LongConsumer reserve;
+
+  private @Nullable ScanCache cache;
+  private long luaBytes;
+  private long replyBytes;
+
+  /**
+   * @param call the client's
+   * @param reserve takes all the bytes that the script holds, and ends it beyond {@code limitBytes}
+   */
+  ScriptScans(Call call, ScriptThreads threads, long limitBytes, LongConsumer reserve) {
+    this.call = call;
+    this.threads = threads;
+    this.limitBytes = limitBytes;
+    this.reserve = reserve;
+  }
+
+  Result<ScanPage> scan(ScanRequest request) {
+    if (cache == null) {
+      cache = new ScanCache(page -> threads.await(done -> call.scan(page, done)));
+    }
+    Result<ScanPage> page = cache.scan(request);
+    updateReservation();
+    return page;
+  }
+
+  Result<Long> count(ScanRequest request) {
+    return threads.await(done -> call.count(request, done));
+  }
+
+  void onCollected(long bytes) {
+    replyBytes += bytes;
+    updateReservation();
+  }
+
+  /** The reply becomes Lua values, and counts with those. */
+  void onAnswered() {
+    replyBytes = 0;
+  }
+
+  void onLuaMemory(long bytes) {
+    luaBytes = bytes;
+    updateReservation();
+  }
+
+  private void updateReservation() {
+    long neededBytes = luaBytes + replyBytes;
+    if (cache != null
+        && cache.sizeBytes() > Math.min(limitBytes / CACHE_SHARE, limitBytes - neededBytes)) {
+      cache.evict();
+    }
+    reserve.accept(neededBytes + (cache == null ? 0 : cache.sizeBytes()));
+  }
+}
