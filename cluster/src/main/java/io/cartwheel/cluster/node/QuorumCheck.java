@@ -62,7 +62,11 @@ record QuorumCheck(
       Owners owners = ownership.of(partition, keyspace.n());
       QuorumPolicy quorums = keyspace.quorums(owners.copies());
       int needed = Math.max(quorums.r(), quorums.w());
-      long reached = owners.preferenceList().stream().filter(isReachable).limit(needed).count();
+      List<NodeName> candidates = owners.preferenceList();
+      int reached = 0;
+      for (int i = 0; i < candidates.size() && reached < needed; i++) {
+        reached += isReachable.test(candidates.get(i)) ? 1 : 0;
+      }
       if (reached < needed) {
         return nameOf(keyspace) + " needs " + needed + " nodes and this node reaches " + reached;
       }

@@ -13,7 +13,6 @@ import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.cluster.shard.Calls;
 import io.cartwheel.cluster.shard.Ring;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -84,16 +83,21 @@ public final class CountOperation extends Operation implements Calls.TimedAnswer
 
   private @Nullable NodeName ownerToAsk(int partition) {
     Ring ring = shard.ring();
-    return ring.owners(partition).committed().stream()
-        .filter(
-            owner ->
-                ring.health().isReachable(owner)
-                    && !failed.contains(owner)
-                    && !counting.contains(owner))
-        .min(
-            Comparator.<NodeName, Boolean>comparing(silent::contains)
-                .thenComparing(ring.health()::isImpaired))
-        .orElse(null);
+    NodeName best = null;
+    for (NodeName owner : ring.owners(partition).committed()) {
+      if (!ring.health().isReachable(owner) || failed.contains(owner) || counting.contains(owner)) {
+        continue;
+      } else if (penaltyOf(owner) == 0) {
+        return owner;
+      }
+      best = best == null || penaltyOf(owner) < penaltyOf(best) ? owner : best;
+    }
+    return best;
+  }
+
+  /** A silent owner is a worse choice than one that misses writes. */
+  private int penaltyOf(NodeName owner) {
+    return (silent.contains(owner) ? 2 : 0) + (shard.ring().health().isImpaired(owner) ? 1 : 0);
   }
 
   /**

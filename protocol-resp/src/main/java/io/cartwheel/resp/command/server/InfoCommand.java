@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** INFO: sections of {@code name:value} lines, Redis's and ours. */
 final class InfoCommand {
@@ -59,6 +60,8 @@ final class InfoCommand {
           "ring",
           "keyspace");
 
+  private volatile @Nullable InfoSample latestSample;
+
   private InfoCommand() {}
 
   static List<CommandSpec> specs() {
@@ -70,10 +73,11 @@ final class InfoCommand {
             .complexity("O(N), N the number of metrics")
             .arguments("[section [section ...]]")
             .build(
-                "Returns information on this node and its ring, in sections.", InfoCommand::info));
+                "Returns information on this node and its ring, in sections.",
+                new InfoCommand()::info));
   }
 
-  private static Plan info(Call call) {
+  private Plan info(Call call) {
     if (call.argc() == 2 && Args.is(call.arg(1), "hints")) {
       return hints(call.services().ring().hints());
     } else if (call.argc() == 2 && Args.is(call.arg(1), "gateways")) {
@@ -153,9 +157,23 @@ final class InfoCommand {
     return inOrder;
   }
 
-  private static Reply render(Call call, Set<String> wanted, Optional<List<KeyCount>> keys) {
-    InfoSections sections = new InfoSections(call.services(), keys);
+  private Reply render(Call call, Set<String> wanted, Optional<List<KeyCount>> keys) {
+    InfoSections sections = new InfoSections(call.services(), keys, sampleFor(call));
     return new Reply.Verbatim(
         wanted.stream().map(sections::render).collect(Collectors.joining("\r\n")));
+  }
+
+  /**
+   * Some applications send a plain INFO for every page or connection, so those calls share a recent
+   * sample. A caller that names its sections gets a new one.
+   */
+  private InfoSample sampleFor(Call call) {
+    long nowNanos = call.services().clock().monotonicNanos();
+    InfoSample sample = latestSample;
+    if (sample == null || call.argc() > 1 || !sample.isRecent(nowNanos)) {
+      sample = new InfoSample(call.services().metrics(), nowNanos);
+      latestSample = sample;
+    }
+    return sample;
   }
 }

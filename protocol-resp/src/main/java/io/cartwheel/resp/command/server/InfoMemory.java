@@ -14,12 +14,12 @@ import java.util.Map;
 final class InfoMemory {
   private InfoMemory() {}
 
-  static Map<String, Object> fields(Services services) {
+  static Map<String, Object> fields(Services services, InfoSample.Memory sample) {
     Runtime runtime = Runtime.getRuntime();
     long used = HeapFigures.used();
-    long peak = HeapFigures.peak();
+    long peak = Math.max(used, sample.peakHeapBytes());
     long active = runtime.totalMemory();
-    long resident = ProcessFigures.residentBytes();
+    long resident = sample.residentBytes();
     long atStart = services.facts().startHeapBytes();
     long clients = services.clients().memoryBytes();
     long overhead = Math.min(used, atStart + clients);
@@ -35,10 +35,10 @@ final class InfoMemory {
     fields.put("allocator_allocated", used);
     fields.put("allocator_active", active);
     fields.put("allocator_resident", resident);
-    size(fields, "total_system_memory", ProcessFigures.systemMemoryBytes());
-    size(fields, "memory_limit", ProcessFigures.memoryLimitBytes());
+    size(fields, "total_system_memory", sample.systemBytes());
+    size(fields, "memory_limit", sample.limitBytes());
     size(fields, "heap_max", runtime.maxMemory());
-    size(fields, "heap_after_gc", HeapFigures.afterCollection());
+    size(fields, "heap_after_gc", sample.survivingHeapBytes());
     size(fields, "used_memory_lua", 0);
     fields.put("used_memory_vm_eval", 0);
     fields.put("used_memory_scripts_eval", services.scripts().sizeBytes());

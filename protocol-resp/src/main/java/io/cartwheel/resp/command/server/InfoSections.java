@@ -25,18 +25,22 @@ public final class InfoSections {
 
   private final Services services;
   private final Optional<List<KeyCount>> keys;
+  private final InfoSample sample;
 
   /**
    * @param keys how many there are, as counted by DBSIZE; empty if they cannot be counted now
    */
-  InfoSections(Services services, Optional<List<KeyCount>> keys) {
+  InfoSections(Services services, Optional<List<KeyCount>> keys, InfoSample sample) {
     this.services = services;
     this.keys = keys;
+    this.sample = sample;
   }
 
   /** The fields of some sections other than {@code keyspace}, by name. */
   public static Map<String, String> fieldsOf(Services node, String... sections) {
-    InfoSections info = new InfoSections(node, Optional.empty());
+    InfoSections info =
+        new InfoSections(
+            node, Optional.empty(), new InfoSample(node.metrics(), node.clock().monotonicNanos()));
     Map<String, String> texts = new LinkedHashMap<>();
     for (String section : sections) {
       info.fields(section).forEach((name, value) -> texts.put(name, String.valueOf(value)));
@@ -66,7 +70,7 @@ public final class InfoSections {
     return switch (section) {
       case "server" -> server();
       case "clients" -> clients();
-      case "memory" -> InfoMemory.fields(services);
+      case "memory" -> InfoMemory.fields(services, sample.memory());
       case "persistence" -> InfoPersistence.fields(services);
       case "stats" -> InfoStats.fields(services);
       case "replication" -> replication();
@@ -170,10 +174,10 @@ public final class InfoSections {
     return fields;
   }
 
-  private static Map<String, Object> cpu() {
+  private Map<String, Object> cpu() {
     Map<String, Object> fields = new LinkedHashMap<>();
-    fields.put("used_cpu_sys", ProcessFigures.systemSeconds());
-    fields.put("used_cpu_user", ProcessFigures.userSeconds());
+    fields.put("used_cpu_sys", sample.cpu().systemSeconds());
+    fields.put("used_cpu_user", sample.cpu().userSeconds());
     fields.put("used_cpu_sys_children", "0.000000");
     fields.put("used_cpu_user_children", "0.000000");
     return fields;
@@ -199,7 +203,7 @@ public final class InfoSections {
     fields.put("import_stalled", imported.isStalled() ? 1 : 0);
     fields.put("import_lag_seconds", imported.lagSeconds());
     fields.put("import_source_ids", imported.sourceIds());
-    fields.putAll(Statistics.ofNode(services.metrics()));
+    fields.putAll(sample.metricFields());
     return fields;
   }
 }

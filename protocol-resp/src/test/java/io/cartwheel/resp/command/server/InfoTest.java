@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.resp.fake.Console;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -125,5 +126,22 @@ class InfoTest {
     assertEquals("1023B", Size.human(1023));
     assertEquals("1.00K", Size.human(1024));
     assertEquals("23.54G", Size.human(25_276_510_208L));
+  }
+
+  @Test
+  void plainInfo_readsTheMetricsTenTimesASecond_butKeysAndStateEachTime() {
+    AtomicInteger readings = new AtomicInteger();
+    console.metrics.gauge("storage.disk.free", () -> readings::incrementAndGet);
+
+    for (int keys = 1; keys <= 100; keys++) {
+      console.clock.advance(10);
+      console.line("SET key" + keys + " v");
+      assertTrue(console.line("INFO").contains("db0:keys=" + keys + ","));
+    }
+    console.ring.unreachable("c");
+
+    assertTrue(console.line("INFO").contains("members_reachable:2\r\n"));
+    assertEquals(10, readings.get());
+    assertTrue(console.line("INFO ring").contains("storage_disk_free:11\r\n"));
   }
 }
