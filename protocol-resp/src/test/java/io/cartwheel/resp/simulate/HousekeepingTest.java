@@ -13,6 +13,7 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The memory and the work that applications' walks over all keys take at a gateway. */
@@ -112,6 +113,20 @@ class HousekeepingTest extends GatewayFixture {
         """;
 
     assertEquals(List.of("3 60 2 60 2 0 60 0"), ask("EVAL", SCAN_LOOP + script, 0));
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"EVENTUAL", "TRANSACTIONAL"})
+  void flush_storesLittleMoreThanItsTombstones(Consistency level) {
+    startWithKeys(level);
+
+    Map<Cost, Double> costs = costs(List.of("OK"), "FLUSHDB", "ASYNC");
+
+    assertTrue(costs.get(Cost.MESSAGES) < 2.5 * KEYS, costs::toString);
+    assertTrue(
+        simulation.meter.diskWork().rowsStored() < 3.2 * KEYS,
+        simulation.meter.diskWork()::toString);
+    assertEquals(List.of(), ask("KEYS", "*"));
   }
 
   private long clientBytes() {

@@ -8,10 +8,10 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Row;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
@@ -40,10 +40,12 @@ final class ScanMerge {
       Predicate<EntryId> newest, Predicate<Reading> wanted, BiPredicate<NodeName, Key> mayHide) {}
 
   private static final class Merged {
+    final Key key;
     Row row;
     final List<NodeName> holders = new ArrayList<>(2);
 
-    Merged(Row row) {
+    Merged(Key key, Row row) {
+      this.key = key;
       this.row = row;
     }
   }
@@ -62,9 +64,8 @@ final class ScanMerge {
     List<Key> live = new ArrayList<>();
     int rows = 0;
     int disputed = 0;
-    for (Map.Entry<Key, Merged> entry : rowsBefore(until, pages).entrySet()) {
-      Key key = entry.getKey();
-      Merged merged = entry.getValue();
+    for (Merged merged : rowsBefore(until, pages)) {
+      Key key = merged.key;
       Reading shown = Reading.of(merged.row, rules.newest.test(key), nowMillis);
       boolean isLive = shown.exists() || merged.row.liveCount(nowMillis) > 0;
       if (isLive && isDisputed(key, merged, pages, rules)) {
@@ -79,18 +80,26 @@ final class ScanMerge {
     return new Page(live, until, rows, disputed);
   }
 
-  private static Map<Key, Merged> rowsBefore(StorageKey until, Map<NodeName, Scanned> pages) {
-    Map<Key, Merged> rows = new TreeMap<>();
-    pages.forEach(
-        (replica, page) -> {
-          for (KeyedRow row : page.rows()) {
-            if (row.entry() instanceof Key key && until.isAfter(key)) {
-              Merged merged = rows.computeIfAbsent(key, unused -> new Merged(row.row()));
-              merged.row = merged.holders.isEmpty() ? merged.row : merged.row.merge(row.row());
-              merged.holders.add(replica);
-            }
+  /** The pages are in order of their keys, so each is merged into the earlier ones in one pass. */
+  private static List<Merged> rowsBefore(StorageKey until, Map<NodeName, Scanned> pages) {
+    List<Merged> rows = List.of();
+    for (Map.Entry<NodeName, Scanned> page : pages.entrySet()) {
+      ArrayDeque<Merged> earlier = new ArrayDeque<>(rows);
+      rows = new ArrayList<>(page.getValue().rows().size());
+      for (KeyedRow row : page.getValue().rows()) {
+        if (row.entry() instanceof Key key && until.isAfter(key)) {
+          while (!earlier.isEmpty() && earlier.element().key.compareTo(key) < 0) {
+            rows.add(earlier.remove());
           }
-        });
+          boolean isKnown = !earlier.isEmpty() && earlier.element().key.equals(key);
+          Merged merged = isKnown ? earlier.remove() : new Merged(key, row.row());
+          merged.row = isKnown ? merged.row.merge(row.row()) : merged.row;
+          merged.holders.add(page.getKey());
+          rows.add(merged);
+        }
+      }
+      rows.addAll(earlier);
+    }
     return rows;
   }
 

@@ -2,17 +2,13 @@ package io.cartwheel.resp.command.flush;
 
 import io.cartwheel.cluster.request.Coordinator.ScanPage;
 import io.cartwheel.cluster.request.Coordinator.ScanRequest;
-import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.cluster.ring.Position;
-import io.cartwheel.resp.command.plan.Fanout;
 import io.cartwheel.resp.command.plan.WriteLedger;
-import io.cartwheel.resp.command.update.DeleteUpdate;
-import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.command.walk.KeyspaceScan;
 import java.util.ArrayList;
 import java.util.List;
@@ -178,26 +174,8 @@ final class PartitionFlush {
       return;
     }
     hasFoundKeys |= !keys.isEmpty();
-    Result<?>[] results = new Result<?>[keys.size()];
-    Fanout.run(
-        keys.size(),
-        PageSize.MAX_KEYS,
-        (index, end) ->
-            ports
-                .coordinator()
-                .write(
-                    deletionOf(keys.get(index)),
-                    result -> {
-                      results[index] = result;
-                      end.run();
-                    }),
-        () -> ports.loop().execute(() -> onDeleted(page, keys, results)));
-  }
-
-  private WriteRequest<UpdateResult> deletionOf(Key key) {
-    return isSecondWalk
-        ? WriteRequest.readModifyWrite(List.of(key), DeleteUpdate.ALL, 0)
-        : WriteRequest.plain(List.of(key), DeleteUpdate.ALL, 0);
+    new PageDeletion(ports.coordinator(), keys, isSecondWalk)
+        .start(results -> ports.loop().execute(() -> onDeleted(page, keys, results)));
   }
 
   private void onDeleted(ScanPage page, List<Key> keys, Result<?>[] results) {

@@ -18,8 +18,8 @@ import java.util.function.ToIntFunction;
  * The parts of a command on several keys, such as MGET or DEL, as one transaction. It yields the
  * {@link UpdateResult.Sequence} of their results.
  */
-record AtomicParts(List<Key> keys, List<AtomicStep> steps) implements CommandUpdate {
-  static AtomicParts of(List<? extends Plan.Single> parts) {
+public record AtomicParts(List<Key> keys, List<AtomicStep> steps) implements CommandUpdate {
+  public static AtomicParts of(List<? extends Plan.Single> parts) {
     Map<Key, Integer> indices = new LinkedHashMap<>();
     ToIntFunction<Key> indexOf = key -> indices.computeIfAbsent(key, any -> indices.size());
     List<AtomicStep> steps = new ArrayList<>(parts.size());

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.resp.fake.Console;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -110,5 +111,19 @@ class FlushTest {
     assertEquals(
         "-ERR flush must be one of: delete, keep\r\n",
         console.line("RING KEYSPACE SET a FLUSH no"));
+  }
+
+  @Test
+  void groupOfTransactionalKeys_thatIsRefused_isDeletedKeyByKey() {
+    List<Integer> keysPerWrite = new ArrayList<>();
+    console.line("MSET transactional:{a}1 v transactional:{a}2 v transactional:{a}3 v");
+    console.faults.fail(
+        console.bulks("KEYS transactional:*").get(0), new Failure.TransactionTooLarge(1), 1);
+    console.faults.beforeWrite = keys -> keysPerWrite.add(keys.size());
+
+    assertEquals("+OK\r\n", console.line("FLUSHDB"));
+
+    assertEquals(List.of(3, 1, 1, 1), keysPerWrite);
+    assertEquals(List.of(), console.bulks("KEYS *"));
   }
 }
