@@ -144,6 +144,9 @@ public enum Feature {
 
   // Release 1.5.0.
 
+  /** An executor in doubt asks the witnesses what has become of its commit record. */
+  OUTCOME_INQUIRY(6),
+
   /** Members tell their gateways the logins and settings that those inherit. */
   GATEWAY_INHERITANCE(6),
   /** A census that lists the clients of all nodes, or closes one. */

@@ -207,6 +207,11 @@ public final class Liveness {
     return reachability.stalls().mayBePaused(peer);
   }
 
+  /** As {@link io.cartwheel.cluster.shard.PeerHealth#hasHungUp}; from any thread. */
+  boolean hasHungUp(NodeName peer) {
+    return reachability.stalls().hasHungUp(peer);
+  }
+
   /** As {@link io.cartwheel.cluster.shard.PeerHealth#isDeaf}; from any thread. */
   boolean isDeaf(NodeName peer) {
     return deafPeers.isDeaf(peer);

@@ -120,4 +120,9 @@ final class MemberHealth implements PeerHealth {
   public boolean isDrained(NodeName node) {
     return membership.heartbeats().isDrained(node);
   }
+
+  @Override
+  public boolean hasHungUp(NodeName peer) {
+    return membership.liveness().hasHungUp(peer);
+  }
 }

@@ -7,6 +7,7 @@ import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.ring.PartitionTable;
+import io.cartwheel.cluster.shard.LeaseStatus;
 import io.cartwheel.cluster.shard.LinkedSites;
 import io.cartwheel.cluster.shard.PeerHealth;
 import io.cartwheel.cluster.shard.Ring;
@@ -40,6 +41,16 @@ public final class MemberRing implements Ring {
   @Override
   public NodeName self() {
     return self;
+  }
+
+  @Override
+  public String rack() {
+    return membership.rack();
+  }
+
+  @Override
+  public LeaseStatus lease() {
+    return membership.leases().own();
   }
 
   @Override

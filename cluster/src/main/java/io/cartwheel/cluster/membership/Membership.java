@@ -179,4 +179,8 @@ public final class Membership {
   long directoryOf(NodeName node) {
     return parts.members.directoryOf(node);
   }
+
+  String rack() {
+    return parts.members.self().rack();
+  }
 }

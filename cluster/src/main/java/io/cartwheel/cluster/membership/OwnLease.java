@@ -8,12 +8,14 @@ import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.ring.KeyspaceChange;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.NodeNames;
+import io.cartwheel.cluster.shard.LeaseStatus;
 import io.cartwheel.cluster.version.ExpiryClock;
 import io.cartwheel.cluster.version.TimeSource;
 import java.util.Collections;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
@@ -28,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * it reaches. On the control loop, unless a method says otherwise.
  */
 @NullMarked
-public final class OwnLease {
+public final class OwnLease implements LeaseStatus {
   private static final Logger log = LoggerFactory.getLogger(OwnLease.class);
 
   /** What the lease needs of the rest of the node. Callbacks run on the control loop. */
@@ -68,6 +70,7 @@ public final class OwnLease {
   private final VersionAgreement versions;
   private final ConfiguredKeyspaces configured;
   private final Timing timing;
+  private final LeaseGrace grace;
 
   /**
    * By member: when this node has sent the heartbeat that was last echoed on the present link. A
@@ -80,9 +83,10 @@ public final class OwnLease {
   private Runnable onAsking = () -> {};
   private @Nullable KeyspaceChange awaitedStep;
   private boolean isOwner;
+  private long reviewedNanos;
 
   /** Counts the changes of state, so that a late callback can be ignored. */
-  private long transitions;
+  private final AtomicLong transitions = new AtomicLong();
 
   private volatile NodeNames grantors = NodeNames.NONE;
   private volatile State state = State.HELD;
@@ -101,6 +105,7 @@ public final class OwnLease {
     this.host = host;
     this.versions = versions;
     this.timing = timing;
+    this.grace = new LeaseGrace(timing.timeoutNanos);
   }
 
   /** Before the start. */
@@ -118,11 +123,27 @@ public final class OwnLease {
    * because a request may come before the control loop has noticed a pause. From any thread.
    */
   public @Nullable String refusal() {
-    if (!host.view().isOutside() || (state == State.HELD && isUsable())) {
+    if (!isMissing()) {
       return null;
     }
     return Failure.NotReady.NO_LEASE
         + Objects.requireNonNullElse(obstacle, "it is asking them for one");
+  }
+
+  @Override
+  public boolean isMissing() {
+    return host.view().isOutside() && !(state == State.HELD && isUsable());
+  }
+
+  @Override
+  public boolean isAwaited() {
+    // After a pause, the state is HELD until the control loop has run.
+    return isMissing() && obstacle == null && (state == State.HELD || grace.isRunning());
+  }
+
+  @Override
+  public long term() {
+    return transitions.get();
   }
 
   private boolean isUsable() {
@@ -183,6 +204,7 @@ public final class OwnLease {
   void onConnected(NodeName peer) {
     onDisconnected(peer);
     connectedNanos.put(peer, timing.clock.monotonicNanos());
+    grace.onConnected();
     if (linksAwaitingRenewal() > 0) {
       onAsking.run();
     }
@@ -239,6 +261,9 @@ public final class OwnLease {
       state = State.HELD;
       return;
     }
+    long now = timing.clock.monotonicNanos();
+    grace.advance(timing.health.discount(now - reviewedNanos));
+    reviewedNanos = now;
     obstacle = findObstacle();
     boolean wasUsable = state == State.HELD || state == State.CATCHING_UP;
     if (wasUsable && !isUsable()) {
@@ -266,14 +291,18 @@ public final class OwnLease {
 
   private void drain(Duties node) {
     if (state == State.HELD && acknowledgedStep != null) {
-      log.warn("the lease has ended: refusing data commands until a member grants a new one");
+      log.warn("the lease has ended: running no data commands until a member grants a new one");
+      grace.onLeaseEnded();
+      if (linksAwaitingRenewal() > 0) {
+        grace.onConnected();
+      }
     }
     long transition = enter(State.DRAINING);
     node.onLeaseEnded();
     node.whenIdle(
         () -> state != State.DRAINING,
         () -> {
-          if (transition == transitions) {
+          if (transition == term()) {
             enter(State.ASKING);
             onAsking.run();
           }
@@ -284,10 +313,10 @@ public final class OwnLease {
     long transition = enter(State.CATCHING_UP);
     node.catchUp(
         hasAnswer -> {
-          if (transition == transitions && hasAnswer) {
+          if (transition == term() && hasAnswer) {
             enter(State.HELD);
             log.info("serving under a lease from the members");
-          } else if (transition == transitions) {
+          } else if (transition == term()) {
             // The next review tries again.
             drain(node);
           }
@@ -296,7 +325,7 @@ public final class OwnLease {
 
   private long enter(State next) {
     state = next;
-    return ++transitions;
+    return transitions.incrementAndGet();
   }
 
   private void acknowledge(Duties node, KeyspaceChange step) {

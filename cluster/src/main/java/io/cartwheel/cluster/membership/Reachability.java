@@ -84,6 +84,7 @@ final class Reachability {
     }
     peer.reachable = false;
     peer.losses++;
+    stalls.onHungUp(name);
     return List.of(new Change(name, false, true));
   }
 

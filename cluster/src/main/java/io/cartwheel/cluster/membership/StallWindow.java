@@ -3,20 +3,25 @@ package io.cartwheel.cluster.membership;
 import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.NodeNames;
+import java.util.Collections;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Tells a peer that may only be paused from one that has been silent for longer than {@link
  * Consistency#MAX_STALL_MILLIS}. A peer that was never heard from has been silent since this node's
- * start. Silence counts only while this node is awake. On the control loop, except for {@link
- * #mayBePaused}.
+ * start. Silence counts only while this node is awake. On the control loop, except for the two
+ * queries.
  */
 final class StallWindow {
   private final long windowNanos;
 
   /** For each peer within the window, how long it has been silent. */
   private final SortedMap<NodeName, Long> silentNanos = new TreeMap<>();
+
+  private final Set<NodeName> hungUp = Collections.synchronizedSet(new TreeSet<>());
 
   private long awakeNanos;
   private volatile NodeNames within = NodeNames.NONE;
@@ -27,7 +32,14 @@ final class StallWindow {
     this.windowNanos = Consistency.MAX_STALL_MILLIS * 1_000_000 + 2 * heartbeatIntervalNanos;
   }
 
+  void onHungUp(NodeName peer) {
+    if (silentNanos.containsKey(peer)) {
+      hungUp.add(peer);
+    }
+  }
+
   void onHeard(NodeName peer) {
+    hungUp.remove(peer);
     if (silentNanos.put(peer, 0L) == null) {
       within = new NodeNames(silentNanos.keySet());
     }
@@ -40,10 +52,15 @@ final class StallWindow {
     silentNanos.replaceAll((peer, silent) -> silent + nanos);
     if (silentNanos.values().removeIf(silent -> silent > windowNanos)) {
       within = new NodeNames(silentNanos.keySet());
+      hungUp.retainAll(silentNanos.keySet());
     }
   }
 
   boolean mayBePaused(NodeName peer) {
     return isStarting || within.contains(peer);
+  }
+
+  boolean hasHungUp(NodeName peer) {
+    return hungUp.contains(peer);
   }
 }

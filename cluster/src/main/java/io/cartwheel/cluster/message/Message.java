@@ -220,7 +220,8 @@ public sealed interface Message
           BulkMessages.ApplyAll,
           TransactionMessages.Inquire,
           TransactionMessages.StoreRecord,
-          TransactionMessages.ForgetRecord {
+          TransactionMessages.ForgetRecord,
+          TransactionMessages.AskOutcome {
     RequestId attemptId();
 
     /** The shard for an attempt at a node with so many; at its executor, the one that runs it. */

@@ -4,6 +4,7 @@ import io.cartwheel.cluster.collection.Excerpt;
 import io.cartwheel.cluster.collection.PackSwap;
 import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.TransactionMessages.Apply;
+import io.cartwheel.cluster.message.TransactionMessages.AskOutcome;
 import io.cartwheel.cluster.message.TransactionMessages.Fetch;
 import io.cartwheel.cluster.message.TransactionMessages.Fetched;
 import io.cartwheel.cluster.message.TransactionMessages.ForgetRecord;
@@ -123,6 +124,12 @@ public final class TransactionFormats {
               ForgetRecord.class,
               (out, m) -> id(out.writeLong(m.id()), m.attemptId()),
               in -> new ForgetRecord(in.readLong(), readId(in))),
+          new Format<>(
+                  179,
+                  AskOutcome.class,
+                  (out, m) -> writeAttempt(out.writeLong(m.id()), m.attempt()),
+                  in -> new AskOutcome(in.readLong(), readAttempt(in)))
+              .since(Feature.OUTCOME_INQUIRY),
           new Format<>(
               150,
               Verdict.class,

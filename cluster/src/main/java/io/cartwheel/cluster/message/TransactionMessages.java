@@ -244,6 +244,18 @@ public final class TransactionMessages {
   /** Tells a witness that a record has been delivered. There is no answer. */
   public record ForgetRecord(long id, RequestId attemptId) implements AboutAttempt {}
 
+  /**
+   * An executor in doubt asks a witness about a record. The {@link Verdict} is yes if the witness
+   * has delivered it, and no if it has never had all of it, and never will. A witness that cannot
+   * tell abstains, and one that is still delivering does not answer.
+   */
+  public record AskOutcome(long id, Attempt attempt) implements AboutAttempt {
+    @Override
+    public RequestId attemptId() {
+      return attempt.id();
+    }
+  }
+
   /** Yes or no. */
   public record Verdict(long id, boolean yes) implements TransactionReply {
     @Override

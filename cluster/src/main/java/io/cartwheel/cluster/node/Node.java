@@ -163,7 +163,7 @@ public final class Node {
 
   /** What a front end uses; safe for all threads. */
   public Coordinator coordinator() {
-    return services.coordinator;
+    return services.forClients;
   }
 
   /** What a front end tells and hears; safe for all threads. */

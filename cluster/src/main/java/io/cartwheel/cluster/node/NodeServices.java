@@ -1,12 +1,14 @@
 package io.cartwheel.cluster.node;
 
 import com.codahale.metrics.MetricRegistry;
+import io.cartwheel.cluster.coordinate.LeaseRetries;
 import io.cartwheel.cluster.coordinate.ServingCoordinator;
 import io.cartwheel.cluster.coordinate.ShardedCoordinator;
 import io.cartwheel.cluster.coordinate.TimeHold;
 import io.cartwheel.cluster.eviction.Evictor;
 import io.cartwheel.cluster.inspect.ClientUsage;
 import io.cartwheel.cluster.replica.rows.disk.SystemTable;
+import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.shard.ShardService;
 import io.cartwheel.cluster.shard.Shards;
@@ -31,6 +33,7 @@ final class NodeServices {
   final TimeHold timeHold;
   final ClientUsage usage;
   final ServingCoordinator coordinator;
+  final Coordinator forClients;
 
   private final ControlPlane control;
   private final GatewayDuties duties;
@@ -82,6 +85,10 @@ final class NodeServices {
             timeHold,
             evictor,
             control::refusal);
+    this.forClients =
+        control.membership.isGateway()
+            ? new LeaseRetries(coordinator, control.ring.lease(), ports.control())
+            : coordinator;
   }
 
   private @Nullable Sites sites(

@@ -103,6 +103,11 @@ public interface Coordinator {
     return false;
   }
 
+  /** Whether this is a gateway that expects a new lease soon, so that commands should wait. */
+  default boolean awaitsLease() {
+    return false;
+  }
+
   /**
    * @param r how many replicas to ask, 0 for the keyspace's r; the caller has checked 1..N
    * @param ranges null for whole values. Otherwise the reading may omit values, and has only their

@@ -82,6 +82,11 @@ public final class Ownership {
     return rack != null && rack.equals(racks.get(other));
   }
 
+  /** Whether a member is in this rack; the empty name stands for none. */
+  public boolean isInRack(NodeName member, String rack) {
+    return !rack.isEmpty() && rack.equals(racks.get(member));
+  }
+
   public int memberCount() {
     return members.size();
   }

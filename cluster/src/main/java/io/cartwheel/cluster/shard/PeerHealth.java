@@ -53,6 +53,17 @@ public interface PeerHealth {
   boolean mayBePaused(NodeName member);
 
   /**
+   * Whether a peer that {@link #mayBePaused} has lost its connection while it was still reachable.
+   * A pause closes no connection, so its process has ended, or its link has failed.
+   */
+  boolean hasHungUp(NodeName peer);
+
+  /** Whether a pause is all that may keep a peer from answering, so that it is worth a wait. */
+  default boolean mayResume(NodeName peer) {
+    return mayBePaused(peer) && !hasHungUp(peer) && !isDeaf(peer);
+  }
+
+  /**
    * At a gateway, whether the members that it reaches report no failure of this one. Always false
    * at a member.
    */

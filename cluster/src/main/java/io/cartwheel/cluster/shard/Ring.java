@@ -20,6 +20,11 @@ public interface Ring {
   /** This node. */
   NodeName self();
 
+  /** This node's rack, which the table does not have for a gateway; empty for none. */
+  String rack();
+
+  LeaseStatus lease();
+
   /** Which nodes can be reached, and are fit for work; always the same object. */
   PeerHealth health();
 

@@ -9,6 +9,7 @@ import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.ring.PartitionTable;
+import io.cartwheel.cluster.shard.LeaseStatus;
 import io.cartwheel.cluster.shard.LinkedSites;
 import io.cartwheel.cluster.shard.PeerHealth;
 import io.cartwheel.cluster.shard.Ring;
@@ -19,7 +20,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /** The cluster as a test sets it, seen from one node. */
-public class FakeRing implements Ring, PeerHealth {
+public class FakeRing implements Ring, PeerHealth, LeaseStatus {
   /** Null where there is none. */
   public PartitionTable table;
 
@@ -252,5 +253,35 @@ public class FakeRing implements Ring, PeerHealth {
   @Override
   public Completeness completeness() {
     return Completeness.FULL;
+  }
+
+  @Override
+  public String rack() {
+    return "";
+  }
+
+  @Override
+  public LeaseStatus lease() {
+    return this;
+  }
+
+  @Override
+  public boolean isMissing() {
+    return false;
+  }
+
+  @Override
+  public boolean isAwaited() {
+    return false;
+  }
+
+  @Override
+  public long term() {
+    return 0;
+  }
+
+  @Override
+  public boolean hasHungUp(NodeName peer) {
+    return false;
   }
 }

@@ -116,9 +116,9 @@ class TransactionRecoveryTest extends TransactionCluster {
     cluster.silence(executor.index);
     run(owner("a", 0).index, push("a", "other"));
 
-    runs.get(0).commit(List.of());
-    cluster.time.advanceMillis(10);
     cluster.network.heal();
+    cluster.time.advanceMillis(1_000);
+    runs.get(0).commit(List.of());
 
     assertInstanceOf(Failure.NoQuorum.class, await(late).failure());
     awaitQuiet();

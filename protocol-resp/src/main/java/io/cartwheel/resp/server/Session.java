@@ -206,18 +206,27 @@ final class Session implements SessionTurn.Host {
 
   /**
    * The client sends no more; what it has sent is answered, then the connection is closed. But a
-   * client that has closed while this node could not answer has given its commands up.
+   * client that has closed while this node could not answer may have given its commands up, so
+   * those that have not begun get an error.
    */
   void onInputEnd() {
-    if (saidAll || !(mayBeLate || scheduler.pauses.isWaking())) {
-      saidAll = true;
-      finish();
+    if (shedding().isAbandoned()) {
       return;
     }
-    if (!input.isParsed() || replies.first() != null) {
-      metrics.connectionsAbandoned.inc();
+    if (saidAll || !(mayBeLate || isHeldUp())) {
+      saidAll = true;
+    } else {
+      if (!input.isParsed() || replies.first() != null) {
+        metrics.connectionsAbandoned.inc();
+      }
+      shedding().onAbandoned();
     }
-    disconnect();
+    finish();
+  }
+
+  @Override
+  public boolean isHeldUp() {
+    return scheduler.pauses.isWaking() || services.coordinator().awaitsLease();
   }
 
   /**
@@ -399,9 +408,7 @@ final class Session implements SessionTurn.Host {
   private void pauseOrRead() {
     boolean enough = input.hasEnough();
     boolean seeksEnd =
-        enough
-            && scheduler.pauses.isWaking()
-            && input.maySeekEnd(services.config().queryBufferLimitBytes());
+        enough && isHeldUp() && input.maySeekEnd(services.config().queryBufferLimitBytes());
     boolean pause = (enough && !watch.isDeaf() && !seeksEnd) || !memory.mayRead();
     input.pause(pause);
     if (pause || enough) {

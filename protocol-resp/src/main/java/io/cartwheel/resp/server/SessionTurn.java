@@ -29,6 +29,9 @@ final class SessionTurn {
 
     /** Whether the connection has broken or was killed, so that no further command may begin. */
     boolean isGone();
+
+    /** Whether no command may begin yet, because the node has just woken or awaits its lease. */
+    boolean isHeldUp();
   }
 
   private final Host session;
@@ -64,7 +67,7 @@ final class SessionTurn {
   boolean run(int most) {
     int begun = 0;
     while (!session.isGone()) {
-      if (scheduler.pauses.isWaking()) {
+      if (session.isHeldUp()) {
         replies.send();
         scheduler.watch(session);
         return false;

@@ -177,6 +177,19 @@ class CommandSimulationTest {
                 .run(Files.createTempDirectory(directory, "seed"), seeds.isSingle()));
   }
 
+  @Test
+  @Tag("long")
+  @Tag("safety")
+  void partialFailures_leaveNoNewCommandInDoubt() throws IOException {
+    Seeds seeds = Seeds.chosenOr(Tier.size(12, 100, 500));
+    seeds.run(
+        "CommandSimulationTest#partial*",
+        PartialFailureRun::of,
+        seed ->
+            PartialFailureRun.of(seed)
+                .run(Files.createTempDirectory(directory, "seed"), seeds.isSingle()));
+  }
+
   @ParameterizedTest
   @EnumSource(Refusal.class)
   void refusal_quotesTheManual(Refusal refusal) throws IOException {

@@ -49,6 +49,9 @@ enum Fault {
   /** Several nodes are suspended for up to two seconds. */
   LONG_STALLS,
 
+  /** One {@link PartialFailure}, which lasts for many seconds. Never with another fault. */
+  PARTIAL,
+
   // The rest is only for a Combination, in which one node of each site is faulty at a time.
 
   /** A node restarts on a salvaged disk, or on an empty one. */

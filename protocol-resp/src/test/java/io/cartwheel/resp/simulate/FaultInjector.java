@@ -134,7 +134,7 @@ final class FaultInjector {
             simulation.time.after(
                 fault == Fault.LATE ? MAX_DELAY_NANOS : 0, window::closeOnRecovery);
           });
-      if (fault != Fault.OUTAGE) {
+      if (fault != Fault.OUTAGE && fault != Fault.PARTIAL) {
         simulation.time.afterMillis(
             DURATIONS_MILLIS.get(random.nextInt(DURATIONS_MILLIS.size()))
                 + simulation.gateways.extraMillis(window),
@@ -189,6 +189,7 @@ final class FaultInjector {
       case MOVE -> () -> operator.replace(victim, random.nextBoolean());
       case LEVEL -> operator::changeLevel;
       case OUTAGE -> outage(victim);
+      case PARTIAL -> simulation.partialFailure.inject(latest);
       case DAMAGE -> damage(operator.admitVictim(victim));
       case LEAVE -> {
         operator.replace(victim, false);

@@ -132,11 +132,13 @@ class GatewayLeaseTest extends GatewayFixture {
     at(member(0)).expect("SNAPSHOT HOLD id 2000", "-TRYAGAIN gateway gn0 is silent");
     pass(2_000);
     simulation.nodes.forEach(member -> at(member).expect("SNAPSHOT HOLD id 2000", "$"));
+    InlineClient client = at(gateway).send("MSET a 1 b 2");
     resume.run();
     pass(1_500);
 
-    at(gateway).expect("MSET a 1 b 2", NO_LEASE);
-    awaitLease(gateway);
+    assertTrue(ringOf(gateway).lacksLease());
+    assertFalse(client.hasReply());
+    assertEquals("+OK", client.reply());
   }
 
   /** One gateway is paused at each stage of a commit, and wakes after its keys have been purged. */

@@ -8,6 +8,7 @@ import io.cartwheel.cluster.kit.SimulatedTime;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -30,6 +31,11 @@ final class InlineClient extends EmbeddedChannel {
   InlineClient send(String line) {
     loop.execute(() -> writeInbound(Unpooled.copiedBuffer(line + "\r\n", ISO_8859_1)));
     return this;
+  }
+
+  /** Half-closes the connection: no more commands follow, but replies are still read. */
+  void endOutput() {
+    loop.execute(() -> pipeline().fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE));
   }
 
   boolean hasReply() {

@@ -108,7 +108,14 @@ record Setup(long seed, int nodes, int loops, Set<Fault> faults, boolean isAcros
 
   /** Whether two running owners can fail to hear from each other in time. */
   boolean losesContact() {
-    return hasAny(Fault.LOST, Fault.LATE, Fault.CUT, Fault.ONE_WAY, Fault.PAUSE, Fault.KILL_MANY)
+    return hasAny(
+            Fault.LOST,
+            Fault.LATE,
+            Fault.CUT,
+            Fault.ONE_WAY,
+            Fault.PAUSE,
+            Fault.KILL_MANY,
+            Fault.PARTIAL)
         || stalls();
   }
 

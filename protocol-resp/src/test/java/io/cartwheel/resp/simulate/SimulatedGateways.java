@@ -43,6 +43,7 @@ final class SimulatedGateways {
     for (int i = 0; i < 2; i++) {
       SimulatedNode gateway = add();
       gateway.nodeLimits = simulation.nodes.get(0).nodeLimits;
+      gateway.rack = simulation.nodes.get(i).rack;
       gateway.start();
     }
     simulation.awaitConvergence();

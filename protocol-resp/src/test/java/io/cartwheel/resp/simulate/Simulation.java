@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /** A simulated cluster with its clients and faults, for a {@link WorkloadRun} or a test. */
 final class Simulation {
   /** The errors that faults may cause. Workloads judge {@code -CONFLICT} themselves. */
-  private static final List<String> FAULT_ERRORS = List.of("-NOQUORUM", "-BUSY", "-CLUSTERDOWN");
+  static final List<String> FAULT_ERRORS = List.of("-NOQUORUM", "-BUSY", "-CLUSTERDOWN");
 
   /** How long a command may wait for a node that was killed, and for one that is only silent. */
   private static final long KILLED_WAIT_MILLIS = 2_000;
@@ -48,6 +48,7 @@ final class Simulation {
   final CostMeter meter = new CostMeter();
   final FaultTimeline timeline;
   final Operator operator;
+  final PartialFailure partialFailure = new PartialFailure(this);
 
   /** All clusters of the run, this one included. They share time, network and counts. */
   final List<Simulation> sites;
@@ -384,6 +385,7 @@ final class Simulation {
     if (call.isAcknowledged() && gateways.all.contains(node)) {
       count("replies of gateways");
     }
+    partialFailure.check(call);
     call.healthy &= healthy;
     boolean mayFail = !call.healthy && (setup.causesErrors() || hasLastingFault);
     if (failedNode != null && node != failedNode) {

@@ -8,6 +8,7 @@ import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.ring.Consistency;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -75,11 +76,15 @@ class StaleGatewayTest extends GatewayFixture {
     IntStream.range(0, 3).forEach(i -> simulation.network.cut(gateway.address, member(i).address));
     pass(3_000);
 
-    for (int count = 1; count < 8; count += 2) {
-      // The witnesses deliver the commits that the gateway cannot.
-      assertEquals(Set.of(":" + count, "-NOQUORUM"), repliesOf(sendForEachKey(gateway, "INCR k#")));
-      assertEquals(Set.of(":" + (count + 1)), repliesOf(sendForEachKey(member(0), "INCR k#")));
+    Set<String> outcomes = new HashSet<>();
+    for (int i = 0; i < KEYS; i++) {
+      outcomes.add(
+          repliesOf(List.of(at(gateway).send("INCR k" + i)))
+              + at(member(0)).send("INCR k" + i).reply());
     }
+
+    // It serves the keys of which it reaches two owners, and leaves the others untouched.
+    assertEquals(Set.of("[:1]:2", "[-NOQUORUM]:1"), outcomes);
   }
 
   @Test

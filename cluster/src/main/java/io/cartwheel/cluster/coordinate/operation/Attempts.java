@@ -57,7 +57,7 @@ public final class Attempts {
     return mayHaveExecuted || state != State.READY;
   }
 
-  /** An attempt that was made before this request, in a transaction, may have executed. */
+  /** An earlier attempt may have executed, perhaps in a transaction before this request. */
   public void onEarlierAttempt() {
     mayHaveExecuted = true;
   }

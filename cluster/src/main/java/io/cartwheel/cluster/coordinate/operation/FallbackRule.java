@@ -45,6 +45,18 @@ public record FallbackRule(RequestShard shard, Consistency level, boolean isForL
     return !quorum.isMetBy(owners, i -> !hasFailed(owners.get(i)));
   }
 
+  /**
+   * Whether fallbacks can confirm a commit in place of the unreachable owners. They cannot if only
+   * this gateway's link keeps the rows from an owner: the record would be deleted, and that owner
+   * would go on serving without the rows.
+   */
+  public boolean commitsAtFallbacks(Owners owners, Predicate<NodeName> lacksRows) {
+    return !level.isTransactional()
+        || owners.committed().stream()
+            .filter(lacksRows.and(shard.reachable().negate()))
+            .noneMatch(shard.health()::isReachedByMembers);
+  }
+
   /** Whether a request may go on without this owner. */
   public boolean hasFailed(NodeName owner) {
     PeerHealth health = shard.health();

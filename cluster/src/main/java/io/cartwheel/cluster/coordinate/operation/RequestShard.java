@@ -126,6 +126,14 @@ public final class RequestShard {
         : null;
   }
 
+  /**
+   * Whether this is a gateway without lease and links, whose next lease waits for its requests to
+   * end.
+   */
+  public boolean hasLostAllMembers() {
+    return ring().lease().isMissing() && health().reachable().isEmpty();
+  }
+
   private boolean countsOnlyOwners(EntryId key) {
     KeyspaceChange change = ring().keyspaceChange();
     return change.to().isLinearizable(key)

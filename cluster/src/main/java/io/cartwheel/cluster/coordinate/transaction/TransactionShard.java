@@ -5,6 +5,7 @@ import io.cartwheel.cluster.coordinate.transaction.commit.Witness;
 import io.cartwheel.cluster.coordinate.transaction.execute.ExecutorShard;
 import io.cartwheel.cluster.coordinate.transaction.lock.LockManager;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.TransactionMessages.AskOutcome;
 import io.cartwheel.cluster.message.TransactionMessages.ForgetRecord;
 import io.cartwheel.cluster.message.TransactionMessages.Inquire;
 import io.cartwheel.cluster.message.TransactionMessages.Verdict;
@@ -25,6 +26,8 @@ record TransactionShard(ExecutorShard executor, LockManager locks, Witness witne
       locks.onRequest(from, request);
     } else if (message instanceof ForgetRecord told) {
       witness.onForget(told.attemptId());
+    } else if (message instanceof AskOutcome asked) {
+      witness.onAskOutcome(from, asked);
     } else if (message instanceof Inquire asked && asked.fences()) {
       witness.onInquire(from, asked);
     } else if (message instanceof Inquire asked

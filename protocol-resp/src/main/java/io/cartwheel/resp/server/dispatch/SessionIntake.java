@@ -94,7 +94,10 @@ public final class SessionIntake {
     }
     PendingCall call = new PendingCall(commands.running, client, spec, argv);
     client.onCommand(spec == null ? "NULL" : spec.name(), scheduler.time.nanos());
-    Reply.Error refusal = Refusals.of(spec, argv, client, services.commands());
+    Reply.Error refusal =
+        commands.shedding().isAbandoned()
+            ? SessionShedding.ABANDONED
+            : Refusals.of(spec, argv, client, services.commands());
     if (refusal == null) {
       refusal = call.refusal(client.transaction().isOpen() ? Stage.QUEUEING : Stage.ALONE);
     }

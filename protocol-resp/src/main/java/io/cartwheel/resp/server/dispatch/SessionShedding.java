@@ -22,6 +22,10 @@ public final class SessionShedding {
   private static final Reply NOT_RUN =
       new Reply.Error("NOQUORUM this node is cut off from the others, and has not run the command");
 
+  static final Reply.Error ABANDONED =
+      new Reply.Error(
+          "ERR the command was not run: its client stopped sending while this node could not answer");
+
   /** A stop waits for a gap this long between a client's commands, but only a few times. */
   private static final long QUIET_MILLIS = 20;
 
@@ -49,6 +53,7 @@ public final class SessionShedding {
   private long firstCancelled = Long.MAX_VALUE;
   private boolean isExempt;
   private boolean isDismissed;
+  private boolean isAbandoned;
   private boolean wasRedirected;
 
   SessionShedding(Connection connection, ClientState client, SessionReplies replies) {
@@ -71,6 +76,15 @@ public final class SessionShedding {
     return quorumUsed > 0;
   }
 
+  /** The client may have moved on by itself, so no further command of it may take effect here. */
+  public void onAbandoned() {
+    isAbandoned = true;
+  }
+
+  public boolean isAbandoned() {
+    return isAbandoned;
+  }
+
   void onArrived(PendingCall call) {
     int quorum = isExempt ? 0 : QuorumNeed.of(call);
     if (quorum > quorumUsed) {
@@ -81,6 +95,11 @@ public final class SessionShedding {
   public Verdict judge(PendingCall call) {
     if (call.number >= firstCancelled) {
       return Verdict.SKIP;
+    } else if (isAbandoned && call.isUntouched()) {
+      refuse(call, ABANDONED);
+      return Verdict.BEGIN;
+    } else if (isAbandoned && call.solo != null) {
+      call.solo.cancelRetry();
     }
     Phase phase = node.phase();
     boolean isCutOff = phase == Phase.CONFIRMING || phase == Phase.SHEDDING;

@@ -39,6 +39,13 @@ final class SoloRun {
         Failures.reply(doubt));
   }
 
+  /** The calls keep the error of their batch, unless the retry has been sent. */
+  void cancelRetry() {
+    if (retry != null) {
+      isRetrySent = true;
+    }
+  }
+
   boolean isRefusal() {
     return retry == null && outcome != null;
   }

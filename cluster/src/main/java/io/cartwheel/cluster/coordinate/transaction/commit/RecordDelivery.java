@@ -245,18 +245,8 @@ public final class RecordDelivery extends Operation {
      * Until W owners have the rows, a quorum of owners could miss them once the locks have ended.
      */
     private boolean isAwaitingOwners() {
-      return !rule().countsFallbacks(owners.committed(), owner -> !isMissing(owner));
-    }
-
-    /**
-     * Whether only this gateway's link keeps the rows from an owner. If fallbacks counted, the
-     * record would be deleted, and that owner would go on serving without the rows.
-     */
-    private boolean isLeftToWitnesses() {
-      return rule().level().isTransactional()
-          && owners.committed().stream()
-              .filter(owner -> lacksRows(owner) && !shard.health().isReachable(owner))
-              .anyMatch(shard.health()::isReachedByMembers);
+      return !rule().countsFallbacks(owners.committed(), owner -> !isMissing(owner))
+          && !shard.hasLostAllMembers();
     }
 
     private FallbackRule rule() {
@@ -293,7 +283,9 @@ public final class RecordDelivery extends Operation {
           && isAwaitingOwners()) {
         return;
       }
-      if (!hasQuorum && meets(w) && (storedOwners() >= w.size() || !isLeftToWitnesses())) {
+      if (!hasQuorum
+          && meets(w)
+          && (storedOwners() >= w.size() || rule().commitsAtFallbacks(owners, this::lacksRows))) {
         hasQuorum = true;
         fewestOwners = Math.min(fewestOwners, storedOwners());
         if (--belowQuorum == 0) {

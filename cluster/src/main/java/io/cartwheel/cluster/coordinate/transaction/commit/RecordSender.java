@@ -44,6 +44,10 @@ public final class RecordSender extends Operation {
       this.witness = witness;
     }
 
+    boolean isStalled() {
+      return !hasRefused && !reachable().test(witness) && shard.health().mayResume(witness);
+    }
+
     void send() {
       int sent = index;
       byte[] chunk = chunk(sent);
@@ -164,7 +168,10 @@ public final class RecordSender extends Operation {
       // The pause before a large chunk is retried can outlast the deadline.
       deadline.restart();
     }
-    if (deadline.hasPassed()) {
+    if (copies.stream().anyMatch(Copy::isStalled)) {
+      deadline.allow(shard.settings().attemptTimeoutNanos());
+    }
+    if (deadline.hasPassed() || shard.hasLostAllMembers()) {
       // Even if the record is incomplete: another attempt would double the client's wait.
       finish(record.hasRows() ? Decision.IN_DOUBT : Decision.NOT_COMMITTED);
       return;

@@ -8,11 +8,11 @@ import io.cartwheel.cluster.message.Attempt;
 import io.cartwheel.cluster.message.BulkMessages.ApplyAll;
 import io.cartwheel.cluster.message.BulkMessages.Part;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.TransactionMessages.AskOutcome;
 import io.cartwheel.cluster.message.TransactionMessages.Inquire;
 import io.cartwheel.cluster.message.TransactionMessages.MergeRequest;
 import io.cartwheel.cluster.message.TransactionMessages.StoreRecord;
 import io.cartwheel.cluster.message.TransactionMessages.Verdict;
-import io.cartwheel.cluster.message.TransactionMessages.Wound;
 import io.cartwheel.cluster.message.VoteMessages;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.TransactionStorage;
@@ -42,8 +42,10 @@ public final class Witness {
   private final OverdraftBudget<RequestId> budget;
   private final AtomicInteger overdue;
   private final Map<RequestId, Kept> records = new LinkedHashMap<>();
+  private final Map<RequestId, SecondOpinion> opinions = new LinkedHashMap<>();
   private final Fences fences;
   private final RecordQueue queue;
+  private final RecoveryHistory history = new RecoveryHistory();
 
   /**
    * @param budget for the records of all shards
@@ -76,6 +78,7 @@ public final class Witness {
    * @param merger merges this node's own shares of a committed record, and answers the executor
    */
   public void onStore(NodeName from, StoreRecord asked, Consumer<ApplyAll> merger) {
+    history.onChunk(asked);
     Kept kept = records.get(asked.attemptId());
     int have = kept == null ? 0 : kept.record.chunks().size();
     OverdraftBudget<RequestId>.Account memory =
@@ -166,11 +169,28 @@ public final class Witness {
   public void onInquire(NodeName from, Inquire asked) {
     Kept kept = records.get(asked.attemptId());
     boolean isOpen = kept == null ? !isFenced(asked.attempt()) : !kept.record.isComplete();
-    if (isOpen && shard.health().mayBeServing(asked.attempt().executor())) {
-      new SecondOpinion(from, asked).start();
+    NodeName executor = asked.attempt().executor();
+    boolean mayAnswer = shard.health().mayBeServing(executor) || shard.health().mayResume(executor);
+    if (isOpen && mayAnswer) {
+      opinions
+          .computeIfAbsent(asked.attemptId(), id -> askExecutor(asked.attempt()))
+          .add(from, asked);
     } else {
       decide(from, asked);
     }
+  }
+
+  private SecondOpinion askExecutor(Attempt attempt) {
+    SecondOpinion opinion =
+        new SecondOpinion(
+            shard,
+            attempt,
+            undecided -> {
+              opinions.remove(attempt.id());
+              undecided.forEach(question -> decide(question.owner(), question.asked()));
+            });
+    opinion.ask();
+    return opinion;
   }
 
   /** For a lock of a linearizable key: a denial is final, and a record is never denied. */
@@ -210,57 +230,19 @@ public final class Witness {
         from, new Verdict(asked.id(), kept != null && kept.record.isComplete() && !kept.hasTried));
   }
 
-  /**
-   * Asks the executor before it fences: one owner's bad link must not fail a healthy transaction.
-   */
-  private final class SecondOpinion extends Operation {
-    private final NodeName owner;
-    private final Inquire asked;
-    private final long begunNanos = Witness.this.shard.time().nanos();
-
-    SecondOpinion(NodeName owner, Inquire asked) {
-      super(Witness.this.shard);
-      this.owner = owner;
-      this.asked = asked;
-    }
-
-    void start() {
-      setTimer(shard.settings().replicaTimeoutNanos());
-      call(
-          asked.attempt().executor(),
-          this::onExecutor,
-          id -> new Inquire(id, asked.attempt().lenient(), false));
-    }
-
-    private void onExecutor(NodeName from, Message.Reply reply) {
-      end();
-      if (reply instanceof Verdict isAtWork && isAtWork.yes()) {
-        shard.send(owner, new Verdict(asked.id(), true));
-      } else {
-        decide(owner, asked);
-      }
-    }
-
-    @Override
-    protected void onTimer() {
-      long patienceNanos = PATIENCE * shard.settings().requestTimeoutNanos();
-      if (shard.time().isBusy(asked.attempt().executor())
-          && shard.time().nanos() - begunNanos < patienceNanos) {
-        // Its answer is only late. The owner must not take this wait for silence, and break the
-        // lock.
-        shard.send(owner, new Verdict(asked.id(), true));
-        setTimer(shard.settings().replicaTimeoutNanos());
-        return;
-      }
-      end();
-      // An executor that was only held up starts again, instead of sending its record to a fence.
-      shard.calls().tell(asked.attempt().executor(), id -> new Wound(id, asked.attemptId()));
-      decide(owner, asked);
-    }
-
-    @Override
-    protected void onReachable(NodeName peer) {
-      // It waits only for a moment.
+  /** The executor has given the attempt up, and wants to know what to tell its clients. */
+  public void onAskOutcome(NodeName from, AskOutcome asked) {
+    Attempt attempt = asked.attempt();
+    Kept kept = records.get(attempt.id());
+    if (history.wasDelivered(attempt)) {
+      shard.send(from, new Verdict(asked.id(), true));
+    } else if (kept != null && !kept.hasTried) {
+      // The executor asks again.
+      kept.takeOver();
+    } else if (kept == null && history.isCompleteFor(attempt)) {
+      fences.store(attempt, () -> shard.send(from, new Verdict(asked.id(), false)));
+    } else {
+      shard.send(from, new VoteMessages.Abstention(asked.id()));
     }
   }
 
@@ -308,13 +290,23 @@ public final class Witness {
         overdue.incrementAndGet();
       }
       Attempt attempt = record.attempt();
-      if (isTakenOver
-          || unanswered++ == PATIENCE
-          || !shard.health().mayBeServing(attempt.executor())) {
+      if (isTakenOver || isExecutorMissing()) {
         takeOver();
       } else {
+        unanswered++;
         call(attempt.executor(), this::onExecutor, id -> new Inquire(id, attempt, false));
       }
+    }
+
+    /**
+     * Taking over an incomplete record fences it, which needs the patience of a {@link
+     * SecondOpinion}.
+     */
+    private boolean isExecutorMissing() {
+      NodeName executor = record.attempt().executor();
+      long silentNanos = unanswered * shard.settings().requestTimeoutNanos();
+      return (unanswered >= PATIENCE || !shard.health().mayBeServing(executor))
+          && (record.isComplete() || !SecondOpinion.mayBeStalled(shard, executor, silentNanos));
     }
 
     private void onExecutor(NodeName from, Message.Reply reply) {
@@ -345,6 +337,7 @@ public final class Witness {
       hasTried = true;
       if (isDelivered) {
         shard.metrics().transactions.recovered.inc();
+        history.onDelivered(record.attempt());
         delete();
       }
     }

@@ -42,7 +42,9 @@ record Abort(
     /** It needs the memory for a large attempt, which another one has. */
     AWAITS_MEMORY,
     /** It would store a value, and disks are low on space. */
-    NO_SPACE
+    NO_SPACE,
+    /** A member asks for a larger W than its keyspace, and too few nodes are reachable for that. */
+    W_TOO_LARGE
   }
 
   Abort(Cause cause, @Nullable Key key, @Nullable NodeName suspect, AttemptResult refusal) {

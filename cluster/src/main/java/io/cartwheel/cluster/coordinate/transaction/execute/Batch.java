@@ -37,6 +37,9 @@ final class Batch extends Operation implements BatchAttempt.Listener {
   /** After so many failed validations it locks first, so that writers cannot starve it. */
   private static final int OPTIMISTIC_ATTEMPTS = 3;
 
+  private static final Failure NO_LEASE =
+      new Failure.NotReady(Failure.NotReady.NO_LEASE + "the last one has just ended");
+
   /** The scheduler. */
   interface Listener {
     /**
@@ -48,6 +51,9 @@ final class Batch extends Operation implements BatchAttempt.Listener {
 
     /** The member has left the batch, because it needs a key that is blocked or lacks owners. */
     void onBlocked(Member<?> member, Key key);
+
+    /** As {@link BatchAttempt.Listener#runAgain}. */
+    void runAgain(Member<?> member);
   }
 
   private final ExecutorShard executor;
@@ -118,6 +124,11 @@ final class Batch extends Operation implements BatchAttempt.Listener {
   }
 
   @Override
+  public void runAgain(Member<?> member) {
+    listener.runAgain(member);
+  }
+
+  @Override
   public void onAborted(Abort why, @Nullable Member<?> running) {
     members.removeIf(Member::isAnswered);
     switch (why.cause()) {
@@ -129,6 +140,7 @@ final class Batch extends Operation implements BatchAttempt.Listener {
       case BLOCKED -> onBlocked(Objects.requireNonNull(why.key()), running);
       case TOO_LARGE -> split(new Failure.TransactionTooLarge(executor.memory().limitBytes()));
       case NO_SPACE -> split(new Failure.NoSpace(why.refusal().answered(), why.refusal().needed()));
+      case W_TOO_LARGE -> split(shard.failureOf(why.refusal(), shard.time().machineNanos(), false));
       case STALE, UNCONFIRMED -> onNotValidated(why.key());
       case LATE -> onLate(why.used());
       case RERUN, AWAITS_MEMORY -> {
@@ -200,6 +212,11 @@ final class Batch extends Operation implements BatchAttempt.Listener {
     optimisticAttempts = 0;
     contended.clear();
     shard.metrics().transactions.faults.inc();
+    if (shard.ring().lease().isMissing()) {
+      // The next lease waits for this batch to end; then its members are submitted again.
+      members.forEach(member -> member.fail(shard, NO_LEASE));
+      return;
+    }
     Key key = why.key();
     if (key != null && shard.minorityRefusal(key) != null) {
       onBlocked(key, running);
@@ -212,6 +229,10 @@ final class Batch extends Operation implements BatchAttempt.Listener {
       suspects.clear();
     }
     int timeouts = lacksQuorum(key) ? PATIENCE : QUORUM_PATIENCE;
+    if (timeouts == PATIENCE) {
+      // The key may only have been read ahead.
+      members.forEach(Member::stopReadingAhead);
+    }
     failConcerned(
         why,
         running,
@@ -233,7 +254,8 @@ final class Batch extends Operation implements BatchAttempt.Listener {
     }
     KeyReplicas replicas = KeyReplicas.of(shard.ring(), key);
     Quorum needed = replicas.policy().lock();
-    return replicas.owners().count(shard.health()::isReachable) < needed.size();
+    return replicas.owners().count(shard.health()::isReachable) < needed.size()
+        || replicas.unconfirmable(shard) != null;
   }
 
   /** The members that do not use the key which has failed go on without those that do. */

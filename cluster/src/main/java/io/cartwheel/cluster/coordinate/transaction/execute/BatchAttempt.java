@@ -4,6 +4,8 @@ import io.cartwheel.cluster.coordinate.operation.AttemptResult;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.transaction.commit.CommitRecord;
+import io.cartwheel.cluster.coordinate.transaction.commit.OutcomeInquiry;
+import io.cartwheel.cluster.coordinate.transaction.commit.OutcomeInquiry.Finding;
 import io.cartwheel.cluster.coordinate.transaction.commit.RecordDelivery;
 import io.cartwheel.cluster.coordinate.transaction.commit.RecordSender;
 import io.cartwheel.cluster.coordinate.transaction.commit.WitnessMerges;
@@ -31,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * witness may have stored the record. On its shard's loop only, except for {@link #runOnThread}.
  */
 final class BatchAttempt implements Run.Host {
-  /** The batch; exactly one of its methods is called. */
+  /** The batch; the attempt is either aborted or decided. */
   interface Listener {
     /**
      * @param running the member whose run it ended; null if none was running
@@ -40,6 +42,11 @@ final class BatchAttempt implements Run.Host {
 
     /** The members are going to be answered, and the next batch may ask for the locks. */
     void onDecided();
+
+    /**
+     * Follows {@link #onDecided} if the attempt was in doubt, and turns out not to have committed.
+     */
+    void runAgain(Member<?> member);
   }
 
   private final ExecutorShard executor;
@@ -278,28 +285,17 @@ final class BatchAttempt implements Run.Host {
     List<KeyReplicas> replicas = new ArrayList<>(keys.size());
     CommitRecord.Builder builder = new CommitRecord.Builder();
     for (WorkspaceKey key : keys) {
-      Quorum w = quorumOf(key.replicas());
-      AttemptResult noSpace =
-          key.hasNewValue()
-              ? KeyReplicas.noSpace(
-                  shard.ring(), List.of(key.replicas()), w.size(), key.coordinator())
-              : null;
-      if (noSpace != null) {
-        // The coordinator's disk may have filled up since it was chosen.
-        boolean hasOtherCoordinator =
-            !noSpace.tooFewHaveSpace()
-                && !shard.health().isDiskLow(sources.coordinatorOf(key.replicas().owners()));
-        workspace.abort(
-            hasOtherCoordinator
-                ? Abort.of(Abort.Cause.FAULT)
-                : new Abort(Abort.Cause.NO_SPACE, null, null, noSpace));
+      Quorum w = CommitCheck.quorumOf(key.replicas(), members);
+      Abort refusal = CommitCheck.refusal(sources, key, w);
+      if (refusal != null) {
+        workspace.abort(refusal);
         return;
       }
       replicas.add(key.replicas());
       key.addWritesTo(
           builder.add(key.replicas(), key.coordinator(), w), executor.replica().packing());
     }
-    if (lacksWitnesses() || !runner.isStillHome()) {
+    if (CommitCheck.lacksWitnesses(shard, attempt) || !runner.isStillHome()) {
       workspace.abort(Abort.of(Abort.Cause.FAULT));
       return;
     }
@@ -309,32 +305,6 @@ final class BatchAttempt implements Run.Host {
     merges.plan(attempt, record);
     new RecordSender(shard, attempt, record, merges, toDisk, decision -> onSent(record, decision))
         .start();
-  }
-
-  /** The strictest that a member asks for. */
-  private Quorum quorumOf(KeyReplicas key) {
-    Quorum w = key.policy().write(1);
-    for (Member<?> member : members) {
-      w = w.and(key.policy().write(member.request().w()));
-    }
-    return w;
-  }
-
-  /**
-   * Whether a new attempt would have more: with one witness, one failure could leave it in doubt.
-   */
-  private boolean lacksWitnesses() {
-    int reachable = reachablePeers(attempt.witnesses());
-    return reachable < WitnessChoice.WITNESSES
-        && reachable < reachablePeers(WitnessChoice.of(shard.ring()));
-  }
-
-  private int reachablePeers(List<NodeName> nodes) {
-    int reachable = 0;
-    for (NodeName node : nodes) {
-      reachable += !node.equals(shard.self()) && shard.health().isReachable(node) ? 1 : 0;
-    }
-    return reachable;
   }
 
   private void onSent(CommitRecord record, RecordSender.Decision decision) {
@@ -347,10 +317,8 @@ final class BatchAttempt implements Run.Host {
       shard.metrics().transactions.batchSize.update(members.size());
       onRead();
     } else if (decision == RecordSender.Decision.IN_DOUBT) {
-      publication.end(Publication.Outcome.ABANDONED);
       // The locks are left to recovery, which knows whether a witness has the record.
-      failInDoubt();
-      close();
+      askWitnesses(Publication.Outcome.ABANDONED);
       listener.onDecided();
     } else {
       unlock();
@@ -379,34 +347,58 @@ final class BatchAttempt implements Run.Host {
 
           @Override
           public void onEnded(boolean isDelivered) {
-            publication.end(Publication.Outcome.UNCONFIRMED);
-            close();
             if (isDelivered) {
+              close();
               attempt
                   .witnesses()
                   .forEach(
                       witness ->
                           shard.calls().tell(witness, id -> new ForgetRecord(id, attempt.id())));
             } else {
-              failInDoubt();
+              askWitnesses(Publication.Outcome.UNCONFIRMED);
             }
           }
         };
     new RecordDelivery(shard, attempt.id(), record, merges, onDelivery).start();
   }
 
-  private void failInDoubt() {
-    shard.metrics().transactions.inDoubt.inc();
+  /**
+   * @param otherwise what is published unless a witness has delivered the record
+   */
+  private void askWitnesses(Publication.Outcome otherwise) {
     executor.strict().onInDoubt(attempt);
-    int needed = quorumOf(workspace.lockedKeys().get(0).replicas()).size();
+    executor.active().remove(attempt.id());
+    merges.close();
+    new OutcomeInquiry(
+            shard,
+            attempt,
+            finding -> {
+              publication.end(
+                  finding == Finding.DELIVERED ? Publication.Outcome.STORED : otherwise);
+              close();
+              answer(finding);
+            })
+        .start();
+  }
+
+  private void answer(Finding finding) {
+    shard.metrics().transactions.inDoubt.inc(finding == Finding.UNKNOWN ? 1 : 0);
+    int needed = CommitCheck.quorumOf(workspace.lockedKeys().get(0).replicas(), members).size();
     for (Member<?> member : members) {
-      if (!member.isAnswered()) {
+      if (member.isAnswered()) {
+        continue;
+      }
+      if (finding == Finding.DELIVERED) {
+        member.succeed(shard, 0);
+      } else if (finding == Finding.NOT_COMMITTED && member.onFenced()) {
+        listener.runAgain(member);
+      } else {
         member.fail(
             shard,
             shard.failureOf(
                 AttemptResult.of(Outcome.NO_QUORUM, 0, needed),
                 member.arrivalNanos(),
-                member.hasChanges()));
+                finding == Finding.UNKNOWN && member.hasChanges()));
       }
     }
   }

@@ -46,6 +46,11 @@ public final class BatchScheduler {
     public void onBlocked(Member<?> member, Key key) {
       parked.park(executor.shard(), member, key);
     }
+
+    @Override
+    public void runAgain(Member<?> member) {
+      resume(member);
+    }
   }
 
   private final List<ExecutorShard> shards;

@@ -124,6 +124,12 @@ final class KeyRequests {
 
     @Override
     protected void attempt() {
+      // Locks that are of no use would only hold up the clients of other nodes.
+      AttemptResult tooFew = route.unconfirmable(shard);
+      if (tooFew != null) {
+        abort(Abort.Cause.FAULT, tooFew, false);
+        return;
+      }
       if (!hasAskedPeer && (!target.equals(shard.self()) || locksQuorum())) {
         hasAskedPeer = true;
         shard.metrics().transactions.rounds.inc();

@@ -32,6 +32,7 @@ final class Member<R> {
   private long executedTime;
 
   private boolean isAnswered;
+  private boolean wasFenced;
   private boolean readsAhead = true;
 
   /**
@@ -82,6 +83,13 @@ final class Member<R> {
 
   void stopReadingAhead() {
     readsAhead = false;
+  }
+
+  /** All witnesses have fenced its attempt; returns whether that is the first time. */
+  boolean onFenced() {
+    boolean isFirst = !wasFenced;
+    wasFenced = true;
+    return isFirst;
   }
 
   boolean hasChanges() {

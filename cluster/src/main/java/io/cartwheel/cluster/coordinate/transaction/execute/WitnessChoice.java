@@ -68,7 +68,7 @@ final class WitnessChoice {
     Ownership ownership = Objects.requireNonNull(ring.ownership());
     boolean isFit =
         !ring.health().isStopping(node) && !ring.isToGo(node) && !ring.health().isImpaired(node);
-    return (ownership.shareRack(node, ring.self()) ? IN_EXECUTORS_RACK : 0)
+    return (ownership.isInRack(node, ring.rack()) ? IN_EXECUTORS_RACK : 0)
         + (!chosen.isEmpty() && ownership.shareRack(node, chosen.get(0)) ? IN_WITNESS_RACK : 0)
         + (ring.health().isReachable(node) ? 0 : UNREACHABLE)
         + (isFit ? 0 : ABOUT_TO_GO);

@@ -156,6 +156,10 @@ final class CollectionExecutor extends CollectionOperation<PendingWrite> {
     if (bytes > maxBytes()) {
       return AttemptResult.TOO_LARGE;
     }
+    AttemptResult tooFew = bytes > 0 ? operation.unconfirmable(write) : null;
+    if (tooFew != null) {
+      return tooFew;
+    }
     AttemptResult noSpace = takesSpace ? operation.noSpace(write) : null;
     if (noSpace != null
         || (sharedBytes > 0 && !operation.mayPad(write, bytesBeforeEdits, sharedBytes))

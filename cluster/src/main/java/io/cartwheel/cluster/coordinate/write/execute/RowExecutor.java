@@ -163,7 +163,9 @@ final class RowExecutor {
       } else if (write.isLate(machineNanos, hybridTime)) {
         refusal = AttemptResult.refused(Outcome.LATE);
       } else {
-        refusal = versioner.execute(write, operation.noSpace(write), operation::mayPad);
+        refusal =
+            versioner.execute(
+                write, operation.noSpace(write), operation.unconfirmable(write), operation::mayPad);
       }
       if (refusal != null) {
         onRefused(write, refusal);

@@ -92,6 +92,20 @@ final class WriteOperation {
     return refusal;
   }
 
+  /**
+   * As {@link KeyReplicas#unconfirmable}, for a write that would change something. An overwrite
+   * goes ahead, since peers may return in time, and repeating it does no harm.
+   */
+  @Nullable AttemptResult unconfirmable(PendingWrite write) {
+    AttemptResult tooFew = null;
+    for (int k = 0;
+        k < keys.size() && tooFew == null && !write.write().kind().isRepeatable();
+        k++) {
+      tooFew = keys.get(k).unconfirmable(shard, keys.get(k).policy().write(write.write().w()));
+    }
+    return tooFew;
+  }
+
   /** As {@link KeyReplicas#noSpace}, at this node. */
   @Nullable AttemptResult noSpace(PendingWrite write) {
     return KeyReplicas.noSpace(shard.ring(), keys, write.write().w(), shard.self());

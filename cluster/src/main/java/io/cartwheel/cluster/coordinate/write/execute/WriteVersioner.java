@@ -129,11 +129,15 @@ final class WriteVersioner {
    * Executes a write that is in time.
    *
    * @param noSpace how it ends if it would store a value; null if disks have space
+   * @param tooFew how it ends if it would change anything; null if a quorum is reachable
    * @return why it is refused, or null if it has been executed. {@code NO_QUORUM} means that an
    *     earlier attempt has been, and that its result is lost
    */
   @Nullable AttemptResult execute(
-      PendingWrite pending, @Nullable AttemptResult noSpace, Padding padding) {
+      PendingWrite pending,
+      @Nullable AttemptResult noSpace,
+      @Nullable AttemptResult tooFew,
+      Padding padding) {
     Write write = pending.write();
     long nowMillis = clock.expiry().nowMillis();
     Reading[] readings = new Reading[stored.length];
@@ -157,6 +161,11 @@ final class WriteVersioner {
     }
     if (noSpace != null && !found && storesValue(changes)) {
       return noSpace;
+    }
+    if (tooFew != null
+        && IntStream.range(0, stored.length)
+            .anyMatch(k -> !changes.change(k).equals(Update.Change.NONE))) {
+      return tooFew;
     }
     deleteHidden(changes);
     deletesUnseen = pending.requester().update().traits().has(Trait.DELETES_UNSEEN);

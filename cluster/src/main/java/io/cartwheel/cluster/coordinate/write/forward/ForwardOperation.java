@@ -39,6 +39,8 @@ public final class ForwardOperation<R> extends UpdateCall<R> {
   /** Hybrid time after which all attempts that were given up unanswered are too late to execute. */
   private long unsureUntil;
 
+  private boolean hasMissedQuorum;
+
   /**
    * @param id by which all nodes know the request
    */
@@ -177,9 +179,28 @@ public final class ForwardOperation<R> extends UpdateCall<R> {
       case TOO_MANY_SIBLINGS -> fail(new Failure.TooManySiblings(how.answered()));
       case TOO_LARGE -> failUnlessInDoubt(new Failure.TooLarge());
       case DEFECT -> failUnlessInDoubt(new Failure.Defect());
-      case NO_QUORUM -> fail(how, true);
+      case NO_QUORUM -> onNoQuorum(how);
       default -> super.onRefused(how);
     }
+  }
+
+  /**
+   * The coordinator has executed the write, but may have lost its own peers. An overwrite then gets
+   * one more try, if this node reaches a quorum without that coordinator.
+   */
+  private void onNoQuorum(AttemptResult how) {
+    int others = route.owners().count(reachable().and(node -> !node.equals(target)));
+    if (!attempts.isResendable()
+        || hasMissedQuorum
+        || target.equals(shard.self())
+        || others < quorum().size()) {
+      fail(how, true);
+      return;
+    }
+    hasMissedQuorum = true;
+    attempts.onEarlierAttempt();
+    deadline.restart();
+    attemptAfter(target);
   }
 
   /** The same node gets another attempt: once in case its clock is ahead, and while it is busy. */

@@ -68,7 +68,7 @@ class WriteVersionerTest {
   }
 
   private Verdict execute(WriteVersioner versioner, PendingWrite write) {
-    AttemptResult refusal = versioner.execute(write, null, (any, before, after) -> true);
+    AttemptResult refusal = versioner.execute(write, null, null, (any, before, after) -> true);
     if (refusal == null) {
       write.end(AttemptResult.UNCHANGED);
       return write.hasRows() ? Verdict.STAMPED : Verdict.UNCHANGED;

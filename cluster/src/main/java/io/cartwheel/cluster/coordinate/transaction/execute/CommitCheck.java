@@ -1,0 +1,75 @@
+package io.cartwheel.cluster.coordinate.transaction.execute;
+
+import io.cartwheel.cluster.coordinate.operation.AttemptResult;
+import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
+import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.message.Attempt;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.Quorum;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The last checks before an attempt sends its record. After that it cannot be undone, so it must
+ * not begin a commit that it already knows it cannot confirm.
+ */
+@NullMarked
+final class CommitCheck {
+  private CommitCheck() {}
+
+  /** The strictest write quorum that a member asks for. */
+  static Quorum quorumOf(KeyReplicas key, List<Member<?>> members) {
+    Quorum w = key.policy().write(1);
+    for (Member<?> member : members) {
+      w = w.and(key.policy().write(member.request().w()));
+    }
+    return w;
+  }
+
+  /** Why a write quorum cannot store the key's changes; null if it can. */
+  static @Nullable Abort refusal(KeySources sources, WorkspaceKey key, Quorum w) {
+    RequestShard shard = sources.executor().shard();
+    AttemptResult noSpace =
+        key.hasNewValue()
+            ? KeyReplicas.noSpace(
+                shard.ring(), List.of(key.replicas()), w.size(), key.coordinator())
+            : null;
+    if (noSpace != null) {
+      // The coordinator's disk may have filled up since it was chosen.
+      boolean hasOtherCoordinator =
+          !noSpace.tooFewHaveSpace()
+              && !shard.health().isDiskLow(sources.coordinatorOf(key.replicas().owners()));
+      return hasOtherCoordinator
+          ? Abort.of(Abort.Cause.FAULT)
+          : new Abort(Abort.Cause.NO_SPACE, null, null, noSpace);
+    }
+    AttemptResult tooFew = key.isChanged() ? key.replicas().unconfirmable(shard, w) : null;
+    if (tooFew == null) {
+      return null;
+    }
+    boolean concernsAll = key.replicas().unconfirmable(shard) != null;
+    return new Abort(
+        concernsAll ? Abort.Cause.FAULT : Abort.Cause.W_TOO_LARGE, key.key(), null, tooFew);
+  }
+
+  /**
+   * Whether no witness would take the record, or a new attempt would have more of them: with one
+   * witness, one failure could leave it in doubt.
+   */
+  static boolean lacksWitnesses(RequestShard shard, Attempt attempt) {
+    int reachable = reachablePeers(shard, attempt.witnesses());
+    return shard.ring().lease().isMissing()
+        || (reachable == 0 && !attempt.witnesses().contains(shard.self()))
+        || (reachable < WitnessChoice.WITNESSES
+            && reachable < reachablePeers(shard, WitnessChoice.of(shard.ring())));
+  }
+
+  private static int reachablePeers(RequestShard shard, List<NodeName> nodes) {
+    int reachable = 0;
+    for (NodeName node : nodes) {
+      reachable += !node.equals(shard.self()) && shard.health().isReachable(node) ? 1 : 0;
+    }
+    return reachable;
+  }
+}
