@@ -114,6 +114,7 @@ download_tools_for() { # stage
     migration)
       for version in 6.2.6 7.2.11 8.8.0; do install_server redis-server "$version"; done
       install_server valkey-server 9.1.0
+      install_server kvrocks "$kvrocks_version"
       npm_install conformance-tests/src/test/apps/node "Bull and BullMQ"
       ;;
     bench)

@@ -126,7 +126,7 @@ class SiteStateTest extends BackupFixture {
     Report report = new Report(problem -> {}, warning -> {});
     Shard.Options reading = new Shard.Options(Selection.ALL, 1 << 20, false, 0);
     new LiveCopy(
-            new LiveCopy.Options(site.client.url(), reading, OnConflict.REPLACE, false, null),
+            new LiveCopy.Options(site.client.url(), reading, OnConflict.REPLACE, false, false),
             report,
             () -> true)
         .run(() -> new RdbFileSink(file, report));

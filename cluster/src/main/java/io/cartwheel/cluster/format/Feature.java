@@ -152,6 +152,9 @@ public enum Feature {
   /** A census that lists the clients of all nodes, or closes one. */
   CLIENT_CENSUS(6),
 
+  /** DELETEEXTRA in the record of a replica's import. An older runner would ignore it. */
+  REPLICA_DELETES_EXTRA(6),
+
   /** Questions about a gateway's state, settings and credentials, if its release supports them. */
   GATEWAY_REPORTS(6),
   ;

@@ -90,7 +90,7 @@ final class InProcessTools {
               new Shard.Options(selection, RedisConnection.MAX_STRING_BYTES, false, 0),
               Objects.requireNonNullElse(options.onConflict, OnConflict.KEEP),
               true,
-              options.deletesExtra ? redis : null);
+              options.deletesExtra);
       export =
           new RedisExport(
               new RedisExport.Options(copy, redis, options.onConflict == null, false),

@@ -249,7 +249,7 @@ class InterleavedCopyTest extends MigrationFixture {
   private LiveCopy copy(int source, OnConflict onConflict, int keysPerSecond) {
     Shard.Options reading = new Shard.Options(Selection.ALL, 1 << 20, false, keysPerSecond);
     return new LiveCopy(
-        new LiveCopy.Options(at(source), reading, onConflict, true, null), report, () -> true);
+        new LiveCopy.Options(at(source), reading, onConflict, true, false), report, () -> true);
   }
 
   private KeySink openSink() throws IOException {

@@ -61,11 +61,22 @@ class PropagatedWritesTest extends SourceFixture {
       HEXPIRE h 96400 FIELDS 1 a GT
       """;
 
-  /** The import may not use DUMP, so that copying a key again cannot hide a wrong translation. */
+  /**
+   * The import may not use DUMP or MEMORY, so that copying a key again cannot hide a wrong
+   * translation.
+   */
   @ParameterizedTest
   @ValueSource(strings = {"redis-6.2.6", REDIS_8, "valkey-9.1.0"})
   void propagatedForms_applyFromTheStream(String version) throws Exception {
-    try (RealRedis source = source(version, "--rename-command", "DUMP", "hidden")) {
+    try (RealRedis source =
+        source(
+            version,
+            "--rename-command",
+            "DUMP",
+            "hidden",
+            "--rename-command",
+            "MEMORY",
+            "hidden2")) {
       follow(source, "");
 
       run(source, OF_ALL_VERSIONS + (version.equals(REDIS_8) ? OF_REDIS_8 : ""));

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.cluster.kit.Tier;
 import io.cartwheel.conformance.faults.KillTest;
 import io.cartwheel.conformance.injection.FaultyCluster;
+import io.cartwheel.conformance.kit.Await;
+import io.cartwheel.conformance.kit.RawClient;
 import io.cartwheel.conformance.kit.RealRedis;
 import io.cartwheel.conformance.kit.TestCluster;
 import io.cartwheel.conformance.kit.TestNode;
@@ -29,6 +31,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.FutureTask;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -44,9 +47,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Moves random keys in each mode to a target that has keys of its own, while both sides fail. Exit
- * code 0 must mean that the selected keys are equal. Whatever the exit code, the target's own keys
- * change only as the options allow. A seed repeats the data and the faults, but not their timing.
+ * Moves random keys in each mode to a target that has keys of its own or of an earlier run, while
+ * both sides fail or the target is flushed. Exit code 0 must mean that the selected keys are equal.
+ * Whatever the exit code, the target's own keys change only as the options allow. A seed repeats
+ * the data and the faults, but not their timing.
  */
 @Tag("long")
 @Tag("migration")
@@ -70,10 +74,6 @@ class RandomMigrationTest {
 
     boolean follows() {
       return compareTo(IMPORT_PSYNC) <= 0;
-    }
-
-    boolean canDeleteExtra() {
-      return Set.of(EXPORT_FOLLOW, EXPORT_ONCE, IMPORT_SCAN, IMPORT_SCAN_ONCE).contains(this);
     }
   }
 
@@ -103,6 +103,8 @@ class RandomMigrationTest {
   private RandomKeys writer;
   private Map<Key, String> foreign;
   private boolean hasMissedChanges;
+  private boolean isRehearsed;
+  private boolean losesKeys;
 
   @BeforeAll
   static void startCluster() {
@@ -157,7 +159,14 @@ class RandomMigrationTest {
   @MethodSource("seeds")
   void exitCodeZero_meansEqualKeys_andForeignKeysStay(int seed) throws Exception {
     prepare(seed);
-    String run = "-Dcartwheel.seed=" + seed + " -Dmigration.seeds=1: " + mode + options;
+    String run =
+        "-Dcartwheel.seed="
+            + seed
+            + " -Dmigration.seeds=1: "
+            + mode
+            + options
+            + (isRehearsed ? ", rehearsed" : "")
+            + (losesKeys ? ", flushed" : "");
     System.out.println(run);
 
     int exitCode = migrate();
@@ -166,11 +175,30 @@ class RandomMigrationTest {
     System.out.println(outcome);
     assertEquals(List.of(), violations(exitCode == 0), outcome);
     assertTrue(exitCode == 0 || (exitCode == 1 && mayFail()), outcome);
+    if (exitCode == 0 && mode.name().matches("IMPORT_(SCAN|PSYNC).*") && hasExtraKeys()) {
+      String warnings =
+          new ImportControl(steadyNode())
+              .status().lines("warning").stream()
+                  .map(line -> line.text("warning"))
+                  .toList()
+                  .toString();
+      assertTrue(
+          warnings.matches(".*keys that (the source lacks|only the target has).*"),
+          outcome + warnings);
+    }
   }
 
-  private void prepare(int seed) throws IOException {
+  private boolean hasExtraKeys() throws IOException {
+    Set<Key> atSource = RandomKeys.readAll(sourcePort()).keySet();
+    return RandomKeys.readAll(targetPort()).keySet().stream()
+        .anyMatch(key -> isSelected(key) && !atSource.contains(key));
+  }
+
+  private void prepare(int seed) throws Exception {
     random = new Random(new SplittableRandom(seed).nextLong());
     mode = MODES.get(Math.floorMod(seed, MODES.size()));
+    isRehearsed = mode != Mode.EXPORT_FILE && random.nextInt(3) == 0;
+    losesKeys = mode.follows() && random.nextInt(6) == 0;
     options = drawOptions();
     if (mode != Mode.EXPORT_FILE) {
       new RandomKeys(random).fill(targetPort(), 20);
@@ -188,8 +216,19 @@ class RandomMigrationTest {
     if (random.nextInt(3) == 0) {
       writer.addLargeKey(sourcePort());
     }
+    if (losesKeys) {
+      // migration.md: a loss shows if "nine in ten of a type's sample" are missing.
+      ask(
+          sourcePort(),
+          IntStream.range(0, 200).mapToObj(i -> "SET a:idle" + i + " 1").toArray(String[]::new));
+    }
+    if (isRehearsed) {
+      String rehearsal = (mode.isExport() ? "export " : "import --once ") + url(redis);
+      assertEquals(0, InProcessTools.run(toolNode(), rehearsal + " --on-conflict keep"));
+      foreign = RandomKeys.readAll(targetPort());
+    }
     write(150);
-    if (!mode.isExport()) {
+    if (!mode.isExport() && !(isRehearsed && options.deletesExtra())) {
       // migration.md: "The source's later commands apply to it like another client's", and "A
       // changed key is copied whole, over what clients have written".
       writer.spare(foreign.keySet());
@@ -201,13 +240,14 @@ class RandomMigrationTest {
     List<Integer> databases = random.nextInt(3) == 0 ? List.of(0, 9) : List.of();
     if (mode == Mode.EXPORT_FILE) {
       return new Options(prefix, databases, null, false);
+    } else if (isRehearsed) {
+      return new Options(prefix, databases, OnConflict.REPLACE, random.nextInt(3) > 0);
     } else if (mode == Mode.EXPORT_FOLLOW && random.nextBoolean()) {
       return new Options(prefix, databases, OnConflict.REPLACE, true);
     }
     OnConflict onConflict =
         Arrays.asList(null, OnConflict.KEEP, OnConflict.REPLACE).get(random.nextInt(3));
-    return new Options(
-        prefix, databases, onConflict, mode.canDeleteExtra() && random.nextInt(3) == 0);
+    return new Options(prefix, databases, onConflict, random.nextInt(3) == 0);
   }
 
   private int sourcePort() {
@@ -225,6 +265,7 @@ class RandomMigrationTest {
   private int migrate() throws Exception {
     Path file = directory.resolve("moved.rdb");
     Path saved = directory.resolve("dump.rdb");
+    String importFile = options.deletesExtra() ? "import --force " : "import ";
     return switch (mode) {
       case EXPORT_FOLLOW -> exportWhileWriting();
       case IMPORT_SCAN -> importWhileWriting("--mode scan " + proxy.url());
@@ -242,11 +283,11 @@ class RandomMigrationTest {
       }
       case IMPORT_FILE -> {
         ask(redis.port(), "SAVE");
-        yield runOnce("import " + Files.copy(saved, file));
+        yield runOnce(importFile + Files.copy(saved, file));
       }
       // It starts a temporary node, and so needs a process of its own.
       case IMPORT_LOG ->
-          MigrationKit.cartwheel(toolNode(), directory, "import appendonlydir" + options)
+          MigrationKit.cartwheel(toolNode(), directory, importFile + "appendonlydir" + options)
               .exitCode();
     };
   }
@@ -288,7 +329,7 @@ class RandomMigrationTest {
   private int importWhileWriting(String source) throws Exception {
     assertEquals(0, InProcessTools.run(toolNode(), "import --detach " + source + options));
     write(40);
-    if (random.nextInt(4) > 0) {
+    if (losesKeys || random.nextInt(4) > 0) {
       new ImportControl(toolNode()).awaitFollowing();
     }
     writeUnderFaults();
@@ -296,8 +337,21 @@ class RandomMigrationTest {
   }
 
   private void writeUnderFaults() throws Exception {
+    if (losesKeys) {
+      ask(targetPort(), "FLUSHALL");
+      foreign = Map.of();
+      writer.spare(
+          writer.written().stream()
+              .filter(key -> key.name().contains("string"))
+              .collect(Collectors.toSet()));
+      write(30);
+      return;
+    }
     for (int left = random.nextInt(3); left > 0; left--) {
-      ask(redis.port(), "SAVE");
+      try (RawClient client = new RawClient(redis.port(), 60_000)) {
+        // Redis refuses SAVE while it sends a snapshot to the import.
+        Await.quietly("SAVE", MigrationKit.WAIT_MILLIS, () -> client.ask("SAVE").equals("+OK"));
+      }
       write(30);
       inject(drawFault());
     }
@@ -351,7 +405,7 @@ class RandomMigrationTest {
     boolean cannotScanAgain =
         hasMissedChanges && !(options.onConflict() == OnConflict.REPLACE && options.deletesExtra());
     // migration.md: "a lost connection ends the import, or an export without --follow".
-    return hasConflict || cannotScanAgain || (!mode.follows() && !faults.isEmpty());
+    return losesKeys || hasConflict || cannotScanAgain || (!mode.follows() && !faults.isEmpty());
   }
 
   private boolean isSelected(Key key) {

@@ -322,6 +322,45 @@ class SilentLossTest extends SourceFixture {
     assertTrue(details.contains("sampled keys are missing"), details);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"", " MODE SCAN"})
+  void cutOver_failsAfterAFlush_thoughAllKeysOfABusyTypeHaveReturned(String mode) throws Exception {
+    there("DEBUG POPULATE 500");
+    follow(redis, mode);
+
+    here("FLUSHALL");
+    for (int i = 0; i < 10; i++) {
+      there("HSET worker:" + i + " beat 1");
+    }
+
+    String details = texts(control.cutOver(1), "problem", "detail").toString();
+    assertTrue(details.contains("sampled keys are missing"), details);
+  }
+
+  @Test
+  void cutOver_warnsOfEachDatabaseWhoseCountDiffers() throws Exception {
+    there("SET equal 1", "SELECT 2", "DEBUG POPULATE 500");
+    follow(redis, "");
+
+    here("SELECT 2", "DEL key:1 key:2");
+
+    String warnings = texts(control.cutOver(0), "warning", "warning").toString();
+    assertTrue(
+        warnings.contains("differ: database 2 has 500 at the source and 498 at the target;"),
+        warnings);
+  }
+
+  @Test
+  void deletingExport_namesAKeyThatOnlyTheRedisHas() throws Exception {
+    here("SET key 1");
+    try (FollowingExport export = export(url(redis), Options.WAY_BACK)) {
+      there("SET stray 1");
+
+      assertEquals(1, export.finish(), export::output);
+      assertTrue(export.output().matches(".*stray.*differs .extra.*"), export::output);
+    }
+  }
+
   @Test
   void export_leavesTheKeysOfOtherApplicationsAlone() throws Exception {
     here("MSET kept 1 equal 1", "SELECT 1", "SET unrelated 1");

@@ -19,7 +19,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -94,7 +93,7 @@ final class ExportCommand implements Callable<Integer> {
     if (!Files.isDirectory(directory)) {
       throw new NoSuchFileException(directory.toString());
     }
-    LiveCopy copy = new LiveCopy(what(options.selection(Selection.ALL), null), report, () -> true);
+    LiveCopy copy = new LiveCopy(what(options.selection(Selection.ALL)), report, () -> true);
     return new Foreground(output, report)
         .run(
             () -> {
@@ -124,8 +123,7 @@ final class ExportCommand implements Callable<Integer> {
       throw UserError.usage(
           "export: keys keep their database, so the URL cannot name one; allowed: --db");
     }
-    LiveCopy.Options what =
-        what(options.selection(Selection.ALL), options.deletesExtra() ? redis : null);
+    LiveCopy.Options what = what(options.selection(Selection.ALL));
     RedisProbe.requireAnswer(redis);
     CopyLoops.requireDistinct(what.source(), redis);
     Foreground foreground = new Foreground(output, report);
@@ -144,7 +142,7 @@ final class ExportCommand implements Callable<Integer> {
         });
   }
 
-  private LiveCopy.Options what(Selection selection, @Nullable ServerUrl deletesExtra) {
+  private LiveCopy.Options what(Selection selection) {
     node.requireAnswer();
     return new LiveCopy.Options(
         node.url(node.address()),
@@ -152,7 +150,7 @@ final class ExportCommand implements Callable<Integer> {
             selection, RedisConnection.MAX_STRING_BYTES, takesNewest, options.keysPerSecond(0)),
         options.onConflict(),
         follows,
-        deletesExtra);
+        options.deletesExtra());
   }
 
   private int summarize() {

@@ -12,6 +12,7 @@ import io.cartwheel.server.client.TargetSite;
 import io.cartwheel.server.migration.UserImport;
 import io.cartwheel.server.migration.file.FileImport;
 import io.cartwheel.server.migration.file.ScratchNode;
+import io.cartwheel.server.migration.live.ClusterMode;
 import io.cartwheel.server.migration.live.RedisProbe;
 import io.cartwheel.server.migration.live.Verification;
 import io.cartwheel.server.migration.report.FailureText;
@@ -105,6 +106,12 @@ final class ImportCommand implements Callable<Integer> {
           "First copy the users of a running Redis, except default and the one you sign in as.")
   private boolean copiesUsers;
 
+  @Option(
+      names = "--force",
+      description =
+          "Let --delete-extra trust a file, or a running source that has no selected key.")
+  private boolean isForced;
+
   @Option(names = "--wait", description = "With stop: first copy all that the source has now.")
   private boolean waits;
 
@@ -112,7 +119,7 @@ final class ImportCommand implements Callable<Integer> {
       names = "--temp-dir",
       paramLabel = "DIR",
       description =
-          "Where to sort large keys, and to replay an append-only file. Default: the system's temporary directory.")
+          "Where to sort large keys, list a file's keys, and replay an append-only file. Default: the system's temporary directory.")
   private Path temporaryDirectory = Path.of(System.getProperty("java.io.tmpdir"));
 
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -160,8 +167,16 @@ final class ImportCommand implements Callable<Integer> {
         "--match",
         "--db",
         "--on-conflict",
+        "--delete-extra",
+        "--force",
         "--dry-run",
         "--temp-dir");
+    requireDeletionIfForced();
+    if (options.deletesExtra() && !isForced) {
+      throw UserError.usage(
+          "option --delete-extra needs --force for a file, which may be old or hold only one"
+              + " shard; all other selected keys of the cluster are deleted");
+    }
     if (!Files.exists(path)) {
       // Not shown: a URL without its scheme may hold a password.
       throw path.toString().contains("@")
@@ -188,10 +203,34 @@ final class ImportCommand implements Callable<Integer> {
         .run(
             () -> {
               FileImport job = new FileImport(what, scratch, report);
+              if (!isDryRun) {
+                job.handlingExtraKeysOf(target, options.deletesExtra());
+              }
+              boolean showsCluster = showsCluster(target);
               job.requireWritable(readOnlyKeysOf(target));
               job.run(sink);
+              if (showsCluster && !job.isFromRedisCluster()) {
+                report.warn("the file seems to be a single Redis's, but " + ClusterMode.ADVICE);
+              }
               return output.summarize(report.describe(new Status()), isDryRun);
             });
+  }
+
+  private void requireDeletionIfForced() {
+    if (isForced && !options.deletesExtra()) {
+      throw UserError.usage("option --force does not apply to an import without --delete-extra");
+    }
+  }
+
+  private boolean showsCluster(ServerUrl target) throws IOException {
+    try {
+      return ClusterMode.isShownBy(target);
+    } catch (LinkException e) {
+      if (!isDryRun) {
+        throw e;
+      }
+      return false;
+    }
   }
 
   private ReadOnlyKeys readOnlyKeysOf(ServerUrl target) throws IOException {
@@ -227,12 +266,11 @@ final class ImportCommand implements Callable<Integer> {
     }
     List<String> allowed = new ArrayList<>(List.of("--match", "--db", "--on-conflict", "--rate"));
     Collections.addAll(allowed, "--dry-run", "--mode", "--once", "--detach", "--users");
-    allowed.addAll(
-        mode.equals("scan")
-            ? List.of("--delete-extra")
-            : List.of("--psync-command", "--spool-size"));
+    Collections.addAll(allowed, "--delete-extra", "--force");
+    allowed.addAll(mode.equals("scan") ? List.of() : List.of("--psync-command", "--spool-size"));
     MigrationOptions.allowConnectionAnd(
         spec, "an import with --mode " + mode, allowed.toArray(String[]::new));
+    requireDeletionIfForced();
     ServerUrl source = options.redis(url);
     ImportWatch watch = new ImportWatch(node, output);
     if (ImportWatch.isRunning(watch.status())) {
@@ -275,6 +313,7 @@ final class ImportCommand implements Callable<Integer> {
     start.addAll(source.password() == null ? List.of() : List.of("AUTH", source.password()));
     start.addAll(options.onConflict() == OnConflict.REPLACE ? List.of("REPLACE") : List.of());
     start.addAll(options.deletesExtra() ? List.of("DELETEEXTRA") : List.of());
+    start.addAll(isForced ? List.of("FORCE") : List.of());
     start.addAll(psyncCommand == null ? List.of() : List.of("COMMAND", psyncCommand));
     start.addAll(spoolMegabytes == null ? List.of() : List.of("SPOOL", spoolMegabytes.toString()));
     start.addAll(isOnce ? List.of("ONCE") : List.of());

@@ -131,13 +131,24 @@ public final class ServerInfo {
 
   /** The databases that may have keys, each with an estimate of how many. */
   public SortedMap<Integer, Long> keyCounts() throws IOException {
+    return keyCounts(false);
+  }
+
+  /** As {@link #keyCounts()}, but fails instead of giving 0 for keys that cannot be counted. */
+  public SortedMap<Integer, Long> confirmedKeyCounts() throws IOException {
+    return keyCounts(true);
+  }
+
+  private SortedMap<Integer, Long> keyCounts(boolean mustCount) throws IOException {
     SortedMap<Integer, Long> counts = new TreeMap<>();
     if (isCartwheel()) {
       // Its INFO counts one node's keys, and its DBSIZE can miss some during a failure.
       boolean hasFailed = false;
       for (int database = 0, count = databaseCount(); database < count; database++) {
         connection.select(database);
-        if (!hasFailed && connection.ask("DBSIZE") instanceof Reply.Int keys) {
+        if (mustCount) {
+          counts.put(database, Replies.number(connection.call("DBSIZE")));
+        } else if (!hasFailed && connection.ask("DBSIZE") instanceof Reply.Int keys) {
           counts.put(database, keys.value());
         } else {
           // Each further DBSIZE would wait seconds for the same error.

@@ -1,5 +1,6 @@
 package io.cartwheel.server.migration;
 
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.request.SystemDatabase;
 import io.cartwheel.cluster.request.SystemDatabase.Change;
@@ -139,6 +140,12 @@ public final class NodeMigrations implements Migrations {
         && !JobRecord.allowsFormat2(ring)) {
       return (hasIdentity ? "CERT" : "COMPARE")
           + " needs cluster version 2; see RING UPGRADE STATUS";
+    } else if (request.flags().contains(Migrations.ImportFlag.DELETEEXTRA)
+        && !request.flags().contains(Migrations.ImportFlag.SCAN)
+        && !Feature.REPLICA_DELETES_EXTRA.isActiveAt(ring.admin().upgrade().active())) {
+      return "DELETEEXTRA needs MODE SCAN before cluster version "
+          + Feature.REPLICA_DELETES_EXTRA.version()
+          + "; see RING UPGRADE STATUS";
     }
     return null;
   }

@@ -3,19 +3,22 @@ package io.cartwheel.server.migration;
 import io.cartwheel.resp.command.Migrations.ImportFlag;
 import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.LinkException;
-import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.Retries;
-import io.cartwheel.server.client.ServerInfo;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.client.SlotOwner;
 import io.cartwheel.server.client.SlotsUncoveredException;
 import io.cartwheel.server.client.TargetLimits;
 import io.cartwheel.server.migration.JobRecord.Fact;
+import io.cartwheel.server.migration.live.BetweenPages;
 import io.cartwheel.server.migration.live.ChangesLostException;
+import io.cartwheel.server.migration.live.ClusterMode;
 import io.cartwheel.server.migration.live.CopiedKeys;
 import io.cartwheel.server.migration.live.CopyLoops;
+import io.cartwheel.server.migration.live.ExtraKeys;
 import io.cartwheel.server.migration.live.ForeignKeys;
+import io.cartwheel.server.migration.live.ImportPolicy;
 import io.cartwheel.server.migration.live.KeptKeyCheck;
+import io.cartwheel.server.migration.live.KeyCounts;
 import io.cartwheel.server.migration.live.LiveCopy;
 import io.cartwheel.server.migration.live.RedisProbe;
 import io.cartwheel.server.migration.live.SampleCheck;
@@ -56,6 +59,7 @@ final class SourceCopy {
   private final BooleanSupplier isFinishing;
   private final LossGuard guard;
   private final ImportedLibraries libraries;
+  private final ImportPolicy extraKeys;
   private volatile @Nullable Source located;
   private volatile @Nullable LiveCopy scan;
   private volatile @Nullable ReplicaImport replica;
@@ -77,6 +81,26 @@ final class SourceCopy {
     this.isFinishing = isFinishing;
     this.guard = guard;
     this.libraries = libraries;
+    this.extraKeys =
+        new ImportPolicy(
+            new ExtraKeys(host.self(), listingOf(job), report), onExtraOf(job), report);
+  }
+
+  /** The rate protects the source, which only a deleting scan asks about each listed key. */
+  private static Shard.Options listingOf(JobRecord job) {
+    boolean asksSource = job.has(ImportFlag.SCAN) && job.has(ImportFlag.DELETEEXTRA);
+    return new Shard.Options(
+        job.selection(), 0, false, asksSource ? job.line(Fact.REQUEST).number("rate") : 0);
+  }
+
+  /** FORCE holds for the first full copy, which a node that takes over cannot tell from others. */
+  private static ImportPolicy.OnExtra onExtraOf(JobRecord job) {
+    if (!job.has(ImportFlag.DELETEEXTRA)) {
+      return ImportPolicy.OnExtra.WARN;
+    }
+    return job.has(ImportFlag.FORCE) && !job.has(Fact.OPENED)
+        ? ImportPolicy.OnExtra.FORCE
+        : ImportPolicy.OnExtra.DELETE;
   }
 
   /** Fails if the source cannot be imported. */
@@ -86,21 +110,10 @@ final class SourceCopy {
     CopyLoops.requireDistinct(host.self().get(), source);
     if (!job.has(ImportFlag.DRYRUN)) {
       CopyLoops.requireNoExportTo(host.self().get(), source);
+      extraKeys.admit(KeyCounts.counter(source, listingOf(job), BetweenPages.NOTHING));
     }
-    if (modeOf(source).equals("standalone") && modeOf(host.self().get()).equals("cluster")) {
-      report.warn(
-          "the source is a single Redis, but the nodes present themselves as a Redis Cluster; an"
-              + " application that detects a cluster may use other key names or only database 0, and"
-              + " then needs resp.mode = standalone");
-    }
-  }
-
-  private static String modeOf(ServerUrl server) throws IOException {
-    try (RedisConnection connection = RedisConnection.open(server)) {
-      ServerInfo info = new ServerInfo(connection);
-      return info.isCartwheel()
-          ? info.field("redis_mode")
-          : info.isRedisCluster() ? "cluster" : "standalone";
+    if (!ClusterMode.isShownBy(source) && ClusterMode.isShownBy(host.self().get())) {
+      report.warn("the source is a single Redis, but " + ClusterMode.ADVICE);
     }
   }
 
@@ -124,6 +137,7 @@ final class SourceCopy {
   private void copyUntilDone(CopiedKeys copied) throws IOException {
     ServerUrl named = job.source();
     target.open();
+    extraKeys.beforeFirstWrite();
     for (Retries retries = new Retries(); ; retries.pause()) {
       try (Source source = new Source(named, target)) {
         TargetLimits limits = TargetLimits.of(host.self().get());
@@ -168,6 +182,7 @@ final class SourceCopy {
       throws IOException {
     LiveCopy started = new LiveCopy(scanOptions(masters.get(0).url(), limits), report, isFinishing);
     started.withGuards(new ForeignKeys(copied, report), finalCheck(limits, copied));
+    started.withPolicy(extraKeys.forScansOf(masters.get(0).url(), listingOf(job)));
     KeptKeys kept = keptKeysOf(started);
     scan = started;
     SortSpace sortSpace = new SortSpace(host.directory(), host.hasDiskSpace());
@@ -185,7 +200,7 @@ final class SourceCopy {
         new Shard.Options(job.selection(), limits.maxValueBytes(), false, keysPerSecond),
         onConflict(),
         writes && !job.has(ImportFlag.ONCE),
-        writes && job.has(ImportFlag.DELETEEXTRA) ? host.self().get() : null);
+        writes && job.has(ImportFlag.DELETEEXTRA));
   }
 
   private void replicate(Source source, TargetLimits limits, CopiedKeys copied) throws IOException {
@@ -201,7 +216,8 @@ final class SourceCopy {
             limits,
             guard,
             libraries,
-            copied);
+            copied,
+            extraKeys);
     boolean isOnce = job.has(ImportFlag.ONCE);
     ReplicaImport started =
         new ReplicaImport(
@@ -212,10 +228,11 @@ final class SourceCopy {
 
   private SampleCheck finalCheck(TargetLimits limits, CopiedKeys copied) {
     return SampleCheck.ofImport(
-        host.self().get(),
-        new Shard.Options(job.selection(), limits.maxValueBytes(), false, 0),
-        copied,
-        report);
+            host.self().get(),
+            new Shard.Options(job.selection(), limits.maxValueBytes(), false, 0),
+            copied,
+            report)
+        .deletingExtra(extraKeys.deletes());
   }
 
   private KeptKeys keptKeysOf(LiveCopy copy) {

@@ -19,8 +19,10 @@ public interface Migrations {
     REPLACE,
     /** A kept key that differs from the source's is a problem. */
     COMPARE,
-    /** A scan deletes the selected keys that the source lacks, whoever wrote them. */
+    /** Each full copy deletes the selected keys that the source lacks, whoever wrote them. */
     DELETEEXTRA,
+    /** The first full copy deletes those keys even if the source has no selected key. */
+    FORCE,
     /** The import ends after the first copy. */
     ONCE,
     /** The source is scanned, and nothing is written. */

@@ -2,6 +2,9 @@ package io.cartwheel.resp.rdb;
 
 /** The bytes that announce something other than a key in an RDB file. */
 final class Opcodes {
+  /** Redis Enterprise on flash writes this and a length before a key. It holds no data. */
+  static final int RAM_LRU = 107;
+
   /** Field names that the hashes of Redis 8.10 can share. */
   static final int HASH_TEMPLATES = 242;
 

@@ -17,6 +17,11 @@ import org.jspecify.annotations.Nullable;
  * returned. Whoever must not act on damaged data reads the file twice.
  */
 public final class RdbReader {
+  /**
+   * The auxiliary field in which Valkey describes a slot. Redis's opcode is returned as one too.
+   */
+  public static final String SLOT_INFO = "slot-info";
+
   private static final Pattern HEADER = Pattern.compile("REDIS(00[0-7]\\d)|VALKEY(\\d{3})");
   private static final String LATER = "later than Redis 8.10's and Valkey 9.1's";
   private static final int HEADER_BYTES = 9;
@@ -97,9 +102,12 @@ public final class RdbReader {
       case Opcodes.EXPIRY_SECONDS -> expiryMillis = Math.max(1, in.signed(Integer.BYTES) * 1000);
       case Opcodes.EXPIRY_MILLIS -> expiryMillis = Math.max(1, in.signed(Long.BYTES));
       case Opcodes.FREQUENCY -> in.skip(1);
-      case Opcodes.IDLE_TIME -> skipLengths(1);
+      case Opcodes.IDLE_TIME, Opcodes.RAM_LRU -> skipLengths(1);
       case Opcodes.RESIZE_DATABASE -> skipLengths(2);
-      case Opcodes.SLOT_INFO -> skipLengths(3);
+      case Opcodes.SLOT_INFO -> {
+        String slotAndSizes = in.length() + "," + in.length() + "," + in.length();
+        return new RdbRecord.Auxiliary(SLOT_INFO, slotAndSizes.getBytes(ISO_8859_1));
+      }
       case Opcodes.AUXILIARY -> {
         return unlessTooLarge(
             "an auxiliary field",

@@ -50,7 +50,7 @@ class MigrationCommandsTest {
             "START u DB -1",
             "START u MODE sync",
             "START u SPOOL 0",
-            "START u DELETEEXTRA",
+            "START u FORCE",
             "STOP now",
             "GO")) {
       assertTrue(console.line("RING IMPORT " + wrong).startsWith("-ERR"), wrong);

@@ -1,8 +1,11 @@
 package io.cartwheel.server.migration.export;
 
 import io.cartwheel.server.client.ErrorReplyException;
-import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.migration.live.BetweenPages;
+import io.cartwheel.server.migration.live.DeletionGuard;
+import io.cartwheel.server.migration.live.ExtraKeys;
+import io.cartwheel.server.migration.live.FullCopy;
+import io.cartwheel.server.migration.live.KeyCounts;
 import io.cartwheel.server.migration.live.LiveCopy;
 import io.cartwheel.server.migration.live.Resources;
 import io.cartwheel.server.migration.live.ScanPolicy;
@@ -11,7 +14,6 @@ import io.cartwheel.server.migration.report.Problem;
 import io.cartwheel.server.migration.report.Report;
 import io.cartwheel.server.migration.sink.OnConflict;
 import java.io.IOException;
-import java.util.List;
 
 /** What the scans of one export may replace and delete. It outlives the export's connections. */
 final class ExportPolicy implements ScanPolicy {
@@ -20,10 +22,11 @@ final class ExportPolicy implements ScanPolicy {
   private final TargetServers target;
   private final Report report;
   private final DeletionGuard guard;
+  private final ExtraKeys extra;
   private int scansBegun;
   private volatile int scansEnded;
   private long scannedKeys;
-  private boolean wasTargetEmpty;
+
   private boolean mayHaveLeftovers;
 
   ExportPolicy(
@@ -36,6 +39,7 @@ final class ExportPolicy implements ScanPolicy {
     this.nodes = nodes;
     this.target = target;
     this.report = report;
+    this.extra = new ExtraKeys(target::firstMaster, options.reading(), report);
     this.guard = new DeletionGuard(isForced, () -> report.count(Report.Outcome.WRITTEN));
   }
 
@@ -56,13 +60,10 @@ final class ExportPolicy implements ScanPolicy {
     if (!hasBegun() && target.isCluster()) {
       requireOnlyDatabaseZero();
     }
-    if (!hasBegun() && options.follows() && options.onConflict() == OnConflict.KEEP) {
-      try (Resources resources = new Resources()) {
-        wasTargetEmpty =
-            Shard.keyCount(resources.addMasters(target.firstMaster(), options.reading())) == 0;
-      }
+    if (!hasBegun()) {
+      extra.survey();
     }
-    if (options.deletesExtra() != null) {
+    if (options.deletesExtra()) {
       checkForLoss(BetweenPages.NOTHING);
     }
     mayHaveLeftovers = true;
@@ -100,11 +101,11 @@ final class ExportPolicy implements ScanPolicy {
 
   private void admitRepeatedScan(OnConflict requested) throws IOException {
     boolean mayHaveOwnKeys =
-        report.count(Report.Outcome.KEPT) > 0 || (scansEnded == 0 && !wasTargetEmpty);
+        report.count(Report.Outcome.KEPT) > 0 || (scansEnded == 0 && !extra.wasTargetEmpty());
     if (requested == OnConflict.KEEP && mayHaveOwnKeys) {
       throw new IOException(
           "changes were missed, and copying everything again would replace the target's own keys; --on-conflict replace allows that");
-    } else if (options.deletesExtra() == null && scansBegun == 1) {
+    } else if (!options.deletesExtra() && scansBegun == 1) {
       report.add(
           Problem.general(
               Problem.Reason.INCOMPLETE,
@@ -130,32 +131,26 @@ final class ExportPolicy implements ScanPolicy {
   }
 
   @Override
-  public void beforeDeleting(long keys, BetweenPages changes) throws IOException {
-    scannedKeys = keys;
-    checkForLoss(changes);
+  public void afterCopy(FullCopy copy) throws IOException {
+    scannedKeys = copy.keys();
+    if (options.deletesExtra()) {
+      checkForLoss(copy.between());
+      extra.delete(copy);
+    } else if (scansEnded == 0) {
+      extra.warn(copy, "if they are outdated, export again with --delete-extra");
+    }
   }
 
   private void checkForLoss(BetweenPages changes) throws IOException {
-    guard.check(
-        enough -> count(nodes.current(), enough, changes),
-        enough -> count(target.firstMaster(), enough, changes));
-  }
-
-  /** DBSIZE can miss keys during a failure, so a scan confirms a result that is not enough. */
-  private long count(ServerUrl url, long enough, BetweenPages changes) throws IOException {
-    try (Resources resources = new Resources()) {
-      List<Shard> shards = resources.addMasters(url, options.reading());
-      long estimate = options.reading().selection().includesAllNames() ? Shard.keyCount(shards) : 0;
-      if (estimate >= enough) {
-        return estimate;
-      }
-      long keys = 0;
-      for (Shard shard : shards) {
-        for (int database : shard.keyCounts().keySet()) {
-          keys += keys < enough ? shard.countSelected(database, enough - keys, changes) : 0;
-        }
-      }
-      return keys;
+    String loss =
+        guard.lossOf(
+            KeyCounts.counter(nodes.current(), options.reading(), changes),
+            extra.targetCounter(changes));
+    if (loss != null) {
+      throw new IOException(
+          "the cluster "
+              + loss
+              + ", so the Redis keeps its keys; to delete them, export again with --force");
     }
   }
 

@@ -133,13 +133,12 @@ public final class RedisExport {
     try {
       policy.admit();
       LiveCopy started =
-          new LiveCopy(
-                  options.copy.between(nodes.current(), target.firstMaster()), report, isFinishing)
-              .withPolicy(policy);
+          new LiveCopy(options.copy.from(nodes.current()), report, isFinishing).withPolicy(policy);
       if (foreign != null) {
         started.withGuards(
             foreign,
-            SampleCheck.ofExport(target.firstMaster(), options.copy.reading(), foreign, report));
+            SampleCheck.ofExport(target.firstMaster(), options.copy.reading(), foreign, report)
+                .deletingExtra(options.copy.deletesExtra()));
       }
       copy = started;
       started.run(() -> ExportSink.open(nodes, target, this::keptKeysOf, report));

@@ -3,10 +3,16 @@ package io.cartwheel.server.migration.file;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.cartwheel.cluster.site.ReadOnlyKeys;
+import io.cartwheel.resp.rdb.RdbReader;
 import io.cartwheel.resp.rdb.RdbRecord;
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.client.TargetLimits;
+import io.cartwheel.server.migration.live.BetweenPages;
+import io.cartwheel.server.migration.live.ExtraKeys;
+import io.cartwheel.server.migration.live.FullCopy;
+import io.cartwheel.server.migration.live.ImportPolicy;
+import io.cartwheel.server.migration.live.KeyNameFile;
 import io.cartwheel.server.migration.live.KeyVisitor;
 import io.cartwheel.server.migration.live.Shard;
 import io.cartwheel.server.migration.report.Problem;
@@ -22,6 +28,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Imports a snapshot or an append-only file, after checking all of it.
@@ -56,6 +63,12 @@ public final class FileImport {
   /** Of the server that has written the snapshot; empty without one. */
   private String redisVersion = "";
 
+  private boolean hasSlotInfo;
+  private long copiedKeys;
+
+  /** Null in a run that writes nothing. */
+  private @Nullable ImportPolicy extraKeys;
+
   public FileImport(Options options, ScratchNode.Starter starter, Report report) {
     this.options = options;
     this.starter = starter;
@@ -63,9 +76,27 @@ public final class FileImport {
     this.maxValueBytes = options.limits.maxValueBytes();
   }
 
+  /** Makes the import warn of the cluster's selected keys that the file lacks, or delete them. */
+  public void handlingExtraKeysOf(ServerUrl cluster, boolean deletes) {
+    Shard.Options listing = new Shard.Options(options.selection, maxValueBytes, false, 0);
+    extraKeys =
+        new ImportPolicy(
+            new ExtraKeys(() -> cluster, listing, report),
+            deletes ? ImportPolicy.OnExtra.FORCE : ImportPolicy.OnExtra.WARN,
+            report);
+  }
+
+  /** Whether the imported file had the sizes of hash slots, which older servers do not save. */
+  public boolean isFromRedisCluster() {
+    return hasSlotInfo;
+  }
+
   /** Runs on the caller's thread; an interrupt cancels it. */
   public void run(KeySink.Opener target) throws IOException {
     List<SavedFile> files = check(Manifest.filesOf(options.path));
+    if (extraKeys != null) {
+      extraKeys.beforeFirstWrite();
+    }
     if (files.stream().anyMatch(SavedFile::hasCommands)) {
       try (ScratchNode node =
           ScratchNode.start(starter, options.temporaryDirectory, options.limits)) {
@@ -79,10 +110,20 @@ public final class FileImport {
 
   /** Makes a trial run if the selection allows a key that the target may not write. */
   public void requireWritable(ReadOnlyKeys readOnly) throws IOException {
-    if (options.selection.refusalBy(readOnly) != null) {
+    String refusal = options.selection.refusalBy(readOnly);
+    if (refusal != null && extraKeys != null && extraKeys.deletes()) {
+      throw readOnlyFailure(refusal);
+    } else if (refusal != null) {
       new FileImport(options, starter, new Report(problem -> {}, warning -> {}))
           .run(() -> new WritableCheck(readOnly));
     }
+  }
+
+  private static IOException readOnlyFailure(String refusal) {
+    return new IOException(
+        "nothing was imported, because "
+            + refusal
+            + "; move the home here, or select other keys with --match or --db");
   }
 
   private record WritableCheck(ReadOnlyKeys readOnly) implements KeySink {
@@ -90,10 +131,7 @@ public final class FileImport {
     public void write(RdbRecord.Key key, OnConflict onConflict) throws IOException {
       String refusal = readOnly.refusalOf(key.database(), key.name());
       if (refusal != null) {
-        throw new IOException(
-            "nothing was imported, because "
-                + refusal
-                + "; move the home here, or select other keys with --match or --db");
+        throw readOnlyFailure(refusal);
       }
     }
 
@@ -131,7 +169,8 @@ public final class FileImport {
 
   private void copySnapshots(List<SavedFile> files, KeySink.Opener target) throws IOException {
     report.beginFileStage("copying", files.stream().mapToLong(SavedFile::snapshotBytes).sum());
-    try (KeySink sink = target.open()) {
+    try (KeySink sink = target.open();
+        KeyNameFile names = new KeyNameFile(options.sortSpace())) {
       Transfer transfer = new Transfer(sink, report);
       for (SavedFile file : files) {
         readSnapshot(
@@ -139,11 +178,30 @@ public final class FileImport {
             transfer,
             key -> {
               if (options.selection.includes(key.database(), key.name())) {
-                transfer.copyUnlessExpired(key, options.onConflict);
+                copy(key, transfer, names);
               }
             });
       }
-      transfer.flush();
+      finish(transfer, names);
+    }
+  }
+
+  /** An expired key counts as one that the source lacks. */
+  private void copy(RdbRecord.Key key, Transfer transfer, KeyNameFile names) throws IOException {
+    if (transfer.copyUnlessExpired(key, options.onConflict)) {
+      copiedKeys++;
+      if (extraKeys != null && extraKeys.needsSourceKeys()) {
+        names.add(key.database(), key.name());
+      }
+    }
+  }
+
+  private void finish(Transfer transfer, KeyNameFile names) throws IOException {
+    transfer.flush();
+    if (extraKeys != null) {
+      extraKeys.afterCopy(
+          new FullCopy(copiedKeys, names, transfer, BetweenPages.NOTHING, report),
+          enough -> copiedKeys);
     }
   }
 
@@ -164,6 +222,8 @@ public final class FileImport {
                 field.name().equals("redis-ver")
                     ? new String(field.value(), ISO_8859_1)
                     : VALKEY_AS_REDIS;
+          } else if (record instanceof RdbRecord.Auxiliary field) {
+            hasSlotInfo |= field.name().equals(RdbReader.SLOT_INFO);
           } else if (record instanceof RdbRecord.Skipped skipped) {
             report.add(Problem.general(Problem.Reason.INCOMPLETE, "without " + skipped.what()));
           }
@@ -198,15 +258,15 @@ public final class FileImport {
   private void copyFrom(ServerUrl node, KeySink.Opener target) throws IOException {
     try (Shard shard =
             Shard.open(node, new Shard.Options(options.selection, maxValueBytes, true, 0));
-        KeySink sink = target.open()) {
+        KeySink sink = target.open();
+        KeyNameFile names = new KeyNameFile(options.sortSpace())) {
       Transfer transfer = new Transfer(sink, report);
       report.beginStage("copying", shard.keyCount());
       for (RdbRecord.Library library : shard.libraries(report)) {
         transfer.copy(library, options.onConflict);
       }
-      shard.readAll(
-          report, key -> transfer.copyUnlessExpired(ExpiryShift.back(key), options.onConflict));
-      transfer.flush();
+      shard.readAll(report, key -> copy(ExpiryShift.back(key), transfer, names));
+      finish(transfer, names);
     }
   }
 }

@@ -16,10 +16,13 @@ import java.io.InputStream;
 import java.net.ProtocolException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.ZipException;
 
 /**
  * A file that has been read to its end and found sound: a snapshot, commands, or a snapshot that
- * commands follow.
+ * commands follow. A snapshot alone can be gzipped; all three sizes are then the compressed size.
  *
  * @param snapshotBytes 0 if it starts with commands
  * @param soundBytes up to the end of the last whole command or transaction
@@ -27,6 +30,8 @@ import java.nio.file.Path;
 record SavedFile(Path path, long snapshotBytes, long soundBytes, long sizeBytes) {
   private static final int MAGIC_BYTES = 6;
   private static final int END_MARK_BYTES = 40;
+  private static final byte[] GZIP_MAGIC = {0x1f, (byte) 0x8b};
+  private static final int GZIP_BUFFER_BYTES = 64 << 10;
 
   /** Takes the records of a snapshot. */
   @FunctionalInterface
@@ -44,11 +49,14 @@ record SavedFile(Path path, long snapshotBytes, long soundBytes, long sizeBytes)
    */
   static SavedFile check(Path path, boolean mayBeCut, int maxValueBytes, Report report)
       throws IOException {
+    if (isGzipped(path)) {
+      return checkGzipped(path, maxValueBytes, report);
+    }
     long sizeBytes;
     long snapshotBytes = 0;
     if (startsWithSnapshot(path)) {
       snapshotBytes = readSnapshot(path, maxValueBytes, report, SavedFile::decode);
-      if (isEndMark(path, snapshotBytes)) {
+      if (isEndMark(textAt(path, snapshotBytes))) {
         return new SavedFile(path, snapshotBytes, snapshotBytes, snapshotBytes);
       }
     }
@@ -80,8 +88,38 @@ record SavedFile(Path path, long snapshotBytes, long soundBytes, long sizeBytes)
     return new SavedFile(path, snapshotBytes, soundBytes, sizeBytes);
   }
 
-  private static boolean startsWithSnapshot(Path path) throws IOException {
+  private static SavedFile checkGzipped(Path path, int maxValueBytes, Report report)
+      throws IOException {
+    try {
+      if (startsWithSnapshot(path)) {
+        // Reading to the end also verifies gzip's checksum.
+        String rest = textAt(path, readSnapshot(path, maxValueBytes, report, SavedFile::decode));
+        if (rest.isEmpty() || isEndMark(rest)) {
+          long bytes = Files.size(path);
+          return new SavedFile(path, bytes, bytes, bytes);
+        }
+      }
+    } catch (EOFException e) {
+      throw damaged(path, "its gzip data is cut off");
+    } catch (ZipException e) {
+      throw damaged(path, "its gzip data is damaged (" + e.getMessage() + ")");
+    }
+    throw damaged(path, "it is gzipped, but not a single RDB file; unpack it first");
+  }
+
+  private static boolean isGzipped(Path path) throws IOException {
     try (InputStream in = Files.newInputStream(path)) {
+      return Arrays.equals(in.readNBytes(GZIP_MAGIC.length), GZIP_MAGIC);
+    }
+  }
+
+  private static InputStream unpacked(Path path, InputStream stored) throws IOException {
+    return isGzipped(path) ? new GZIPInputStream(stored, GZIP_BUFFER_BYTES) : stored;
+  }
+
+  private static boolean startsWithSnapshot(Path path) throws IOException {
+    try (InputStream stored = Files.newInputStream(path);
+        InputStream in = unpacked(path, stored)) {
       return RdbReader.isRdb(in.readNBytes(MAGIC_BYTES));
     }
   }
@@ -90,11 +128,16 @@ record SavedFile(Path path, long snapshotBytes, long soundBytes, long sizeBytes)
    * Whether the rest of the file is the mark that ends a diskless transfer. {@code redis-cli --rdb
    * -} cannot truncate its output, and so leaves the mark there.
    */
-  private static boolean isEndMark(Path path, long offset) throws IOException {
-    try (InputStream in = Files.newInputStream(path)) {
+  private static boolean isEndMark(String rest) {
+    return rest.length() == END_MARK_BYTES && rest.matches("[0-9a-f]+");
+  }
+
+  /** Reads enough from an offset on to tell an end mark from anything longer. */
+  private static String textAt(Path path, long offset) throws IOException {
+    try (InputStream stored = Files.newInputStream(path);
+        InputStream in = unpacked(path, stored)) {
       in.skipNBytes(offset);
-      String rest = new String(in.readNBytes(END_MARK_BYTES + 1), ISO_8859_1);
-      return rest.length() == END_MARK_BYTES && rest.matches("[0-9a-f]+");
+      return new String(in.readNBytes(END_MARK_BYTES + 1), ISO_8859_1);
     }
   }
 
@@ -122,7 +165,8 @@ record SavedFile(Path path, long snapshotBytes, long soundBytes, long sizeBytes)
   /** Returns the length of the snapshot. */
   private static long readSnapshot(
       Path path, int maxValueBytes, Report report, RecordVisitor visitor) throws IOException {
-    try (InputStream in = new ProgressInput(Files.newInputStream(path), report)) {
+    try (InputStream stored = new ProgressInput(Files.newInputStream(path), report);
+        InputStream in = unpacked(path, stored)) {
       RdbReader reader = new RdbReader(in, maxValueBytes);
       reader.versionWarning().ifPresent(report::warn);
       for (RdbRecord record = reader.next(); record != null; record = reader.next()) {

@@ -83,7 +83,7 @@ final class KeyReader {
     }
 
     boolean hasValue() {
-      return failure == null && !type.equals("none") && kind != ValueKind.OTHER;
+      return failure == null && !type.equals("none");
     }
   }
 
@@ -181,6 +181,9 @@ final class KeyReader {
     if (DataTypes.of(lookup.kind) instanceof ValueType type) {
       // Unlike DUMP, this is the same in every server and version.
       connection.send(type.readCommand(), lookup.name);
+    } else if (lookup.kind == ValueKind.OTHER) {
+      // Kvrocks has a type of its own for bitmaps, which GET reads as Redis's string.
+      connection.send("GET", lookup.name);
     } else if (!lookup.isPaged) {
       connection.send("DUMP", lookup.name);
     }
@@ -196,7 +199,9 @@ final class KeyReader {
   private @Nullable Parts receiveValue(Lookup lookup) throws IOException {
     Parts value = null;
     try {
-      if (!lookup.isPaged) {
+      if (lookup.kind == ValueKind.OTHER) {
+        value = receiveUnknownType(lookup);
+      } else if (!lookup.isPaged) {
         value = lookup.isCollection() ? receiveDump(lookup) : receiveString(lookup);
       }
     } catch (TooLargeException | ErrorReplyException e) {
@@ -219,6 +224,24 @@ final class KeyReader {
       return null;
     }
     return Replies.isNull(reply) ? ABSENT : Parts.of(List.of(new Part.Text(Replies.bytes(reply))));
+  }
+
+  /** Null if GET cannot read the key, which is then reported by its type. */
+  private @Nullable Parts receiveUnknownType(Lookup lookup) throws IOException {
+    try {
+      Parts value = receiveString(lookup);
+      // Taking a null reply for a deletion would drop a key that TYPE has shown, and say nothing.
+      if (value == null || value.equals(ABSENT)) {
+        return null;
+      }
+      lookup.kind = ValueKind.STRING;
+      return value;
+    } catch (ErrorReplyException e) {
+      if (!e.concernsOneKey()) {
+        throw e;
+      }
+      return null;
+    }
   }
 
   /** Whatever is wrong with a dump, the key can still be read in pages. */

@@ -1,9 +1,6 @@
 package io.cartwheel.server.migration.live;
 
-import io.cartwheel.resp.rdb.Part;
-import io.cartwheel.resp.rdb.Parts;
 import io.cartwheel.resp.rdb.RdbRecord;
-import io.cartwheel.resp.rdb.ValueKind;
 import io.cartwheel.server.client.Retries;
 import io.cartwheel.server.client.ServerInfo;
 import io.cartwheel.server.client.ServerUrl;
@@ -45,19 +42,17 @@ public final class LiveCopy {
    * What to copy, and how.
    *
    * @param follows whether to go on with changes after the scan, if the source announces them
-   * @param deletesExtra a server whose selected keys are deleted if the source lacks them: the
-   *     sink's, or null
+   * @param deletesExtra whether the policy deletes the target's selected keys that the source lacks
    */
   public record Options(
       ServerUrl source,
       Shard.Options reading,
       OnConflict onConflict,
       boolean follows,
-      @Nullable ServerUrl deletesExtra) {
-    /** The same copy between other servers of the two sides. */
-    public Options between(ServerUrl otherSource, ServerUrl otherTarget) {
-      return new Options(
-          otherSource, reading, onConflict, follows, deletesExtra == null ? null : otherTarget);
+      boolean deletesExtra) {
+    /** The same copy from another server of the source. */
+    public Options from(ServerUrl otherSource) {
+      return new Options(otherSource, reading, onConflict, follows, deletesExtra);
     }
   }
 
@@ -199,10 +194,7 @@ public final class LiveCopy {
     followers.onScanBegun();
     if (foreign != null) {
       foreign.onScanBegun(
-          options.onConflict,
-          options.deletesExtra != null,
-          sink.marksKeys(),
-          followers.namesDatabases());
+          options.onConflict, options.deletesExtra, sink.marksKeys(), followers.namesDatabases());
     }
     OnConflict onConflict = policy.beforeScan(options.onConflict, followers::copyBetweenPages);
     copiedLibraries.clear();
@@ -213,10 +205,13 @@ public final class LiveCopy {
     if (foreign != null) {
       foreign.onScanEnded();
     }
-    if (options.deletesExtra != null) {
-      policy.beforeDeleting(scannedKeys, followers::copyBetweenPages);
-      deleteExtra(options.deletesExtra, shards, transfer, followers);
-    }
+    policy.afterCopy(
+        new FullCopy(
+            scannedKeys,
+            (database, names) -> extraAmong(shards, database, names),
+            transfer,
+            followers::copyBetweenPages,
+            report));
     report.onCaughtUpTo(startNanos);
     followers.onScanEnded();
     policy.afterScan();
@@ -263,37 +258,20 @@ public final class LiveCopy {
         .toList();
   }
 
-  private void deleteExtra(
-      ServerUrl target, List<Shard> shards, Transfer transfer, Followers followers)
+  private List<byte[]> extraAmong(List<Shard> shards, int database, List<byte[]> names)
       throws IOException {
-    try (Resources resources = new Resources()) {
-      List<Shard> masters = resources.addMasters(target, options.reading);
-      report.beginStage("deleting", Shard.keyCount(masters));
-      for (Shard master : masters) {
-        for (int database : master.keyCounts().keySet()) {
-          master.scan(
-              database,
-              report,
-              names -> {
-                deleteAbsent(shards, database, names, transfer);
-                followers.copyBetweenPages();
-              });
-        }
-      }
+    List<byte[]> candidates = new ArrayList<>(names);
+    if (!options.deletesExtra && foreign != null && !foreign.copied().isOverfull()) {
+      // A copied key deserves no warning: its deletion may only be waiting in the backlog.
+      CopiedKeys copied = foreign.copied();
+      candidates.removeIf(name -> copied.mayContain(KeyName.of(database, name)));
     }
-    transfer.flush();
-  }
-
-  private static void deleteAbsent(
-      List<Shard> shards, int database, List<byte[]> names, Transfer transfer) throws IOException {
-    for (Shard shard : shards) {
-      for (byte[] name : shard.absent(database, names)) {
-        transfer.copy(
-            new RdbRecord.Key(
-                database, name, Part.NO_EXPIRY, ValueKind.STRING, Parts.of(List.of())),
-            OnConflict.MIRROR);
-      }
+    List<byte[]> absent = new ArrayList<>();
+    // A Redis Cluster has only database 0, and each master would name all keys of the others.
+    for (Shard shard : database == 0 ? shards : shards.subList(0, 1)) {
+      absent.addAll(shard.absent(database, candidates));
     }
+    return absent;
   }
 
   /** Returns true once the copy is finished, and false as soon as changes were missed. */

@@ -1,7 +1,6 @@
 package io.cartwheel.server.migration.live;
 
 import io.cartwheel.cluster.ring.KeyspaceOptions;
-import io.cartwheel.resp.command.type.DataTypes;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.rdb.Part;
 import io.cartwheel.resp.rdb.ValueKind;
@@ -9,12 +8,10 @@ import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.Replies;
 import io.cartwheel.server.client.Retries;
 import io.cartwheel.server.client.ServerUrl;
-import io.cartwheel.server.migration.report.JsonLine;
 import io.cartwheel.server.migration.report.Problem;
 import io.cartwheel.server.migration.report.Report;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
@@ -24,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -31,14 +29,15 @@ import java.util.stream.Stream;
  * copied proves little, because a source can fail to announce changes, and a target can lose
  * writes. The check itself only reads.
  *
- * <p>Half of the sample is of the keys that were copied. The other half is listed at the source, to
- * find keys that were never announced. Writers may still be running, so a difference counts only if
- * neither side's key changes while the migration catches up several times.
+ * <p>A third of the sample is of the keys that were copied. A third is listed at the source, to
+ * find keys that were never announced, and a third at the target, to find missed deletions. Writers
+ * may still be running, so a difference counts only if neither side's key changes while the
+ * migration catches up several times.
  */
 public final class SampleCheck {
   private static final int BATCH_KEYS = 16;
 
-  /** No further batch of a type is begun once so much of it has been read from the source. */
+  /** No further batch of a type is begun once so much of it has been read from one side. */
   private static final long BYTES_PER_TYPE = 2 << 20;
 
   private static final int RECHECKS = 3;
@@ -50,13 +49,7 @@ public final class SampleCheck {
   /** As in {@link KeptKeyCheck}, whose equal keys count as copies. */
   private static final long TOLERANCE_MILLIS = Verification.INEXACT_EXPIRY_MILLIS;
 
-  /** Fewer missing keys than this may be the work of clients, even if no other key is left. */
-  private static final int MIN_LOST_KEYS = 16;
-
-  /** Some keys return after a flush, since the source goes on writing. */
-  private static final int LOST_PER_PRESENT_KEY = 9;
-
-  private static final int SHOWN_KEY_BYTES = 256;
+  private static final int SHOWN_DATABASES = 16;
 
   /** Lets the migration copy all that the source has announced. */
   @FunctionalInterface
@@ -73,6 +66,7 @@ public final class SampleCheck {
   private final ForeignKeys foreign;
   private final CopiedKeys copied;
   private final Report report;
+  private boolean deletesExtra;
 
   private SampleCheck(
       boolean isImport,
@@ -102,6 +96,12 @@ public final class SampleCheck {
     return new SampleCheck(false, redis, reading, foreign, report);
   }
 
+  /** Sets whether the migration has deleted extra keys, so that any such key is a problem. */
+  public SampleCheck deletingExtra(boolean deletes) {
+    deletesExtra = deletes;
+    return this;
+  }
+
   /**
    * Reports each lasting difference as a problem. A migration that has a problem already reports no
    * success, and is not checked.
@@ -124,7 +124,12 @@ public final class SampleCheck {
         warnOf(refusal);
         return true;
       }
-      return comparison.settle(catchUp);
+      if (!comparison.settle(catchUp)) {
+        return false;
+      } else if (report.problemCount() == 0 && reading.selection().includesAllNames()) {
+        comparison.compareCounts();
+      }
+      return true;
     }
   }
 
@@ -145,10 +150,10 @@ public final class SampleCheck {
     /** The keys that cannot be judged, by the reason. */
     private final Map<String, List<KeyName>> doubts = new LinkedHashMap<>();
 
-    /**
-     * The sampled keys that the target has, without the types that a cut-over may just have copied.
-     */
-    private final Set<KeyName> present = new HashSet<>();
+    /** The keys that are in the sample only because the target has them. */
+    private final Set<KeyName> fromTarget = new HashSet<>();
+
+    private final SampleLoss loss = new SampleLoss();
 
     Comparison(SampledServers source, SampledServers target) {
       this.source = source;
@@ -156,30 +161,81 @@ public final class SampleCheck {
     }
 
     void compareSample() throws IOException {
-      Map<ValueKind, List<KeyName>> listed = Map.of();
-      try {
-        listed = source.listSome();
-      } catch (ErrorReplyException refusal) {
-        warnOf(refusal);
-      }
+      Map<ValueKind, List<KeyName>> atSource = listSome(source);
+      Map<ValueKind, List<KeyName>> atTarget = listSome(target);
+      Set<KeyName> sampled = new HashSet<>();
       for (ValueKind kind : ValueKind.values()) {
-        List<KeyName> keys = sampleOf(kind, listed.getOrDefault(kind, List.of()));
-        long limit = source.readBytes() + BYTES_PER_TYPE;
-        for (int from = 0; from < keys.size() && source.readBytes() < limit; from += BATCH_KEYS) {
-          suspects.putAll(compare(keys.subList(from, Math.min(keys.size(), from + BATCH_KEYS))));
-        }
+        List<KeyName> keys = sampleOf(kind, atSource.getOrDefault(kind, List.of()));
+        sampled.addAll(keys);
+        compareWithinLimit(keys, source);
+      }
+      for (List<KeyName> listed : atTarget.values()) {
+        // Without the option, a key that was never copied is the target's own, and may stay.
+        List<KeyName> keys =
+            choose(
+                    listed.stream()
+                        .filter(
+                            key ->
+                                !sampled.contains(key) && (deletesExtra || copied.mayContain(key)))
+                        .toList())
+                .toList();
+        fromTarget.addAll(keys);
+        compareWithinLimit(keys, target);
       }
     }
 
-    /** Of the listed keys, those that were never copied come first. */
+    private Map<ValueKind, List<KeyName>> listSome(SampledServers side) throws IOException {
+      try {
+        return side.listSome();
+      } catch (ErrorReplyException refusal) {
+        warnOf(refusal);
+        return Map.of();
+      }
+    }
+
+    private void compareWithinLimit(List<KeyName> keys, SampledServers side) throws IOException {
+      long limit = side.readBytes() + BYTES_PER_TYPE;
+      for (int from = 0; from < keys.size() && side.readBytes() < limit; from += BATCH_KEYS) {
+        suspects.putAll(compare(keys.subList(from, Math.min(keys.size(), from + BATCH_KEYS))));
+      }
+    }
+
     private List<KeyName> sampleOf(ValueKind kind, List<KeyName> listed) {
+      return Stream.concat(choose(listed), copied.sampleOf(kind).stream()).distinct().toList();
+    }
+
+    /** Chooses at random, but prefers the keys that were never copied. */
+    private Stream<KeyName> choose(List<KeyName> listed) {
       List<KeyName> shuffled = new ArrayList<>(listed);
       Collections.shuffle(shuffled);
-      Stream<KeyName> chosen =
-          Stream.concat(shuffled.stream().filter(key -> !copied.mayContain(key)), shuffled.stream())
-              .distinct()
-              .limit(CopiedKeys.SAMPLED_PER_TYPE);
-      return Stream.concat(chosen, copied.sampleOf(kind).stream()).distinct().toList();
+      return Stream.concat(
+              shuffled.stream().filter(key -> !copied.mayContain(key)), shuffled.stream())
+          .distinct()
+          .limit(CopiedKeys.SAMPLED_PER_TYPE);
+    }
+
+    /** Only warns, since clients' writes and expired keys make the counts differ too. */
+    void compareCounts() throws IOException {
+      try {
+        List<String> differences = differingCounts();
+        if (!differences.isEmpty()) {
+          Retries.sleep(RECHECK_MILLIS); // DBSIZE can ask a replica that lacks the last writes.
+          differences = differingCounts();
+        }
+        if (!differences.isEmpty()) {
+          report.warn(
+              "the numbers of keys differ: "
+                  + differences.stream().limit(SHOWN_DATABASES).collect(Collectors.joining(", "))
+                  + "; cartwheel import verify lists the keys");
+        }
+      } catch (ErrorReplyException refusal) {
+        warnOf(refusal);
+      }
+    }
+
+    private List<String> differingCounts() throws IOException {
+      return KeyCounts.differences(
+          source.keyCounts(reading.selection()), target.keyCounts(reading.selection()));
     }
 
     /** Returns the differences that nothing explains. */
@@ -193,9 +249,8 @@ public final class SampleCheck {
       for (KeyName key : keys) {
         Digest original = originals.getOrDefault(key, Digest.ABSENT);
         Digest copy = copies.getOrDefault(key, Digest.ABSENT);
-        if (copy.exists()
-            && UnannouncedChanges.isAlwaysAnnounced(DataTypes.of(ValueKind.named(copy.type())))) {
-          present.add(key);
+        if (copy.exists() && !fromTarget.contains(key)) {
+          loss.onPresent(key, ValueKind.named(copy.type()));
         }
         String kind = original.differenceTo(copy, TOLERANCE_MILLIS);
         Difference difference = kind == null ? null : new Difference(kind, original, copy);
@@ -260,6 +315,10 @@ public final class SampleCheck {
       doubt(
           "their copies were deleted, but a client of the Redis may have created them again",
           (key, found) -> !found.source.exists() && foreign.isReleased(key));
+      // The filter of copied keys has false positives, so these may be the target's own.
+      doubt(
+          "only the target has them",
+          (key, found) -> !deletesExtra && !found.source.exists() && fromTarget.contains(key));
       // A deletion leaves no mark, and its tombstone is soon purged.
       doubt(
           "they are missing, but a client may have deleted them",
@@ -274,12 +333,15 @@ public final class SampleCheck {
 
     /** Clients' deletions explain single missing keys, but not an empty cluster. */
     private void reportLossOfSample() {
-      List<KeyName> lost =
-          suspects.entrySet().stream()
-              .filter(one -> !one.getValue().target.exists() && copied.mayContain(one.getKey()))
-              .map(Map.Entry::getKey)
-              .toList();
-      if (lost.size() >= Math.max(MIN_LOST_KEYS, LOST_PER_PRESENT_KEY * present.size())) {
+      Map<KeyName, ValueKind> missing = new LinkedHashMap<>();
+      suspects.forEach(
+          (key, found) -> {
+            if (!found.target.exists() && copied.mayContain(key)) {
+              missing.put(key, ValueKind.named(found.source.type()));
+            }
+          });
+      List<KeyName> lost = loss.lostAmong(missing);
+      if (!lost.isEmpty()) {
         String detail =
             "this and %d other sampled keys are missing, as after a flush of the cluster; import again"
                 .formatted(lost.size() - 1);
@@ -315,15 +377,10 @@ public final class SampleCheck {
     }
 
     private void warnOfDoubt(String why, List<KeyName> keys) {
-      byte[] name = keys.get(0).bytes();
-      JsonLine example =
-          new JsonLine()
-              .addKey(
-                  keys.get(0).database(),
-                  Arrays.copyOf(name, Math.min(name.length, SHOWN_KEY_BYTES)));
+
       report.warn(
           "the final check cannot judge %d of its keys, such as %s: %s; run cartwheel import verify"
-              .formatted(keys.size(), example, why));
+              .formatted(keys.size(), keys.get(0).shown(), why));
     }
 
     private void reportDifference(KeyName key, Difference found) {

@@ -9,6 +9,7 @@ import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.client.SlotOwner;
 import io.cartwheel.server.migration.report.Problem;
 import io.cartwheel.server.migration.report.SkippedKeyException;
+import io.cartwheel.server.migration.sink.Selection;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -18,6 +19,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 
 /**
  * One side of a {@link SampleCheck}: a server, or the masters of a Redis Cluster. It only reads.
@@ -66,6 +68,11 @@ final class SampledServers {
 
   Shard first() {
     return masters.get(0).shard;
+  }
+
+  /** As {@link KeyCounts#byDatabase}. */
+  SortedMap<Integer, Long> keyCounts(Selection selection) throws IOException {
+    return KeyCounts.byDatabase(masters.stream().map(Master::shard).toList(), selection);
   }
 
   /** About how much {@link #digests} has read in all. */

@@ -5,7 +5,7 @@ import java.io.IOException;
 
 /** Lets the owner of a {@link LiveCopy} act at the steps of each scan, and end it by throwing. */
 public interface ScanPolicy {
-  /** For an import, whose marks make every scan safe, and for a copy that scans once. */
+  /** The policy of a copy that has no server as its target. */
   ScanPolicy NONE = new ScanPolicy() {};
 
   /** Returns what this scan does with keys that the target has. */
@@ -13,8 +13,8 @@ public interface ScanPolicy {
     return requested;
   }
 
-  /** All keys are copied, and the target's extra keys are about to be deleted. */
-  default void beforeDeleting(long scannedKeys, BetweenPages changes) throws IOException {}
+  /** All keys are copied, so the target's extra keys can be told. */
+  default void afterCopy(FullCopy copy) throws IOException {}
 
   default void afterScan() throws IOException {}
 }

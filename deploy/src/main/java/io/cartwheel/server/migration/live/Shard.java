@@ -43,6 +43,15 @@ public final class Shard implements Closeable {
   public record Options(
       Selection selection, int maxValueBytes, boolean takesNewestSibling, long keysPerSecond) {}
 
+  /**
+   * A page of a scan.
+   *
+   * @param names the selected keys
+   * @param listed how many keys the server has listed, selected or not
+   * @param cursor where the next page begins; "0" after the last
+   */
+  record Page(int database, List<byte[]> names, int listed, String cursor) {}
+
   private final RedisConnection connection;
   private final ServerInfo info;
   private final ServerTraits traits;
@@ -133,15 +142,20 @@ public final class Shard implements Closeable {
       throws IOException {
     String cursor = "0";
     do {
-      List<Object> words = List.of("SCAN", cursor, "COUNT", throttle.batchKeys(BATCH_KEYS));
-      List<Reply> page = askForPage(database, words, report, whileRefused);
-      List<byte[]> listed = Replies.strings(page.get(1));
-      List<byte[]> names = listed.stream().filter(selection::includesName).toList();
-      throttle.admit(listed.size());
-      visitor.visit(names);
-      report.advance(names.size(), listed.size());
-      cursor = Replies.text(page.get(0));
+      Page page = listPage(database, cursor, report, whileRefused);
+      visitor.visit(page.names);
+      report.advance(page.names.size(), page.listed);
+      cursor = page.cursor;
     } while (!cursor.equals("0"));
+  }
+
+  Page listPage(int database, String cursor, Report report, BetweenPages whileRefused)
+      throws IOException {
+    List<Object> words = List.of("SCAN", cursor, "COUNT", throttle.batchKeys(BATCH_KEYS));
+    List<Reply> page = askForPage(database, words, report, whileRefused);
+    int listed = Replies.items(page.get(1)).size();
+    throttle.admit(listed);
+    return new Page(database, selectedOf(page), listed, Replies.text(page.get(0)));
   }
 
   /** Lists the selected keys of one type. A cut-over waits for it, so it ignores the rate. */

@@ -5,7 +5,9 @@ import io.cartwheel.resp.rdb.DumpPayload;
 import io.cartwheel.resp.rdb.Part;
 import io.cartwheel.resp.rdb.RdbException;
 import io.cartwheel.resp.rdb.RdbRecord;
+import io.cartwheel.resp.rdb.ValueKind;
 import io.cartwheel.resp.rdb.ValueReader;
+import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.Replies;
 import io.cartwheel.server.migration.live.KeyName;
@@ -20,6 +22,7 @@ import io.cartwheel.server.migration.sink.Transfer;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +40,8 @@ record KeyDump(KeyName key, byte[] payload, long expiryMillis, StreamOffset at) 
   private static final Pattern OFFSET = Pattern.compile("(?m)^master_repl_offset:(\\d{1,18})");
 
   /**
-   * Reads the key and the offset in one transaction.
+   * Reads the key and the offset in one transaction. A string needs no DUMP, if the source refuses
+   * that.
    *
    * @throws SkippedKeyException if no exact copy can be had
    */
@@ -49,12 +53,34 @@ record KeyDump(KeyName key, byte[] payload, long expiryMillis, StreamOffset at) 
       throw new SkippedKeyException(
           Problem.Reason.TOO_LARGE, "it is larger than " + (MAX_BYTES >> 20) + " MB");
     }
+    try {
+      return readWith("DUMP", source, key, payload -> payload);
+    } catch (ErrorReplyException refusal) {
+      if (!refusal.concernsOneKey()) {
+        throw refusal;
+      }
+      try {
+        return readWith(
+            "GET",
+            source,
+            key,
+            value -> DumpPayload.encode(ValueKind.STRING, List.of(new Part.Text(value))));
+      } catch (ErrorReplyException e) {
+        throw e.concernsOneKey() ? refusal : e;
+      }
+    }
+  }
+
+  private static KeyDump readWith(
+      String command, RedisConnection source, KeyName key, UnaryOperator<byte[]> toPayload)
+      throws IOException {
+    byte[] name = key.bytes();
     boolean hasExpiryTime = source.ask("PEXPIRETIME", name) instanceof Reply.Int;
     List<Reply> replies =
         transaction(
             source,
             List.of(
-                List.of("DUMP", name),
+                List.of(command, name),
                 List.of(hasExpiryTime ? "PEXPIRETIME" : "PTTL", name),
                 List.of("TIME"),
                 List.of("INFO", "replication")));
@@ -69,7 +95,10 @@ record KeyDump(KeyName key, byte[] payload, long expiryMillis, StreamOffset at) 
       long millis = Replies.number(replies.get(1));
       long origin = hasExpiryTime ? 0 : Replies.timeMillis(replies.get(2));
       return new KeyDump(
-          key, Replies.bytes(replies.get(0)), millis < 0 ? Part.NO_EXPIRY : origin + millis, at);
+          key,
+          toPayload.apply(Replies.bytes(replies.get(0))),
+          millis < 0 ? Part.NO_EXPIRY : origin + millis,
+          at);
     } else if (info.contains("master_host:")) {
       // A replica hides an expired key, though its master may have renewed it.
       throw new SkippedKeyException(

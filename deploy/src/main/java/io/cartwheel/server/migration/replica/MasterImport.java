@@ -1,5 +1,6 @@
 package io.cartwheel.server.migration.replica;
 
+import io.cartwheel.cluster.ring.Position;
 import io.cartwheel.resp.protocol.RedisNumbers;
 import io.cartwheel.resp.rdb.RdbException;
 import io.cartwheel.resp.rdb.RdbReader;
@@ -10,6 +11,7 @@ import io.cartwheel.server.client.Retries;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.client.SlotOwner;
 import io.cartwheel.server.migration.live.KeyName;
+import io.cartwheel.server.migration.live.KeyNameFile;
 import io.cartwheel.server.migration.live.Throttle;
 import io.cartwheel.server.migration.report.Problem;
 import io.cartwheel.server.migration.report.Report;
@@ -84,24 +86,24 @@ final class MasterImport {
   }
 
   /** Runs until it fails or is interrupted. */
-  void run() throws IOException {
+  void run(Snapshots snapshots) throws IOException {
     for (Retries retries = new Retries(); ; retries.pause()) {
       try {
         options.guard().awaitIfRefused(stream, this::asMasters);
-        followOneLink();
+        followOneLink(snapshots);
       } catch (BatchWriter.OvertakenException e) {
         // A predecessor's last batch has come late. If the job is closed, the next read throws.
       }
     }
   }
 
-  private void followOneLink() throws IOException {
+  private void followOneLink(Snapshots snapshots) throws IOException {
     BatchWriter writer = target.stream(stream);
     try (writer;
         Receiver link =
             new Receiver(() -> master, options.psyncCommand(), options.spool(), report)) {
       receiver = link;
-      resume(writer, link);
+      resume(writer, link, snapshots);
     } finally {
       settled = null;
     }
@@ -124,7 +126,7 @@ final class MasterImport {
     }
   }
 
-  private void resume(BatchWriter writer, Receiver link) throws IOException {
+  private void resume(BatchWriter writer, Receiver link, Snapshots snapshots) throws IOException {
     Status.Line stored = writer.firstPosition();
     link.start(
         stored.has("offset") ? new StreamOffset(stored.text("id"), stored.number("offset")) : null);
@@ -137,7 +139,14 @@ final class MasterImport {
         if (feed.hasSnapshot && !admitsSnapshotOf(feed)) {
           return;
         }
-        int database = feed.hasSnapshot ? load(feed, writer, sink) : (int) stored.number("db");
+        int database = (int) stored.number("db");
+        if (feed.hasSnapshot) {
+          try (KeyNameFile names = new KeyNameFile(options.sortSpace())) {
+            database = load(feed, writer, sink, names, snapshots);
+          }
+        } else {
+          snapshots.onResumed(stream, stored);
+        }
         CommandApplier.Master of =
             new CommandApplier.Master(
                 stream, () -> master, link::isStreaming, translator, options, report);
@@ -157,7 +166,13 @@ final class MasterImport {
   }
 
   /** Applies the snapshot, and returns the database that the stream after it begins in. */
-  private int load(Receiver.Feed feed, BatchWriter writer, BatchSink sink) throws IOException {
+  private int load(
+      Receiver.Feed feed,
+      BatchWriter writer,
+      BatchSink sink,
+      KeyNameFile names,
+      Snapshots snapshots)
+      throws IOException {
     if (++snapshotsInARow > MAX_SNAPSHOTS_IN_A_ROW) {
       throw new IOException(
           "%s has sent %d snapshots, and the import never caught up; raise --spool-size, and repl-backlog-size there"
@@ -179,7 +194,7 @@ final class MasterImport {
           if (keys % keysAtOnce == 0) {
             throttle.admit(keysAtOnce);
           }
-          imported += copy(key, transfer);
+          imported += copy(key, transfer, names);
           keys++;
         } else if (record instanceof RdbRecord.Library library) {
           libraries.add(ImportedLibraries.hashOf(library.code()));
@@ -209,7 +224,13 @@ final class MasterImport {
     feed.spool.snapshot().transferTo(OutputStream.nullOutputStream());
     sink.endFullCopy();
     options.libraries().retainOnly(stream, writer, libraries);
+    snapshots.onApplied(
+        stream, imported, (number, listed) -> names.absent(number, inOwnSlots(listed)), transfer);
     return database;
+  }
+
+  private List<byte[]> inOwnSlots(List<byte[]> names) {
+    return names.stream().filter(name -> translator.slots().get(Position.slotOf(name))).toList();
   }
 
   /**
@@ -217,11 +238,14 @@ final class MasterImport {
    *
    * @return 1 if the key is selected, else 0
    */
-  private int copy(RdbRecord.Key key, Transfer transfer) throws IOException {
+  private int copy(RdbRecord.Key key, Transfer transfer, KeyNameFile names) throws IOException {
     boolean isImported = translator.imports(key.database(), key.name());
     if (isImported) {
       transfer.copy(key, options.onConflict());
       options.copied().onCopied(KeyName.of(key.database(), key.name()), key.kind());
+      if (options.extraKeys().needsSourceKeys()) {
+        names.add(key.database(), key.name());
+      }
     }
     int imported = isImported ? 1 : 0;
     report.advance(imported, 1);

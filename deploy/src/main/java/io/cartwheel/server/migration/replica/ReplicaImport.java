@@ -156,7 +156,8 @@ public final class ReplicaImport {
     imports = all;
     showCopying(masters);
     try (Workers workers = new Workers()) {
-      all.forEach(one -> workers.start(one::run));
+      Snapshots snapshots = new Snapshots(all.size(), options.extraKeys());
+      all.forEach(one -> workers.start(() -> one.run(snapshots)));
       SampleCheck.CatchUp catchUp = () -> supervise(source, workers);
       // The streams go on during the check, and must not be left in the middle of a snapshot.
       return catchUp.run()

@@ -2,6 +2,7 @@ package io.cartwheel.server.migration.replica;
 
 import io.cartwheel.server.client.TargetLimits;
 import io.cartwheel.server.migration.live.CopiedKeys;
+import io.cartwheel.server.migration.live.ImportPolicy;
 import io.cartwheel.server.migration.sink.KeptKeys;
 import io.cartwheel.server.migration.sink.OnConflict;
 import io.cartwheel.server.migration.sink.Selection;
@@ -25,7 +26,8 @@ public record ReplicaOptions(
     TargetLimits limits,
     LossGuard guard,
     ImportedLibraries libraries,
-    CopiedKeys copied) {
+    CopiedKeys copied,
+    ImportPolicy extraKeys) {
   /** Large keys are sorted beside the spool. */
   SortSpace sortSpace() {
     return new SortSpace(spool.directory(), spool.hasDiskSpace());
@@ -37,6 +39,16 @@ public record ReplicaOptions(
         new SpoolSpace(spool.directory(), spool.maxBytes() / masters, spool.hasDiskSpace());
     long rate = keysPerSecond == 0 ? 0 : Math.max(1, keysPerSecond / masters);
     return new ReplicaOptions(
-        selection, onConflict, kept, rate, psyncCommand, share, limits, guard, libraries, copied);
+        selection,
+        onConflict,
+        kept,
+        rate,
+        psyncCommand,
+        share,
+        limits,
+        guard,
+        libraries,
+        copied,
+        extraKeys);
   }
 }

@@ -14,6 +14,7 @@ import io.cartwheel.server.migration.report.Report;
 import io.cartwheel.server.migration.report.SkippedKeyException;
 import io.cartwheel.server.migration.report.TornCopyException;
 import java.io.IOException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,13 +47,25 @@ public final class Transfer {
     }
   }
 
-  /** As {@link #copy}, for a file, which can hold keys that have expired since it was written. */
-  public void copyUnlessExpired(RdbRecord.Key key, OnConflict onConflict) throws IOException {
+  /**
+   * As {@link #copy}, for a file, which can hold keys that have expired since it was written.
+   *
+   * @return false if the key has expired
+   */
+  public boolean copyUnlessExpired(RdbRecord.Key key, OnConflict onConflict) throws IOException {
     if (key.expiryMillis() != Part.NO_EXPIRY && key.expiryMillis() <= sink.nowMillis()) {
       report.add(Report.Outcome.EXPIRED);
-    } else {
-      copy(key, onConflict);
+      return false;
     }
+    copy(key, onConflict);
+    return true;
+  }
+
+  /** Deletes a key at the target, whoever wrote it. */
+  public void delete(int database, byte[] name) throws IOException {
+    copy(
+        new RdbRecord.Key(database, name, Part.NO_EXPIRY, ValueKind.STRING, Parts.of(List.of())),
+        OnConflict.MIRROR);
   }
 
   public void copy(RdbRecord.Library library, OnConflict onConflict) throws IOException {

@@ -36,7 +36,7 @@ public final class ImportCommand {
         .arguments(
             "START url [MODE PSYNC|SCAN] [AUTH password] [CACERT pem] [CERT pem] [MATCH pattern]"
                 + " [DB index] [REPLACE] [COMPARE]"
-                + " [DELETEEXTRA] [ONCE] [DRYRUN] [RATE keys] [SPOOL megabytes] [COMMAND psync-name]"
+                + " [DELETEEXTRA [FORCE]] [ONCE] [DRYRUN] [RATE keys] [SPOOL megabytes] [COMMAND psync-name]"
                 + " | STATUS | STOP [DRAIN] | RESUME | VERIFY")
         .complexity("O(1); the import goes on after")
         .build("Controls the import from a running Redis.", ImportCommand::plan);
@@ -112,7 +112,7 @@ public final class ImportCommand {
     while (words.hasNext()) {
       String option = Args.text(words.next()).toUpperCase(Locale.ROOT);
       switch (option) {
-        case "REPLACE", "COMPARE", "DELETEEXTRA", "ONCE", "DRYRUN" ->
+        case "REPLACE", "COMPARE", "DELETEEXTRA", "FORCE", "ONCE", "DRYRUN" ->
             flags.add(ImportFlag.valueOf(option));
         case "AUTH" -> password = new String(valueOf(words), UTF_8);
         case "CACERT" -> authorities = new String(valueOf(words), UTF_8);
@@ -133,8 +133,8 @@ public final class ImportCommand {
         default -> throw new ReplyException(Arguments.SYNTAX_ERROR);
       }
     }
-    if (flags.contains(ImportFlag.DELETEEXTRA) && !flags.contains(ImportFlag.SCAN)) {
-      throw new ReplyException(Reply.err("DELETEEXTRA needs MODE SCAN"));
+    if (flags.contains(ImportFlag.FORCE) && !flags.contains(ImportFlag.DELETEEXTRA)) {
+      throw new ReplyException(Reply.err("FORCE needs DELETEEXTRA"));
     }
     return new Migrations.ImportRequest(
         url,

@@ -1,4 +1,4 @@
-package io.cartwheel.server.migration.export;
+package io.cartwheel.server.migration.live;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -14,11 +14,11 @@ class DeletionGuardTest {
 
   private static boolean admits(DeletionGuard guard, long clusterKeys, long redisKeys) {
     try {
-      guard.check(enough -> Math.min(enough, clusterKeys), enough -> Math.min(enough, redisKeys));
-      return true;
+      return guard.lossOf(
+              enough -> Math.min(enough, clusterKeys), enough -> Math.min(enough, redisKeys))
+          == null;
     } catch (IOException e) {
-      assertTrue(e.getMessage().endsWith("--force"), e.getMessage());
-      return false;
+      throw new AssertionError(e);
     }
   }
 
