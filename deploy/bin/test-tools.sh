@@ -43,6 +43,7 @@ check_tools_for() { # stage
     bench) check_fonts; check_applications ;;
     apps)
       check_applications
+      php -r 'require "Predis/autoload.php";' >/dev/null 2>&1 || require Predis php-predis
       check_haproxy
       [ -x /usr/sbin/nft ] || recommend nftables nftables
       ;;

@@ -231,6 +231,9 @@ final class Server implements AutoCloseable {
               node.loops(),
               files,
               security);
+      if (sentinel != null) {
+        resp.services().sentinelRole().follow(sentinel::otherMaster);
+      }
       http.onStarted();
       role.onStarted(node, migrations);
       return new Server(node, resp, sentinel, http, migrations, security);

@@ -110,7 +110,7 @@ final class Applications implements AutoCloseable {
   }
 
   /** With the manual's configuration, but for the addresses and the choice among healthy nodes. */
-  private void startBalancer(List<TestNode> nodes) throws IOException {
+  void startBalancer(List<TestNode> nodes) throws IOException {
     Matcher block =
         Pattern.compile("(?s)```text\n(global\n.*?)  server ").matcher(Files.readString(PAGE));
     assertTrue(block.find(), PAGE + " has no configuration for HAProxy");

@@ -68,6 +68,14 @@ public interface Call {
   /** In which it is answered: 2 or 3. */
   int protocolVersion();
 
+  /**
+   * Whether the connection has sent neither HELLO 3 nor CLIENT SETINFO. Some older libraries, which
+   * send neither, cannot follow MOVED to a node that their slot map lacks.
+   */
+  default boolean lacksHandshake() {
+    return false;
+  }
+
   /** Where a {@code Plan.Task} notes what it writes. */
   default WriteLedger ledger() {
     return client().ledger();

@@ -61,6 +61,21 @@ public interface Services {
     return false;
   }
 
+  SentinelRole sentinelRole();
+
+  /** The master that Sentinel lists this port as a replica of; null if there is none. */
+  default SentinelRole.@Nullable Master otherMaster() {
+    return databases().isClusterPort() ? null : sentinelRole().otherMaster();
+  }
+
+  /**
+   * As {@link #otherMaster}, but only while this node is cut off. INFO and HELLO show this one,
+   * because some libraries refuse to write where those say replica, also without Sentinel.
+   */
+  default SentinelRole.@Nullable Master masterBeyondCut() {
+    return disownsSlots() ? otherMaster() : null;
+  }
+
   /** The databases that clients of this port can name. */
   Databases databases();
 

@@ -27,6 +27,9 @@ final class Sentinel {
   /** Long enough for a broken peer connection to be made again. */
   static final long DOWN_AFTER_MILLIS = 500;
 
+  /** A node that is cut off names an unlikely master for one second in this many. */
+  private static final int GUESS_PERIOD_SECONDS = 3;
+
   private final RingView ring;
   private final Clock clock;
   private final BiConsumer<Topology, Topology> listener;
@@ -83,16 +86,22 @@ final class Sentinel {
         && TimeUnit.NANOSECONDS.toMillis(masterUpNanos - masterReachedNanos) > DOWN_AFTER_MILLIS;
   }
 
-  /** Of more than two nodes, one can be down while the others serve. So those take turns. */
+  /**
+   * Names the likely master, because clients that check ROLE accept no other node. Among more than
+   * two nodes that one can be down while the others serve, so those get turns too.
+   */
   private Optional<Node> guessBeyondCut(Topology now) {
     List<Node> beyond = now.nodes().stream().filter(node -> !node.isReachable()).toList();
     if (beyond.isEmpty() || !ring.isCutOff()) {
       return Optional.empty();
-    } else if (beyond.size() <= 2) {
-      return Optional.of(now.masterNode().filter(beyond::contains).orElse(beyond.get(0)));
     }
+    Node likely = now.masterNode().filter(beyond::contains).orElse(beyond.get(0));
     long seconds = TimeUnit.NANOSECONDS.toSeconds(clock.monotonicNanos());
-    return Optional.of(beyond.get(Math.floorMod(seconds, beyond.size())));
+    if (beyond.size() <= 2 || seconds % GUESS_PERIOD_SECONDS != 0) {
+      return Optional.of(likely);
+    }
+    List<Node> others = beyond.stream().filter(node -> !node.equals(likely)).toList();
+    return Optional.of(others.get(Math.floorMod(seconds / GUESS_PERIOD_SECONDS, others.size())));
   }
 
   /** Reads the others' reports, and fails over if that is due. Call it several times a second. */

@@ -6,6 +6,7 @@ import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.transport.loop.NettyLoops;
 import io.cartwheel.cluster.transport.tls.TlsAcceptor;
 import io.cartwheel.resp.command.CommandTable;
+import io.cartwheel.resp.command.SentinelRole;
 import io.cartwheel.resp.command.ServerConfig;
 import io.cartwheel.resp.command.ServerMode;
 import io.cartwheel.resp.server.Backend;
@@ -27,6 +28,7 @@ public final class SentinelServer implements AutoCloseable {
   private static final long UPDATE_MILLIS = 100;
 
   private final Sentinel sentinel;
+  private final UnaryOperator<Topology> told;
   private final RespServer server;
   private final EventLoop loop;
   private final int port;
@@ -47,8 +49,7 @@ public final class SentinelServer implements AutoCloseable {
       ServerLimits limits) {
     SentinelBus bus = new SentinelBus(settings.masterName());
     tls = settings.tls();
-    UnaryOperator<Topology> told =
-        tls == null ? UnaryOperator.identity() : topology -> overTls(topology, node.ring());
+    told = tls == null ? UnaryOperator.identity() : topology -> overTls(topology, node.ring());
     sentinel =
         new Sentinel(
             node.ring(),
@@ -98,6 +99,16 @@ public final class SentinelServer implements AutoCloseable {
       sentinel.update();
       loop.schedule(UPDATE_MILLIS, this::update);
     }
+  }
+
+  /** As {@link SentinelRole#otherMaster}. */
+  public SentinelRole.@Nullable Master otherMaster() {
+    Topology now = sentinel.forClients();
+    if (!now.master().isChosen() || now.masterNode().filter(Topology.Node::isSelf).isPresent()) {
+      return null;
+    }
+    Endpoint master = Endpoint.of(told.apply(now).master().address());
+    return new SentinelRole.Master(master.host(), Integer.parseInt(master.port()));
   }
 
   /** The node is about to stop: its Sentinel names another one from now on. */

@@ -9,6 +9,7 @@ import io.cartwheel.resp.command.CommandTable;
 import io.cartwheel.resp.command.FunctionStore;
 import io.cartwheel.resp.command.Rights;
 import io.cartwheel.resp.command.ScriptCache;
+import io.cartwheel.resp.command.SentinelRole;
 import io.cartwheel.resp.command.ServerConfig;
 import io.cartwheel.resp.command.ServerFacts;
 import io.cartwheel.resp.command.ServerMode;
@@ -111,6 +112,7 @@ public final class FrontEnd {
             backend.clock(),
             pause,
             new Shedding(backend.ring(), clock),
+            new SentinelRole(),
             new Monitors(backend.clock()),
             router,
             new ClusterChannels(router.channels(), backend.ring().usage()),

@@ -25,6 +25,7 @@ import io.cartwheel.resp.command.FunctionStore;
 import io.cartwheel.resp.command.NodeProcess;
 import io.cartwheel.resp.command.Rights;
 import io.cartwheel.resp.command.ScriptCache;
+import io.cartwheel.resp.command.SentinelRole;
 import io.cartwheel.resp.command.ServerConfig;
 import io.cartwheel.resp.command.ServerFacts;
 import io.cartwheel.resp.command.ServerMode;
@@ -327,6 +328,13 @@ public final class Console implements Services {
               faults, ring.flushes()::readKeyspaces, flushTime.newLoop(), flushTime, frontMetrics);
     }
     return flushes;
+  }
+
+  private final SentinelRole sentinelRole = new SentinelRole();
+
+  @Override
+  public SentinelRole sentinelRole() {
+    return sentinelRole;
   }
 
   @Override

@@ -11,7 +11,6 @@ import io.cartwheel.resp.fake.ManualClock;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -133,17 +132,17 @@ class SentinelTest {
   }
 
   @Test
-  void isolatedOneOfFive_namesTheOthersInTurn_andPublishesNoGuess() {
+  void isolatedOneOfFive_namesMostlyTheSuccessorAndTheOthersInTurn_andPublishesNoGuess() {
     start(5);
 
     cut(0, true, 1, 2, 3, 4);
-    Set<Integer> named = new HashSet<>();
-    for (int second = 0; second < 4; second++) {
+    List<Integer> named = new ArrayList<>();
+    for (int second = 0; second < 9; second++) {
       run(1_000);
       named.add(namedBy(0));
     }
 
-    assertEquals(Set.of(1, 2, 3, 4), named);
+    assertEquals(List.of(1, 1, 1, 1, 1, 1, 2, 3, 4), named.stream().sorted().toList());
     assertEquals(0, nodes.get(0).switches());
   }
 

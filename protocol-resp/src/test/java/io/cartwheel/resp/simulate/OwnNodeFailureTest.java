@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.collection.BlockingQueues;
 import io.cartwheel.cluster.ring.Consistency;
+import io.cartwheel.resp.command.SentinelRole;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -177,6 +178,61 @@ class OwnNodeFailureTest {
     heal();
     assertTrue(ask(client, "CLUSTER", "SLOTS").texts().contains(ownHost));
     assertEquals(List.of("1"), ask(client, "GET", "a").texts());
+  }
+
+  @Test
+  void cutOffNode_flagsNoMasterThatItNames() {
+    cutOff();
+    pass(15_000);
+
+    for (String command : List.of("CLUSTER NODES", "CLUSTER SHARDS")) {
+      String reply = inline().send(command).reply();
+      assertTrue(reply.contains("10.0.0.2") && !reply.contains("fail"), reply);
+    }
+  }
+
+  @Test
+  void slotMap_listsReplicas_onlyWithoutAHandshake_andWhileItOmitsAMember() {
+    assertEquals(0, runsWithReplica(inline()));
+
+    after("RING", "DRAIN");
+
+    assertEquals(2, runsWithReplica(inline()));
+    assertEquals(0, runsWithReplica(inline().expect("HELLO 3", "%")));
+    assertEquals(0, runsWithReplica(inline().expect("CLIENT SETINFO lib-ver 1", "+OK")));
+  }
+
+  private static int runsWithReplica(InlineClient client) {
+    return client.send("CLUSTER SLOTS").reply().split("\\*4 :", -1).length - 1;
+  }
+
+  @Test
+  void replicaOfSentinel_saysSoInInfoOnlyWhileCutOff_andThenHasItsClientsAskAgain() {
+    node.process()
+        .frontEnd()
+        .services()
+        .sentinelRole()
+        .follow(() -> new SentinelRole.Master("peer", 7));
+    inline().expect("ROLE", "*5 $5 slave $4 peer :7 $9 connected :0");
+    assertEquals("master", ask(Connection.toClusterPort(simulation, node), "ROLE").texts().get(0));
+    assertTrue(inline().send("INFO replication").reply().contains("role:master"));
+
+    cutOff();
+    pass(15_000);
+    assertTrue(inline().send("INFO replication").reply().contains("role:slave master_host:peer"));
+    assertTrue(inline().send("HELLO").reply().contains("role $7 replica"));
+    Connection operator = after("INFO", "replication");
+    Connection application = after("INFO", "replication");
+    assertError("-NOQUORUM.*", ask(application, "GET", "a"));
+
+    heal();
+    simulation.await("close", () -> !application.isOpen());
+    assertTrue(operator.isOpen());
+    assertTrue(inline().send("INFO replication").reply().contains("role:master"));
+  }
+
+  private InlineClient inline() {
+    return new InlineClient(simulation.time, node);
   }
 
   @Test

@@ -107,10 +107,7 @@ public final class ClusterCommands {
             .complexity("O(N), N the number of partitions")
             .build(
                 "Returns runs of slots with the member that heads each.",
-                local(
-                    call ->
-                        ring.apply(call)
-                            .slots(call.services().ring(), call.services().disownsSlots()))));
+                local(call -> ring.apply(call).slots(call))));
     all.add(
         cluster("shards", 2, "7.0.0")
             .flags("loading", "stale")

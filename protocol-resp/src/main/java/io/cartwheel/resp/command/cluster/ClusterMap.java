@@ -51,6 +51,7 @@ final class ClusterMap {
   private final List<Owners> partitions;
 
   private final List<Run> runs = new ArrayList<>();
+  private final boolean disownsSlots;
 
   /**
    * @param ownership null while there is no table
@@ -66,6 +67,7 @@ final class ClusterMap {
       Set<NodeName> drained,
       boolean usesTls,
       boolean disownsSlots) {
+    this.disownsSlots = disownsSlots;
     partitions = ownership == null ? List.of() : ownership.all().toList();
     for (RingView.Peer peer : members) {
       Member member = usesTls ? peer.member().overTls() : peer.member();
@@ -133,6 +135,16 @@ final class ClusterMap {
    */
   List<Run> headedBy(Node node) {
     return runs.stream().filter(run -> run.master.equals(node)).toList();
+  }
+
+  /** Whether a member heads no slot, so that CLUSTER SLOTS does not name it. */
+  boolean omitsMember() {
+    return runs.stream().map(Run::master).distinct().count() < nodes.size();
+  }
+
+  /** A node that is cut off must not flag the masters that it names, or clients would skip them. */
+  boolean isShownUp(Node node) {
+    return node.reachable || (disownsSlots && !headedBy(node).isEmpty());
   }
 
   private boolean isReachable(NodeName name) {

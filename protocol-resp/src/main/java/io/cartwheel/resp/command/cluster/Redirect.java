@@ -8,14 +8,19 @@ import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.resp.command.Services;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The {@code MOVED} of a node that is cut off or stopping. It agrees with the node's slot map. */
 public final class Redirect {
   private Redirect() {}
 
-  /** Null if no other owner is better than this node, so that two nodes never name each other. */
-  public static @Nullable Reply of(Key key, Services services) {
+  /**
+   * Null if no other owner is better than this node, so that two nodes never name each other.
+   *
+   * @param mayName whether the client can follow a redirect to an owner
+   */
+  public static @Nullable Reply of(Key key, Services services, Predicate<NodeName> mayName) {
     RingView ring = services.ring();
     Ownership ownership = ring.ownership();
     if (ownership == null) {
@@ -24,7 +29,9 @@ public final class Redirect {
     boolean disownsSlots = services.disownsSlots();
     List<RingView.Peer> members = ring.members();
     for (NodeName owner : ownership.of(key.partition(ownership.partitions())).committed()) {
-      if (owner.equals(ring.self()) || ring.admin().drain().isDrained(owner)) {
+      if (owner.equals(ring.self())
+          || ring.admin().drain().isDrained(owner)
+          || !mayName.test(owner)) {
         continue;
       }
       for (RingView.Peer peer : members) {

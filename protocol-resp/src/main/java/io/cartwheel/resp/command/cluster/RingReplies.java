@@ -33,13 +33,27 @@ final class RingReplies {
       Set<NodeName> drained,
       boolean disownsSlots) {}
 
-  private record Told(Basis basis, Reply slots, Reply shards, Reply nodes, String info) {}
+  private record Told(
+      Basis basis,
+      Reply slots,
+      Reply slotsWithoutHandshake,
+      Reply shards,
+      Reply nodes,
+      String info) {}
 
   private final boolean usesTls;
   private volatile @Nullable Told last;
 
   RingReplies(boolean usesTls) {
     this.usesTls = usesTls;
+  }
+
+  Reply slots(Call call) {
+    RingView ring = call.services().ring();
+    boolean disownsSlots = call.services().disownsSlots();
+    return call.lacksHandshake()
+        ? told(ring, disownsSlots).slotsWithoutHandshake
+        : slots(ring, disownsSlots);
   }
 
   Reply slots(RingView ring, boolean disownsSlots) {
@@ -86,7 +100,8 @@ final class RingReplies {
       told =
           new Told(
               now,
-              RespEncoder.ahead(slots(map)),
+              RespEncoder.ahead(slots(map, false)),
+              RespEncoder.ahead(slots(map, map.omitsMember())),
               RespEncoder.ahead(shards(map, usesTls)),
               RespEncoder.ahead(nodes(map)),
               info(map));
@@ -95,14 +110,21 @@ final class RingReplies {
     return told;
   }
 
-  private static Reply slots(ClusterMap map) {
+  /**
+   * @param listsReplicas whether each master is its own replica in its first run. phpredis 5.3.7
+   *     crashes if a master without replicas redirects it to a node that the map omits
+   */
+  private static Reply slots(ClusterMap map, boolean listsReplicas) {
     Map<String, Reply> addresses = new HashMap<>();
     List<Reply> runs = new ArrayList<>();
     for (ClusterMap.Run run : map.runs()) {
+      boolean hasReplica = listsReplicas && !addresses.containsKey(run.master().id());
       Reply master = addresses.computeIfAbsent(run.master().id(), id -> address(run.master()));
+      Reply first = Reply.integer(run.firstSlot());
+      Reply last = Reply.integer(run.lastSlot());
       runs.add(
           new Reply.Array(
-              List.of(Reply.integer(run.firstSlot()), Reply.integer(run.lastSlot()), master)));
+              hasReplica ? List.of(first, last, master, master) : List.of(first, last, master)));
     }
     return new Reply.Array(runs);
   }
@@ -142,7 +164,7 @@ final class RingReplies {
                   Reply.bulk("replication-offset"),
                   Reply.ZERO,
                   Reply.bulk("health"),
-                  Reply.bulk(node.reachable() ? "online" : "fail")));
+                  Reply.bulk(map.isShownUp(node) ? "online" : "fail")));
       // Beside "port", because some clients read only that one.
       if (usesTls) {
         description.addAll(List.of(Reply.bulk("tls-port"), Reply.integer(node.port())));
@@ -171,10 +193,10 @@ final class RingReplies {
           .append('@')
           .append(node.peerPort())
           .append(node.myself() ? " myself,master" : " master")
-          .append(node.reachable() ? "" : failed)
+          .append(map.isShownUp(node) ? "" : failed)
           .append(" - 0 0 ")
           .append(map.epoch())
-          .append(node.reachable() ? " connected" : " disconnected");
+          .append(map.isShownUp(node) ? " connected" : " disconnected");
       for (ClusterMap.Run run : map.headedBy(node)) {
         text.append(' ').append(run.firstSlot());
         if (run.lastSlot() != run.firstSlot()) {

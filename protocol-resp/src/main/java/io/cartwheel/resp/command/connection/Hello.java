@@ -69,6 +69,7 @@ final class Hello {
 
   private static Reply greeting(Call call, int version) {
     ServerMode mode = call.services().mode();
+    String role = call.services().masterBeyondCut() == null ? "master" : "replica";
     return new Reply.Map(
         List.of(
             Reply.bulk("server"), Reply.bulk("redis"),
@@ -76,7 +77,7 @@ final class Hello {
             Reply.bulk("proto"), new Reply.Int(version),
             Reply.bulk("id"), new Reply.Int(call.client().id()),
             Reply.bulk("mode"), Reply.bulk(mode.text()),
-            Reply.bulk("role"), Reply.bulk(mode == ServerMode.SENTINEL ? "sentinel" : "master"),
+            Reply.bulk("role"), Reply.bulk(mode == ServerMode.SENTINEL ? "sentinel" : role),
             Reply.bulk("modules"), Reply.EMPTY_ARRAY));
   }
 }

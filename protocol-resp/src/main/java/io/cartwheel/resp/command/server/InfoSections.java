@@ -6,6 +6,7 @@ import io.cartwheel.cluster.ring.KeyCount;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.state.NodeState;
 import io.cartwheel.resp.command.Migrations;
+import io.cartwheel.resp.command.SentinelRole;
 import io.cartwheel.resp.command.ServerFacts;
 import io.cartwheel.resp.command.ServerMode;
 import io.cartwheel.resp.command.Services;
@@ -156,9 +157,15 @@ public final class InfoSections {
     return fields;
   }
 
-  private static Map<String, Object> replication() {
+  private Map<String, Object> replication() {
     Map<String, Object> fields = new LinkedHashMap<>();
-    fields.put("role", "master");
+    SentinelRole.Master master = services.masterBeyondCut();
+    fields.put("role", master == null ? "master" : "slave");
+    if (master != null) {
+      fields.put("master_host", master.host());
+      fields.put("master_port", master.port());
+      fields.put("master_link_status", "down");
+    }
     // For tools that find an importing node among a Redis's replicas: never promote it.
     fields.put("slave_priority", 0);
     fields.put("connected_slaves", 0);

@@ -13,6 +13,7 @@ import io.cartwheel.resp.command.Databases;
 import io.cartwheel.resp.command.FunctionStore;
 import io.cartwheel.resp.command.NodeProcess;
 import io.cartwheel.resp.command.ScriptCache;
+import io.cartwheel.resp.command.SentinelRole;
 import io.cartwheel.resp.command.ServerConfig;
 import io.cartwheel.resp.command.ServerFacts;
 import io.cartwheel.resp.command.ServerMode;
@@ -44,6 +45,7 @@ public record NodeServices(
     Clock clock,
     Pause pause,
     Shedding shedding,
+    SentinelRole sentinelRole,
     Monitors monitors,
     PushRouter switchboard,
     ClusterChannels clusterChannels,
@@ -106,6 +108,7 @@ public record NodeServices(
         clock,
         pause,
         shedding,
+        sentinelRole,
         monitors,
         switchboard,
         clusterChannels,

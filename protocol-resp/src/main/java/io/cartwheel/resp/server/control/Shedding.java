@@ -2,7 +2,10 @@ package io.cartwheel.resp.server.control;
 
 import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.node.RingView;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.Ownership;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,6 +48,7 @@ public final class Shedding {
   private volatile boolean wasInMinority;
   private volatile int reachedNodes;
   private volatile boolean isStopping;
+  private volatile @Nullable Ownership firstOwnership;
   private int ticks;
   private long cutNanos;
 
@@ -66,8 +70,19 @@ public final class Shedding {
     return quorum > reachedNodes;
   }
 
+  /**
+   * Whether a member has joined since this node started, so that clients' slot maps may lack it.
+   */
+  public boolean isNewMember(NodeName member) {
+    Ownership first = firstOwnership;
+    return first != null && !first.isMember(member);
+  }
+
   /** Returns whether shedding has begun with this tick. */
   public synchronized boolean onTick() {
+    if (firstOwnership == null) {
+      firstOwnership = ring.ownership();
+    }
     refresh();
     if (phase == Phase.CONFIRMING && ++ticks == CONFIRMING_TICKS) {
       LOG.warn("cut off from a quorum: sending clients away for up to {} s", SHEDDING_SECONDS);

@@ -229,6 +229,10 @@ public final class ClientState implements Client, Receiver {
     name = value;
   }
 
+  boolean hasLibraryInfo() {
+    return !libraryName.isEmpty() || !libraryVersion.isEmpty();
+  }
+
   @Override
   public void libraryInfo(String attribute, String value) {
     switch (attribute) {

@@ -341,6 +341,11 @@ abstract class ParsedCommand extends Ticket implements Call, Transaction.Command
   }
 
   @Override
+  public boolean lacksHandshake() {
+    return client.protocolVersion() == 2 && !client.hasLibraryInfo();
+  }
+
+  @Override
   public Account account() {
     return account;
   }

@@ -1,6 +1,7 @@
 package io.cartwheel.resp.server.dispatch;
 
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.resp.command.CommandSpec.Order;
 import io.cartwheel.resp.command.ServerMode;
 import io.cartwheel.resp.command.cluster.Redirect;
@@ -9,6 +10,7 @@ import io.cartwheel.resp.server.control.NodeServices;
 import io.cartwheel.resp.server.control.Shedding;
 import io.cartwheel.resp.server.control.Shedding.Phase;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +57,7 @@ public final class SessionShedding {
   private boolean isDismissed;
   private boolean isAbandoned;
   private boolean wasRedirected;
+  private boolean hasSeenReplicaRole;
 
   SessionShedding(Connection connection, ClientState client, SessionReplies replies) {
     this.connection = connection;
@@ -89,6 +92,27 @@ public final class SessionShedding {
     int quorum = isExempt ? 0 : QuorumNeed.of(call);
     if (quorum > quorumUsed) {
       quorumUsed = quorum;
+    } else if (quorum == 0
+        && !isExempt
+        && !hasSeenReplicaRole
+        && call.name().equals("info")
+        && services.masterBeyondCut() != null) {
+      hasSeenReplicaRole = true;
+      watchRole();
+    }
+  }
+
+  /** A library that has seen {@code role:slave} may refuse to write here until it reconnects. */
+  private void watchRole() {
+    if (connection.isClosed()) {
+      return;
+    } else if (services.masterBeyondCut() != null) {
+      connection.loop().schedule(Shedding.TICK_MILLIS, this::watchRole);
+      return;
+    }
+    hasSeenReplicaRole = false;
+    if (usesData()) {
+      dismissWhenQuiet(QUIET_LOOKS);
     }
   }
 
@@ -146,7 +170,8 @@ public final class SessionShedding {
     }
     // Unlike the call's own keys, these include sharded channels.
     List<Key> keys = call.spec().keysOf(call.argv(), call.database());
-    return keys.isEmpty() ? null : Redirect.of(keys.get(0), services);
+    Predicate<NodeName> mayName = owner -> !(call.lacksHandshake() && node.isNewMember(owner));
+    return keys.isEmpty() ? null : Redirect.of(keys.get(0), services, mayName);
   }
 
   private static void refuse(PendingCall call, Reply error) {
