@@ -173,6 +173,12 @@ final class ConfigNames {
     return SettingTable.ALL.stream().filter(s -> s.name().equals(name)).findFirst().orElseThrow();
   }
 
+  /** The value of a setting that cannot be left empty. */
+  @SuppressWarnings("NullAway")
+  static long parseNumber(String name, String value) {
+    return (Long) setting(name).parse(value);
+  }
+
   private static List<String> withEncodingLimits(String... names) {
     return Stream.concat(Stream.of(names), EncodingLimits.NAMES.stream()).toList();
   }

@@ -1,6 +1,7 @@
 package io.cartwheel.server;
 
 import com.codahale.metrics.MetricRegistry;
+import io.cartwheel.cluster.ring.ClusterLimits;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
@@ -16,10 +17,13 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -28,20 +32,11 @@ final class NodeConfig implements ServerConfig {
   private final Settings settings;
   private final NodeSecurity security;
   private final Supplier<Keyspaces> keyspaces;
-  private final long maxValueSizeBytes;
   private final @Nullable Path file;
   private final int clientLimit;
   private final Map<String, String> changed = new TreeMap<>();
 
-  /** Settings that are numbers and nothing else, by their names. */
-  private final Map<String, Long> numbers = new ConcurrentHashMap<>();
-
-  /** Four of them again, which are looked at for every command. */
-  private volatile long slowLogMicros;
-
-  private volatile long latencyThresholdMillis;
-  private volatile long queryBufferLimitBytes;
-  private volatile long protoMaxBulkLenBytes;
+  private final LiveNumbers numbers;
 
   private volatile AclSettings acl;
   private byte[] password;
@@ -54,6 +49,12 @@ final class NodeConfig implements ServerConfig {
   private volatile OutputLimits outputLimits;
   private volatile EncodingLimits encodingLimits;
   private volatile EventFilter keyspaceEvents;
+  private volatile InheritedSettings inherited;
+  private volatile Runnable afterSet = () -> {};
+  private Consumer<ClusterLimits> onLimits = limits -> {};
+
+  /** The events that CONFIG REWRITE has last saved; null if it has saved none. */
+  private volatile @Nullable String savedEvents;
 
   NodeConfig(Settings settings) {
     this(settings, null, Integer.MAX_VALUE);
@@ -84,9 +85,9 @@ final class NodeConfig implements ServerConfig {
     this.clientLimit = clientLimit;
     this.settings = settings;
     this.file = file;
-    ConfigNames.NUMBERS.forEach(name -> setNumber(name, settings.bytes(name)));
-    encodingLimits = EncodingLimits.of(this::number);
-    maxValueSizeBytes = settings.number("max-value-size");
+    numbers = new LiveNumbers(settings);
+    encodingLimits = EncodingLimits.of(numbers::get);
+    inherited = new InheritedSettings(settings);
     password = settings.text("requirepass").getBytes(StandardCharsets.UTF_8);
     acl = aclSettings();
     maxClients = Math.min(settings.number("maxclients"), clientLimit);
@@ -109,8 +110,9 @@ final class NodeConfig implements ServerConfig {
     all.put("masteruser", "");
     all.put("maxclients", Integer.toString(maxClients));
     all.put("port", Integer.toString(settings.number("resp.port")));
+    all.putAll(inherited.texts());
     changed.forEach(all::put);
-    numbers.forEach((name, value) -> all.put(name, Long.toString(value)));
+    ConfigNames.NUMBERS.forEach(name -> all.put(name, Long.toString(numbers.get(name))));
     all.put("client-output-buffer-limit", outputLimits.toString());
     all.put("clients.max-memory", Long.toString(clientsMaxMemoryBytes));
     all.put("clients.stall-timeout", stallTimeoutMillis + "ms");
@@ -159,14 +161,47 @@ final class NodeConfig implements ServerConfig {
     if (values.containsKey(SavedSecret.CONFIRMATION)) {
       security.savedSecret().confirm();
     }
-    apply(change.plain);
+    synchronized (this) {
+      changed.putAll(change.plain);
+      ConfigNames.SECRET.forEach(changed::remove);
+      apply(change.plain);
+    }
+    afterSet.run();
     return null;
   }
 
-  private synchronized void apply(Map<String, String> plain) {
+  @Override
+  public void afterSet(Runnable task) {
+    afterSet = task;
+  }
+
+  @Override
+  public SortedMap<String, String> inheritable() {
+    SortedMap<String, String> values = new TreeMap<>(all());
+    values.keySet().retainAll(InheritedSettings.LIVE);
+    return values;
+  }
+
+  /** Sets who applies a gateway's inherited limits behind the front end. */
+  synchronized void onInheritedLimits(Consumer<ClusterLimits> listener) {
+    onLimits = listener;
+  }
+
+  @Override
+  public synchronized void inherit(List<Map<String, String>> members) {
+    InheritedSettings next = inherited.from(members, Runtime.getRuntime().maxMemory());
+    onLimits.accept(next.limits());
+    Map<String, String> news = new TreeMap<>(next.texts());
+    news.entrySet().removeAll(inherited.texts().entrySet());
+    news.keySet().removeAll(changed.keySet());
+    inherited = next;
+    apply(news);
+  }
+
+  private void apply(Map<String, String> plain) {
     plain.forEach(this::apply);
     acl = aclSettings();
-    encodingLimits = EncodingLimits.of(this::number);
+    encodingLimits = EncodingLimits.of(numbers::get);
   }
 
   private void apply(String name, String value) {
@@ -179,24 +214,15 @@ final class NodeConfig implements ServerConfig {
       case "maxclients" -> maxClients = Integer.parseInt(value);
       case "protected-mode" -> protectedMode = value.equals("yes");
       case "timeout" -> idleTimeoutMillis = Long.parseLong(value) * 1000L;
-      case "clients.max-memory" -> clientsMaxMemoryBytes = parsed(name, value);
-      case "clients.stall-timeout" -> stallTimeoutMillis = parsed(name, value);
+      case "clients.max-memory" -> clientsMaxMemoryBytes = ConfigNames.parseNumber(name, value);
+      case "clients.stall-timeout" -> stallTimeoutMillis = ConfigNames.parseNumber(name, value);
       case "client-output-buffer-limit" -> outputLimits = outputLimits.with(value);
       default -> {
         if (ConfigNames.NUMBERS.contains(name)) {
-          setNumber(name, parsed(name, value));
+          numbers.set(name, ConfigNames.parseNumber(name, value));
         }
       }
     }
-    if (!ConfigNames.SECRET.contains(name)) {
-      changed.put(name, value);
-    }
-  }
-
-  /** The value of a setting that cannot be left empty. */
-  @SuppressWarnings("NullAway")
-  private static long parsed(String name, String value) {
-    return (Long) ConfigNames.setting(name).parse(value);
   }
 
   @Override
@@ -211,30 +237,30 @@ final class NodeConfig implements ServerConfig {
         password.length == 0 ? Passwords.ANY : Passwords.of(password),
         recovery.length == 0 ? Passwords.NONE : Passwords.of(recovery),
         changed
-            .getOrDefault("acl-pubsub-default", settings.text("acl-pubsub-default"))
+            .getOrDefault("acl-pubsub-default", inherited.text("acl-pubsub-default"))
             .equals("allchannels"),
-        (int) number("acllog-max-len"),
+        (int) numbers.get("acllog-max-len"),
         aclFile.isEmpty() ? null : Path.of(aclFile));
   }
 
   @Override
   public long maxValueSizeBytes() {
-    return maxValueSizeBytes;
+    return inherited.limits().maxValueBytes();
   }
 
   @Override
   public long protoMaxBulkLenBytes() {
-    return protoMaxBulkLenBytes;
+    return numbers.protoMaxBulkLenBytes();
   }
 
   @Override
   public int databases() {
-    return settings.number("databases");
+    return inherited.databases();
   }
 
   @Override
   public long scriptTimeLimitMillis() {
-    return number("busy-reply-threshold");
+    return numbers.get("busy-reply-threshold");
   }
 
   @Override
@@ -289,47 +315,32 @@ final class NodeConfig implements ServerConfig {
 
   @Override
   public long slowLogMicros() {
-    return slowLogMicros;
+    return numbers.slowLogMicros();
   }
 
   @Override
   public long trackingTableMaxKeys() {
-    return number("tracking-table-max-keys");
+    return numbers.get("tracking-table-max-keys");
   }
 
   @Override
   public int slowLogLength() {
-    return (int) number("slowlog-max-len");
+    return (int) numbers.get("slowlog-max-len");
   }
 
   @Override
   public long latencyThresholdMillis() {
-    return latencyThresholdMillis;
+    return numbers.latencyThresholdMillis();
   }
 
   @Override
   public int keepAliveSeconds() {
-    return (int) number("tcp-keepalive");
+    return (int) numbers.get("tcp-keepalive");
   }
 
   @Override
   public long queryBufferLimitBytes() {
-    return queryBufferLimitBytes;
-  }
-
-  private void setNumber(String name, long value) {
-    numbers.put(name, value);
-    switch (name) {
-      case "slowlog-log-slower-than" -> slowLogMicros = value;
-      case "latency-monitor-threshold" -> latencyThresholdMillis = value;
-      case "client-query-buffer-limit" -> queryBufferLimitBytes = value;
-      case "proto-max-bulk-len" -> protoMaxBulkLenBytes = value;
-      default -> {}
-    }
-  }
-
-  private long number(String name) {
-    return numbers.getOrDefault(name, 0L);
+    return numbers.queryBufferLimitBytes();
   }
 
   @Override
@@ -350,11 +361,19 @@ final class NodeConfig implements ServerConfig {
     }
     try {
       ConfigFile.rewrite(file, kept);
+      savedEvents = kept.get(InheritedSettings.EVENTS);
       security.savedSecret().refresh();
       return null;
     } catch (IOException e) {
       return "Rewriting config file: " + e.getMessage();
     }
+  }
+
+  @Override
+  public boolean hasUnsavedEvents() {
+    String atNextStart =
+        Objects.requireNonNullElse(savedEvents, inherited.text(InheritedSettings.EVENTS));
+    return !new EventFilter(atNextStart).covers(keyspaceEvents);
   }
 
   @Override

@@ -186,6 +186,7 @@ final class Server implements AutoCloseable {
               Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory(),
               ServerMode.valueOf(settings.text("resp.mode").toUpperCase(Locale.ROOT)));
       NodeConfig config = config(settings, file, files, security, node.ring().admin().keyspaces());
+      config.onInheritedLimits(node::inherit);
       CompletableFuture<RespServer> ownServer = new CompletableFuture<>();
       NodeMigrations migrations =
           new NodeMigrations(

@@ -109,12 +109,25 @@ final class OneNode implements AutoCloseable {
       return ask(words.split(" "));
     }
 
-    String ask(String... words) throws IOException {
+    /** The lines that have arrived and were not read yet, joined by spaces. */
+    String arrivedLines() throws IOException {
+      StringBuilder lines = new StringBuilder();
+      while (in.ready()) {
+        lines.append(in.readLine()).append(' ');
+      }
+      return lines.toString();
+    }
+
+    void send(String... words) throws IOException {
       StringBuilder text = new StringBuilder("*" + words.length + "\r\n");
       for (String word : words) {
         text.append('$').append(word.length()).append("\r\n").append(word).append("\r\n");
       }
       socket.getOutputStream().write(text.toString().getBytes(ISO_8859_1));
+    }
+
+    String ask(String... words) throws IOException {
+      send(words);
       StringBuilder answer = new StringBuilder(in.readLine());
       if (answer.charAt(0) == '*') {
         for (int i = 2 * Integer.parseInt(answer.substring(1)); i > 0; i--) {

@@ -36,7 +36,7 @@ class ReferenceTest {
     SettingTable.KEYSPACE.forEach(setting -> known.add(setting.name()));
     List<String> unknown = new ArrayList<>();
     for (String line : Files.readAllLines(CHECKOUT.resolve("deploy/conf/cartwheel.conf"))) {
-      String word = line.strip().split("[ =]", 2)[0];
+      String word = line.replace("// ", "").strip().split("[ =]", 2)[0];
       if (!word.matches("|[#}\"].*") && !known.containsAll(List.of(word.split("\\.")))) {
         unknown.add(line);
       }

@@ -137,6 +137,14 @@ public final class Membership {
     return parts.memberSettings;
   }
 
+  public SettingsOffer settingsOffer() {
+    return parts.offer;
+  }
+
+  public MemberProfiles memberProfiles() {
+    return parts.profiles;
+  }
+
   /** What the members tell of themselves. */
   public Heartbeats heartbeats() {
     return parts.heartbeats;

@@ -82,6 +82,8 @@ public final class MembershipEvents {
     }
     parts.links.send(peer.name(), parts.gossip.greeting());
     parts.memberSettings.onConnected(peer.name());
+    parts.offer.onConnected(peer);
+    parts.profiles.onLinkChanged(peer.name());
     parts.configured.onConnected(peer.name());
     parts.keyspaces.onConnected(peer.name());
     parts.liveness.onConnected(peer.name());
@@ -93,6 +95,8 @@ public final class MembershipEvents {
     parts.bootstrap.onDisconnected(peer);
     parts.leases.onDisconnected(peer, parts.clock.monotonicNanos());
     parts.liveness.onDisconnected(peer);
+    parts.offer.onDisconnected(peer);
+    parts.profiles.onLinkChanged(peer);
     formIfPossible();
   }
 
@@ -123,6 +127,11 @@ public final class MembershipEvents {
       parts.versions.onTold(from, told);
     } else if (message instanceof Control.TellSettings told) {
       parts.memberSettings.onTold(from, told);
+      parts.profiles.review();
+    } else if (message instanceof Control.OfferSettings offer) {
+      parts.profiles.onOffer(from, offer);
+    } else if (message instanceof Control.SettingsReceived received) {
+      parts.offer.onReceived(from, received);
     } else if (message instanceof Control.AskAddresses asked) {
       parts.links.send(
           from,
@@ -170,6 +179,7 @@ public final class MembershipEvents {
     parts.proposals.onTick();
     parts.versions.onTick();
     parts.memberSettings.onTick(connected);
+    parts.offer.onTick();
     parts.configured.onTick(connected);
     parts.addresses.onTick(parts.views.current().seats(), connected, parts.links.opened());
     if (parts.views.current().isFirst(parts.members.self().name())) {

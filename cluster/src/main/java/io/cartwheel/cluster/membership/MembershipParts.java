@@ -39,6 +39,8 @@ final class MembershipParts {
   final KeyspaceProposals proposals;
   final VersionAgreement versions;
   final MemberSettings memberSettings;
+  final SettingsOffer offer;
+  final MemberProfiles profiles;
   final DialledAddresses addresses;
   final Views views;
   final Liveness liveness;
@@ -121,6 +123,9 @@ final class MembershipParts {
             self.name(), machine.versions(), bootstrap, new GossipHost(), loop, machine.io());
     this.memberSettings =
         new MemberSettings(self.name(), settings.shared(), new GossipHost(), versions);
+    this.offer = new SettingsOffer(new GossipHost(), versions, loop);
+    this.profiles =
+        new MemberProfiles(self.isGateway(), new GossipHost(), versions, memberSettings);
     this.configured =
         self.isGateway()
             ? new GatewayKeyspaces(settings.keyspaces(), new GossipHost())
@@ -133,7 +138,7 @@ final class MembershipParts {
                 self.name(),
                 new GossipHost(),
                 versions,
-                configured,
+                () -> configured.areKnown() && profiles.areKnown(),
                 new OwnLease.Timing(clock, expiry, reachability.health(), timeoutNanos)));
     this.keyspaces =
         new KeyspaceAgreement(
@@ -173,6 +178,7 @@ final class MembershipParts {
       progress = progress.with(table, clock.monotonicNanos());
     }
     addresses.onRing(bootstrap.seats(), links.opened());
+    profiles.review();
     leases.onRing();
     keyspaces.onPublished();
     listener.onRing();

@@ -68,7 +68,7 @@ public final class OwnLease implements LeaseStatus {
   private final NodeName self;
   private final RingGossip.Host host;
   private final VersionAgreement versions;
-  private final ConfiguredKeyspaces configured;
+  private final BooleanSupplier knowsSettings;
   private final Timing timing;
   private final LeaseGrace grace;
 
@@ -98,9 +98,9 @@ public final class OwnLease implements LeaseStatus {
       NodeName self,
       RingGossip.Host host,
       VersionAgreement versions,
-      ConfiguredKeyspaces configured,
+      BooleanSupplier knowsSettings,
       Timing timing) {
-    this.configured = configured;
+    this.knowsSettings = knowsSettings;
     this.self = self;
     this.host = host;
     this.versions = versions;
@@ -277,8 +277,8 @@ public final class OwnLease implements LeaseStatus {
   private @Nullable String findObstacle() {
     if (isOwner) {
       return "it was removed, and its partitions have yet to move";
-    } else if (!configured.areKnown()) {
-      return "it is asking them for their keyspaces";
+    } else if (!knowsSettings.getAsBoolean()) {
+      return "it is asking them for their keyspaces and settings";
     }
     for (NodeName member : grants.keySet()) {
       NodeVersions known = versions.of(member);

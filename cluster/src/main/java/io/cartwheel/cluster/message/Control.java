@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.message;
 
 import io.cartwheel.cluster.format.StoredVersion;
+import io.cartwheel.cluster.ring.ClientSettings;
 import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.Intake;
 import io.cartwheel.cluster.ring.KeyspaceChange;
@@ -100,6 +101,16 @@ public sealed interface Control extends Message {
 
   /** The answer. */
   record TellConfigured(Keyspaces keyspaces) implements Control {}
+
+  /**
+   * A member's settings for a gateway.
+   *
+   * @param revision rises with each change in the member's process
+   */
+  record OfferSettings(long revision, ClientSettings settings) implements Control {}
+
+  /** The gateway's answer, which ends the repetitions. */
+  record SettingsReceived(long revision) implements Control {}
 
   /** How members extend a backup's pause of writes to their gateways. */
   sealed interface OfBackup extends Control {}

@@ -13,6 +13,9 @@ import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.MalformedException;
 import io.cartwheel.cluster.version.RowCodec;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The binary form of the fields that several messages share. */
@@ -138,5 +141,18 @@ final class Fields {
 
   static @Nullable NodeName nullableName(ByteReader in) {
     return in.readBoolean() ? RingCodec.readName(in) : null;
+  }
+
+  static ByteWriter texts(ByteWriter out, SortedMap<String, String> byName) {
+    return out.writeList(
+        List.copyOf(byName.entrySet()),
+        (to, text) -> to.writeString(text.getKey()).writeString(text.getValue()));
+  }
+
+  static SortedMap<String, String> texts(ByteReader in) {
+    SortedMap<String, String> byName = new TreeMap<>();
+    in.readList(from -> Map.entry(from.readString(), from.readString()))
+        .forEach(text -> byName.put(text.getKey(), text.getValue()));
+    return byName;
   }
 }

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.message;
 
 import io.cartwheel.cluster.format.Feature;
+import io.cartwheel.cluster.ring.ClientSettings;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
@@ -38,7 +39,23 @@ final class GatewayFormats {
                   Control.TellConfigured.class,
                   (out, m) -> KeyspaceCodec.writeKeyspaces(out, m.keyspaces()),
                   in -> new Control.TellConfigured(KeyspaceCodec.readKeyspaces(in)))
-              .since(Feature.GATEWAYS));
+              .since(Feature.GATEWAYS),
+          new Format<>(
+                  208,
+                  Control.OfferSettings.class,
+                  (out, m) ->
+                      Fields.texts(out.writeLong(m.revision()), m.settings().values())
+                          .writeBytes(m.settings().logins()),
+                  in ->
+                      new Control.OfferSettings(
+                          in.readLong(), new ClientSettings(Fields.texts(in), in.readBytes())))
+              .since(Feature.GATEWAY_INHERITANCE),
+          new Format<>(
+                  209,
+                  Control.SettingsReceived.class,
+                  (out, m) -> out.writeLong(m.revision()),
+                  in -> new Control.SettingsReceived(in.readLong()))
+              .since(Feature.GATEWAY_INHERITANCE));
 
   private GatewayFormats() {}
 }

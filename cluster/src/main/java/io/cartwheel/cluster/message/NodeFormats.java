@@ -34,7 +34,6 @@ import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.MalformedException;
 import io.cartwheel.cluster.version.TimeSource;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -323,18 +322,13 @@ final class NodeFormats {
 
   private static void writeSettings(ByteWriter out, SharedSettings settings) {
     out.writeString(settings.engine()).writeBoolean(settings.isDurable());
-    out.writeList(
-        List.copyOf(settings.clusterWide().entrySet()),
-        (to, setting) -> to.writeString(setting.getKey()).writeString(setting.getValue()));
+    Fields.texts(out, settings.clusterWide());
   }
 
   private static SharedSettings readSettings(ByteReader in) {
     String engine = in.readString();
     boolean isDurable = in.readBoolean();
-    SortedMap<String, String> clusterWide = new TreeMap<>();
-    in.readList(from -> Map.entry(from.readString(), from.readString()))
-        .forEach(setting -> clusterWide.put(setting.getKey(), setting.getValue()));
-    return new SharedSettings(engine, isDurable, clusterWide);
+    return new SharedSettings(engine, isDurable, Fields.texts(in));
   }
 
   private static void writeHeartbeat(ByteWriter out, Heartbeat m, int allowedFlags) {

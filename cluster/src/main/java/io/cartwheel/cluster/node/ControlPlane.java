@@ -32,6 +32,7 @@ final class ControlPlane {
   final NodeSettings settings;
   final NodePorts ports;
   final HybridClock clock;
+  final PresentLimits limits;
   final FreeSpace space;
   final NodeStore store;
 
@@ -55,6 +56,7 @@ final class ControlPlane {
       Consumer<Throwable> onBroken) {
     this.settings = settings;
     this.ports = ports;
+    this.limits = new PresentLimits(settings);
     this.clock = HybridClock.unset(ports.clock());
     this.space =
         new FreeSpace(

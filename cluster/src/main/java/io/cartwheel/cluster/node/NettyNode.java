@@ -11,6 +11,7 @@ import io.cartwheel.cluster.request.ClusterBus;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.SystemDatabase;
 import io.cartwheel.cluster.request.Update;
+import io.cartwheel.cluster.ring.ClusterLimits;
 import io.cartwheel.cluster.site.SitePort;
 import io.cartwheel.cluster.state.NodeState;
 import io.cartwheel.cluster.transport.Completion;
@@ -245,6 +246,11 @@ public final class NettyNode implements AutoCloseable {
   /** Sets who knows how many requests of clients this node answers per second. */
   public void measure(LongSupplier requestsPerSecond) {
     node.measure(requestsPerSecond);
+  }
+
+  /** As {@link Node#inherit}. */
+  public void inherit(ClusterLimits limits) {
+    node.inherit(limits);
   }
 
   /** As {@link Node#includeInState}. */

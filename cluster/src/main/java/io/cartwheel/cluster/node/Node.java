@@ -15,6 +15,7 @@ import io.cartwheel.cluster.request.ClusterBus;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.SystemDatabase;
 import io.cartwheel.cluster.request.Update;
+import io.cartwheel.cluster.ring.ClusterLimits;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.Promise;
 import io.cartwheel.cluster.shard.Ring;
@@ -189,6 +190,12 @@ public final class Node {
   /** Sets who knows how many requests of clients this node answers per second. */
   public void measure(LongSupplier requestsPerSecond) {
     admin.load.measure(requestsPerSecond);
+  }
+
+  /** Replaces the limits with which a gateway has started; from any thread. */
+  public void inherit(ClusterLimits limits) {
+    control.limits.set(limits);
+    control.membership.heartbeats().clocks().setTolerance(limits.clockToleranceMillis());
   }
 
   /** Sets who knows the conditions of the process around this node. */

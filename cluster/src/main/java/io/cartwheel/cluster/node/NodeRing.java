@@ -10,12 +10,15 @@ import io.cartwheel.cluster.inspect.Inspector;
 import io.cartwheel.cluster.inspect.UsageView;
 import io.cartwheel.cluster.membership.Membership;
 import io.cartwheel.cluster.membership.MembershipView;
+import io.cartwheel.cluster.ring.ClientSettings;
 import io.cartwheel.cluster.ring.Member;
+import io.cartwheel.cluster.ring.MemberProfile;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.state.NodeState;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** {@link RingView} over what membership knows. */
@@ -85,6 +88,21 @@ final class NodeRing implements RingView {
   @Override
   public NodeState state() {
     return state;
+  }
+
+  @Override
+  public void offerToGateways(ClientSettings settings) {
+    membership.settingsOffer().set(settings);
+  }
+
+  @Override
+  public List<MemberProfile> memberProfiles() {
+    return membership.memberProfiles().all();
+  }
+
+  @Override
+  public void followMemberProfiles(Consumer<List<MemberProfile>> listener) {
+    membership.memberProfiles().follow(listener);
   }
 
   @Override

@@ -44,7 +44,8 @@ final class NodeServices {
       ControlPlane control, LocalData data, Update.Decoder decoder, MetricRegistry metrics) {
     NodePorts ports = control.ports;
     ShardAssembly assembly =
-        new ShardAssembly(control.settings, data.shards, data.replica, data.freshness, metrics);
+        new ShardAssembly(
+            control.settings, control.limits, data.shards, data.replica, data.freshness, metrics);
     this.control = control;
     this.data = data;
     this.requests = new RequestServices(ports, data, assembly, decoder);

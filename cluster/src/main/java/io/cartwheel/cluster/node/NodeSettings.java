@@ -286,6 +286,10 @@ public record NodeSettings(
      * since been deleted, and whose tombstone has been reaped.
      */
     long maxRowAgeMillis() {
+      return maxRowAgeMillis(reapFloorMillis);
+    }
+
+    static long maxRowAgeMillis(long reapFloorMillis) {
       return reapFloorMillis / 2;
     }
 

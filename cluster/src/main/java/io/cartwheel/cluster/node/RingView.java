@@ -7,8 +7,10 @@ import io.cartwheel.cluster.inspect.ConflictsView;
 import io.cartwheel.cluster.inspect.FlushesView;
 import io.cartwheel.cluster.inspect.HotKeysView;
 import io.cartwheel.cluster.inspect.UsageView;
+import io.cartwheel.cluster.ring.ClientSettings;
 import io.cartwheel.cluster.ring.Load;
 import io.cartwheel.cluster.ring.Member;
+import io.cartwheel.cluster.ring.MemberProfile;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.ring.PartitionSet;
@@ -17,6 +19,7 @@ import io.cartwheel.cluster.state.NodeState;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -108,6 +111,17 @@ public interface RingView {
         now.partitions(),
         p -> now.of(p).head(reachable::contains, drain::isDrained).equals(self()));
   }
+
+  /** Sets what this member's gateways inherit. They wait for the first offer before they serve. */
+  default void offerToGateways(ClientSettings settings) {}
+
+  /** The settings of a gateway's members, in order of their names; empty at a member. */
+  default List<MemberProfile> memberProfiles() {
+    return List.of();
+  }
+
+  /** Tells the listener those profiles once there are any, and each change. It must not block. */
+  default void followMemberProfiles(Consumer<List<MemberProfile>> listener) {}
 
   /** Has each heartbeat of this node carry these few bytes, which the cluster does not read. */
   void setApplicationState(byte[] state);

@@ -60,6 +60,7 @@ import java.util.function.Supplier;
 /** Makes the parts of a node's shards that work on the rows of its replica. */
 record ShardAssembly(
     NodeSettings settings,
+    PresentLimits limits,
     List<Shard> shards,
     ReplicaService replica,
     ReplicaSyncState freshness,
@@ -131,11 +132,7 @@ record ShardAssembly(
         timeouts.request(),
         timeouts.attempt(),
         timeouts.replica(),
-        settings.limits().liveSiblings(),
-        // Two of these travel however little room there is.
-        2L * settings.limits().maxValueSizeBytes() + (1 << 19),
-        settings.limits().clockToleranceMillis(),
-        settings.repair().maxRowAgeMillis(),
+        limits::rows,
         CoordinatorSettings.Limits.DEFAULTS.with(
             new CoordinatorSettings.Budgets(
                 budgets.writes(),
@@ -165,9 +162,7 @@ record ShardAssembly(
         table,
         members,
         new SystemReplica.Settings(
-            settings.timeouts().request(),
-            settings.timeouts().replica(),
-            settings.limits().maxValueSizeBytes()),
+            settings.timeouts().request(), settings.timeouts().replica(), limits::maxValueBytes),
         freshness.startedEmpty());
   }
 

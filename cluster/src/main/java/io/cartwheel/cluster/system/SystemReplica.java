@@ -19,6 +19,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +47,8 @@ public final class SystemReplica implements SystemDatabase, ShardService {
   /** The number of the read that loads the copy. */
   private static final long FIRST_READ = 1;
 
-  public record Settings(int requestTimeoutMillis, int replicaTimeoutMillis, int maxValueBytes) {}
+  public record Settings(
+      int requestTimeoutMillis, int replicaTimeoutMillis, IntSupplier maxValueBytes) {}
 
   private final Shard shard;
   private final SystemTable table;
@@ -200,7 +202,7 @@ public final class SystemReplica implements SystemDatabase, ShardService {
 
   private boolean fits(List<Change> changes) {
     long growthBytes = state.growthBytes(changes);
-    long longest = (long) settings.maxValueBytes + MAX_NAME_BYTES;
+    long longest = (long) settings.maxValueBytes.getAsInt() + MAX_NAME_BYTES;
     return (growthBytes <= 0 || state.sizeBytes() + growthBytes <= MAX_BYTES)
         && changes.stream().allMatch(change -> SystemState.sizeOf(change) <= longest);
   }

@@ -40,7 +40,7 @@ final class ClockLog {
     log.warn("cluster time steps {} ms {}", Math.abs(millis), millis > 0 ? "forward" : "back");
   }
 
-  void onVerdict(ClockVerdict before, ClockVerdict after) {
+  void onVerdict(ClockVerdict before, ClockVerdict after, long toleranceMillis) {
     for (NodeName name : after.wrong()) {
       if (!before.wrong().contains(name) || before.isAhead(name) != after.isAhead(name)) {
         log.warn(
@@ -49,7 +49,7 @@ final class ClockLog {
             name,
             Math.abs(after.aheadMillis().getOrDefault(name, 0L)),
             after.isAhead(name) ? "ahead of" : "behind",
-            settings.toleranceMillis());
+            toleranceMillis);
       }
     }
     for (NodeName name : before.wrong()) {

@@ -34,6 +34,7 @@ public final class MemberClocks {
   private final HybridClock hybrid;
   private final ExpiryClock expiry;
   private final ClockSettings settings;
+  private volatile long toleranceMillis;
   private final Consumer<ClockAheadException> onAhead;
   private final WallOffset wall;
   private final TimeKeeper keeper;
@@ -66,6 +67,7 @@ public final class MemberClocks {
     this.hybrid = hybrid;
     this.expiry = hybrid.expiry();
     this.settings = settings;
+    this.toleranceMillis = settings.toleranceMillis();
     this.onAhead = onAhead;
     this.wall = new WallOffset(clock, expiry::steadyNanos);
     this.keeper = new TimeKeeper(settings.stepDelayMillis(), settings.storedMillis());
@@ -173,7 +175,7 @@ public final class MemberClocks {
     }
     int members = voters == null ? Integer.MAX_VALUE : voters.size();
     ClockVotes votes =
-        new ClockVotes(wall.measureMillis(), voting.values(), members, settings.toleranceMillis());
+        new ClockVotes(wall.measureMillis(), voting.values(), members, toleranceMillis);
     decide(votes, nowMillis);
     confirm(votes, nowMillis);
     if (source != TimeSource.NONE) {
@@ -237,9 +239,14 @@ public final class MemberClocks {
     voting.forEach((name, peer) -> walls.put(name, peer.wall()));
     walls.put(self, new ClockBounds(ownMillis - 1, ownMillis + 2, 0));
     ClockVerdict before = verdict;
-    ClockVerdict after = before.next(walls, keeper.offsetMillis(), settings.toleranceMillis());
+    ClockVerdict after = before.next(walls, keeper.offsetMillis(), toleranceMillis);
     verdict = after;
-    log.onVerdict(before, after);
+    log.onVerdict(before, after, toleranceMillis);
+  }
+
+  /** Replaces a gateway's tolerance with that of the members. From any thread. */
+  public void setTolerance(long millis) {
+    toleranceMillis = millis;
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.cartwheel.server.doctor;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +23,9 @@ public final class Doctor {
     checks.put("descriptors", onEachNode(survey, NodeChecks::descriptors));
     checks.put("disk", onEachNode(survey, node -> NodeChecks.disk(node, survey)));
     checks.put("heap", onEachNode(survey, NodeChecks::heap));
-    checks.put("settings", ClusterChecks.settings(survey, clusterWide));
+    List<Finding> settings = new ArrayList<>(ClusterChecks.settings(survey, clusterWide));
+    settings.addAll(onEachNode(survey, UnsavedEventsCheck::examine));
+    checks.put("settings", settings);
     checks.put("hints", onEachNode(survey, node -> NodeChecks.hints(node, survey)));
     checks.put("progress", ProgressCheck.examine(survey));
     checks.put("racks", ClusterChecks.racks(survey));

@@ -23,6 +23,8 @@ final class GatewayCheck {
       findings.addAll(service(gateway));
       findings.addAll(NodeChecks.descriptors(gateway));
       findings.addAll(NodeChecks.security(gateway));
+      findings.addAll(OpenGatewayCheck.examine(gateway, survey));
+      findings.addAll(UnsavedEventsCheck.examine(gateway));
       findings.addAll(settings(gateway, survey, clusterWide));
     }
     survey

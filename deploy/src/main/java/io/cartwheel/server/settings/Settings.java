@@ -195,6 +195,11 @@ public final class Settings {
         : tlsAnnounce().cluster();
   }
 
+  /** Whether a file, a variable or an option names the setting, if only with its default. */
+  public boolean isGiven(String name) {
+    return texts.containsKey(name);
+  }
+
   /** Whether a number that may be left empty has a value. */
   public boolean isSet(String name) {
     return values.get(name) != null;
@@ -311,7 +316,8 @@ public final class Settings {
     TreeMap<String, String> clusterWide = new TreeMap<>(shown());
     clusterWide.keySet().retainAll(SettingTable.clusterWideNames());
     if (isGateway()) {
-      clusterWide.remove("site.name");
+      // An inherited setting cannot differ.
+      clusterWide.keySet().removeIf(name -> !isGiven(name));
     }
     return new SharedSettings(text("storage.engine"), isDurable, clusterWide);
   }

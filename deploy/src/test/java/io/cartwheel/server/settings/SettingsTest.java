@@ -272,7 +272,8 @@ class SettingsTest {
   @Test
   void shippedFile_namesEverySettingWithItsDefault() throws IOException {
     SettingSources sources = new SettingSources();
-    sources.addFile(Path.of("conf/cartwheel.conf"));
+    String text = Files.readString(Path.of("conf/cartwheel.conf")).replaceAll("(?m)^ +// ", "");
+    sources.addFile(Files.writeString(directory.resolve("uncommented.conf"), text));
     Settings shipped = new Settings(sources.texts());
     for (Setting setting : SettingTable.ALL) {
       assertTrue(sources.texts().containsKey(setting.name()), setting.name());

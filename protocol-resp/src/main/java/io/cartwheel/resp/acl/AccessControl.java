@@ -27,6 +27,7 @@ public final class AccessControl {
   private final Supplier<AclSettings> settings;
   private final Users users;
   private final UserStore store;
+  private final @Nullable GatewayLogins gateway;
   private final UserChanges changes;
   private final AclLog log = new AclLog();
   private final AuditLog audit = new AuditLog(AUDIT::info);
@@ -35,7 +36,11 @@ public final class AccessControl {
    * @param servesData whether the node is in a ring
    */
   public record Ports(
-      SystemDatabase system, BooleanSupplier servesData, Clock clock, MetricRegistry metrics) {}
+      SystemDatabase system,
+      BooleanSupplier servesData,
+      boolean isGateway,
+      Clock clock,
+      MetricRegistry metrics) {}
 
   /** Knows only the default user with {@code requirepass}, until it is started. */
   public AccessControl(Ports ports, CommandCatalog catalog, Supplier<AclSettings> settings) {
@@ -44,7 +49,8 @@ public final class AccessControl {
     this.settings = settings;
     this.users = new Users(settings);
     this.store = new UserStore(users, catalog, ports.clock, ports.servesData);
-    this.changes = new UserChanges(ports.system, store, this::context, ports.clock);
+    this.gateway = ports.isGateway ? new GatewayLogins(users, store, settings) : null;
+    this.changes = new UserChanges(ports.system, store, this::context, ports.clock, gateway);
     for (Denial.Reason reason : Denial.Reason.values()) {
       ports.metrics.counter(DENIED + reason.word());
     }
@@ -64,7 +70,10 @@ public final class AccessControl {
     } catch (RuleException e) {
       throw new IllegalStateException("cannot use aclfile: " + e.getMessage(), e);
     }
-    if (file != null && !store.stored().isUnused()) {
+    if (gateway != null) {
+      ports.system.listen(gateway::warnIfExposed);
+    }
+    if (file != null && gateway == null && !store.stored().isUnused()) {
       LOG.info("the users are the cluster's; ACL LOAD replaces them with those of {}", file);
     }
     Passwords requirepass = settings().requirepass();
@@ -111,6 +120,23 @@ public final class AccessControl {
 
   public UserChanges changes() {
     return changes;
+  }
+
+  /** Null at a member. */
+  public @Nullable GatewayLogins gateway() {
+    return gateway;
+  }
+
+  /** This member's password and ACL file, for {@link GatewayLogins#inherit}. */
+  public byte[] encodeLogins() {
+    Passwords requirepass = settings().requirepass();
+    byte[] encoded =
+        new Logins(requirepass, store.hasStoredUsers() ? null : store.initial()).encode();
+    if (encoded.length <= Logins.MAX_BYTES) {
+      return encoded;
+    }
+    LOG.info("aclfile is too large to be sent to gateways; ACL LOAD gives its users to all nodes");
+    return new Logins(requirepass, null).encode();
   }
 
   public AclLog log() {

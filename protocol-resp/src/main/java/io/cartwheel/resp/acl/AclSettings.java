@@ -20,4 +20,8 @@ public record AclSettings(
     @Nullable Path file) {
   public static final AclSettings DEFAULT =
       new AclSettings(Passwords.ANY, Passwords.NONE, false, 128, null);
+
+  AclSettings withRequirepass(Passwords other) {
+    return new AclSettings(other, recoveryPassword, allChannelsByDefault, logLength, file);
+  }
 }

@@ -25,6 +25,9 @@ public final class UserChanges {
   private final Supplier<RuleContext> context;
   private final Clock clock;
 
+  /** Null at a member. */
+  private final @Nullable GatewayLogins gateway;
+
   /**
    * How a change has ended; well if it has neither an error nor a failure.
    *
@@ -42,11 +45,17 @@ public final class UserChanges {
     void apply(Draft draft) throws RuleException;
   }
 
-  UserChanges(SystemDatabase system, UserStore store, Supplier<RuleContext> context, Clock clock) {
+  UserChanges(
+      SystemDatabase system,
+      UserStore store,
+      Supplier<RuleContext> context,
+      Clock clock,
+      @Nullable GatewayLogins gateway) {
     this.system = system;
     this.store = store;
     this.context = context;
     this.clock = clock;
+    this.gateway = gateway;
   }
 
   /** ACL SETUSER: applies all of the rules, or none. */
@@ -56,9 +65,13 @@ public final class UserChanges {
           Outcome.refused("Usernames can't contain spaces or null characters, or be empty"));
       return;
     }
-    RuleContext now = context.get();
+    RuleContext own = context.get();
     write(
         draft -> {
+          RuleContext now =
+              gateway != null && name.equals(User.DEFAULT_NAME)
+                  ? gateway.withAgreedPassword(own)
+                  : own;
           User user = draft.before.get(name);
           user = user != null ? user : User.created(clock.wallMillis(), now);
           for (String rule : Words.withSelectorsJoined(words)) {
@@ -103,11 +116,12 @@ public final class UserChanges {
 
   /**
    * CONFIG SET has changed {@code requirepass}. If the default user has passwords of its own, the
-   * new one replaces them at all nodes; otherwise the setting is all there is to change.
+   * new one replaces them at all nodes; otherwise, and at a gateway, the setting is all there is to
+   * change.
    */
   public void onRequirepassSet(Consumer<Outcome> done) {
     User known = store.usersOf(store.stored()).getOrDefault(User.DEFAULT_NAME, User.DEFAULT);
-    if (known.passwords().kind() == Passwords.Kind.OF_SETTING) {
+    if (gateway != null || known.passwords().kind() == Passwords.Kind.OF_SETTING) {
       done.accept(new Outcome(0, null, null));
       return;
     }
@@ -142,16 +156,20 @@ public final class UserChanges {
         return List.of();
       }
       StoredUsers stored = store.stored().after(contents);
-      before.put(User.DEFAULT_NAME, User.DEFAULT);
-      before.putAll(store.usersOf(stored));
+      Map<String, User> all = new TreeMap<>();
       try {
+        if (stored.isUnused()) {
+          // The first change also stores the users of the ACL file, which it would otherwise end.
+          all.putAll(gateway == null ? store.initial() : gateway.agreedFileUsers());
+        }
+        before.put(User.DEFAULT_NAME, User.DEFAULT);
+        before.putAll(all);
+        before.putAll(stored.users());
         edit.apply(this);
       } catch (RuleException e) {
         refusal = Outcome.refused(e.getMessage());
         return List.of();
       }
-      // The first change also stores the users of the ACL file, which it would otherwise end.
-      Map<String, User> all = new TreeMap<>(stored.isUnused() ? store.usersOf(stored) : Map.of());
       all.putAll(put);
       return stored.changing(all, deleted);
     }

@@ -46,8 +46,7 @@ public final class UserStore {
    * @param onChanged run after the users have changed, before the change is acknowledged
    */
   void follow(SystemDatabase system, Map<String, User> initialUsers, Runnable onChanged) {
-    initial = initialUsers;
-    users.replace(initialUsers);
+    setInitial(initialUsers);
     refresh(system);
     if (hasCopy) {
       waitingSinceNanos = clock.monotonicNanos();
@@ -58,6 +57,16 @@ public final class UserStore {
             onChanged.run();
           }
         });
+  }
+
+  /** Replaces the users that hold for as long as the database has none. */
+  synchronized void setInitial(Map<String, User> initialUsers) {
+    initial = initialUsers;
+    users.replace(usersOf(stored));
+  }
+
+  Map<String, User> initial() {
+    return initial;
   }
 
   /** The flags are read before the contents and set after them, so they never promise too much. */

@@ -1,8 +1,11 @@
 package io.cartwheel.resp.command;
 
 import io.cartwheel.resp.acl.AclSettings;
+import io.cartwheel.resp.protocol.RespLimits;
 import io.cartwheel.resp.push.EventFilter;
+import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +46,15 @@ public interface ServerConfig {
    */
   record Refusal(String name, String reason) {}
 
+  /** Sets the task that runs after each {@link #set}, on its thread. */
+  void afterSet(Runnable task);
+
+  /** The present values of those live settings that gateways inherit. */
+  SortedMap<String, String> inheritable();
+
+  /** Takes from the members' settings those that this gateway has not set itself. */
+  void inherit(List<Map<String, String>> members);
+
   /** The settings that concern users. */
   AclSettings acl();
 
@@ -55,6 +67,12 @@ public interface ServerConfig {
   /** How long a command may make a string: as long as a client could have sent it. */
   default long maxStringBytes() {
     return Math.min(maxValueSizeBytes(), protoMaxBulkLenBytes());
+  }
+
+  /** How much a client may send in one command. */
+  default RespLimits wordLimits() {
+    return RespLimits.of(
+        maxValueSizeBytes(), this::protoMaxBulkLenBytes, clientsMaxMemoryBytes() / 2);
   }
 
   /** How much processor time a script may use; 0 for no limit. */
@@ -116,6 +134,9 @@ public interface ServerConfig {
    * @return null, or why not, in one line without an error code
    */
   @Nullable String rewrite();
+
+  /** Whether a restart would turn off keyspace events that CONFIG SET has turned on. */
+  boolean hasUnsavedEvents();
 
   /** Whether a restart would undo a change of {@code cluster.secret}. */
   boolean hasUnsavedSecret();

@@ -44,7 +44,7 @@ public final class RespDecoder {
   private static final byte[] NOTHING = new byte[0];
   private static final byte[][] NO_WORDS = new byte[0][];
 
-  private final RespLimits limits;
+  private RespLimits limits;
   private final BooleanSupplier stranger;
   private final ReadBuffers buffers;
 
@@ -86,6 +86,11 @@ public final class RespDecoder {
     this.limits = limits;
     this.stranger = stranger;
     this.buffers = buffers;
+  }
+
+  /** Replaces the limits, from the next word on. */
+  public void setLimits(RespLimits next) {
+    limits = next;
   }
 
   /** Takes all readable bytes. */

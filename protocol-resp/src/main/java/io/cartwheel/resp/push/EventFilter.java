@@ -44,6 +44,11 @@ public final class EventFilter {
     this.events = bits;
   }
 
+  /** Whether this filter publishes all that the other does. */
+  public boolean covers(EventFilter other) {
+    return other.events == 0 || other.letters.chars().allMatch(letter -> has((char) letter));
+  }
+
   private boolean has(char letter) {
     return letters.indexOf(letter) >= 0;
   }

@@ -144,6 +144,7 @@ public final class FrontEnd {
     if (services.facts().mode() != ServerMode.SENTINEL) {
       services.clusterChannels().serve();
       census.serve();
+      new SettingsInheritance(services, registry).start();
       services.flushes().serve(services.ring().flushes());
       shares.forEach(share -> share.loop.execute(() -> share.pauses.start(() -> closed)));
       shares.get(0).loop.execute(this::watchQuorum);
@@ -158,13 +159,14 @@ public final class FrontEnd {
             new AccessControl.Ports(
                 backend.system(),
                 () -> backend.ring().ownership() != null,
+                backend.ring().isGateway(),
                 backend.clock(),
                 backend.metrics()),
             Rights.catalogOf(commands),
             backend.config()::acl);
     // As in Redis, a Sentinel has its own password, and none of the data's users.
     if (backend.facts().mode() != ServerMode.SENTINEL) {
-      acl.start(registry::onUsersChanged);
+      acl.start(registry::reviewAll);
     }
     return acl;
   }

@@ -91,8 +91,7 @@ final class Session implements SessionTurn.Host {
     this.metrics = services.frontMetrics();
     ServerConfig config = services.config();
     long shareBytes = config.clientsMaxMemoryBytes() / 2;
-    RespLimits wordLimits =
-        RespLimits.of(config.maxValueSizeBytes(), config::protoMaxBulkLenBytes, shareBytes);
+    RespLimits wordLimits = config.wordLimits();
     this.client = new ClientState(this, identity, Math.max(shareBytes, wordLimits.commandBytes()));
     this.budget = new SessionBudget(scheduler, this::incompleteBytes, this::onMemory);
     this.input =
@@ -294,6 +293,7 @@ final class Session implements SessionTurn.Host {
 
   @Override
   public void review() {
+    input.setLimits(services.config().wordLimits());
     commands.reviewBlocked();
     if (!client.mayGoOnListening()) {
       client.subscriptions().end();

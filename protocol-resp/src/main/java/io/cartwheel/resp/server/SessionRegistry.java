@@ -106,8 +106,11 @@ final class SessionRegistry implements Clients {
         .forEach(session -> session.loop().execute(session::await));
   }
 
-  /** The users have changed. Each loop ends what they may no longer do, before later messages. */
-  void onUsersChanged() {
+  /**
+   * The users or limits have changed. Each loop ends what its clients may no longer do, before
+   * later messages.
+   */
+  void reviewAll() {
     sessions.values().forEach(session -> session.loop().execute(session::review));
   }
 

@@ -345,7 +345,7 @@ public final class Console implements Services {
   @Override
   public AccessControl acl() {
     return new AccessControl(
-        new AccessControl.Ports(new LocalSystemDatabase(), () -> true, clock, metrics),
+        new AccessControl.Ports(new LocalSystemDatabase(), () -> true, false, clock, metrics),
         Rights.catalogOf(commands),
         () -> AclSettings.DEFAULT);
   }

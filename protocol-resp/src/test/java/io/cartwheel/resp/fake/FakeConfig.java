@@ -9,8 +9,10 @@ import io.cartwheel.resp.command.ServerConfig;
 import io.cartwheel.resp.push.EventFilter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Settings that a test changes as it goes. */
@@ -42,6 +44,11 @@ public class FakeConfig implements ServerConfig {
   public volatile int keepAliveSeconds = 300;
   public volatile long queryBufferLimitBytes = 1 << 30;
 
+  /** What a gateway was last offered. It has no effect here. */
+  public volatile List<String> eventsOfMembers = List.of();
+
+  private volatile Runnable afterSet = () -> {};
+
   @Override
   public boolean hasUnsavedSecret() {
     return false;
@@ -68,7 +75,28 @@ public class FakeConfig implements ServerConfig {
       throw new UnsupportedOperationException("settings are tried on a real node");
     }
     keyspaceEvents = new EventFilter(values.get(EVENTS));
+    afterSet.run();
     return null;
+  }
+
+  @Override
+  public void afterSet(Runnable task) {
+    afterSet = task;
+  }
+
+  @Override
+  public SortedMap<String, String> inheritable() {
+    return new TreeMap<>(Map.of(EVENTS, keyspaceEvents.toString()));
+  }
+
+  @Override
+  public void inherit(List<Map<String, String>> members) {
+    eventsOfMembers = members.stream().map(one -> one.getOrDefault(EVENTS, "")).toList();
+  }
+
+  @Override
+  public boolean hasUnsavedEvents() {
+    return false;
   }
 
   @Override

@@ -110,11 +110,7 @@ class ClientListScopeTest extends GatewayFixture {
   }
 
   private SimulatedNode startWideGateway() {
-    SimulatedNode gateway = newGateway();
-    gateway.config.isClientListClusterWide = true;
-    gateway.start();
-    awaitLease(gateway);
-    return gateway;
+    return startGateway(config -> config.isClientListClusterWide = true);
   }
 
   private InlineClient named(SimulatedNode node, String name) {

@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.ring.Consistency;
+import io.cartwheel.resp.fake.FakeConfig;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
@@ -46,7 +48,12 @@ abstract class GatewayFixture {
   }
 
   SimulatedNode startGateway() {
+    return startGateway(config -> {});
+  }
+
+  SimulatedNode startGateway(Consumer<FakeConfig> settings) {
     SimulatedNode gateway = newGateway();
+    settings.accept(gateway.config);
     gateway.start();
     awaitLease(gateway);
     return gateway;

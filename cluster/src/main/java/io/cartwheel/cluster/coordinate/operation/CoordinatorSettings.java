@@ -3,6 +3,7 @@ package io.cartwheel.cluster.coordinate.operation;
 import io.cartwheel.cluster.environment.Backoff;
 import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.version.BlockLayout;
+import java.util.function.Supplier;
 
 /**
  * The settings of a coordinator. Times are in milliseconds.
@@ -10,14 +11,7 @@ import io.cartwheel.cluster.version.BlockLayout;
  * @param requestTimeoutMillis every request is answered within this time
  * @param attemptTimeoutMillis a coordinator refuses an attempt at a write after this time
  * @param replicaTimeoutMillis a replica that is silent for longer is replaced by the next
- * @param siblingLimit how many live siblings a key may have; a write that would exceed it is
- *     refused
- * @param rowLimitBytes a write that would make a row of several siblings longer than this is
- *     refused. At most half of what a message may carry, so that the rows of two coordinators still
- *     fit into one when merged
- * @param clockToleranceMillis the nodes agree on the time to within this
- * @param maxRowAgeMillis what was read from peers longer ago than this is not stored: it may hold a
- *     value that has since been deleted, and whose tombstone has been reaped
+ * @param rows the present limits of rows, which can change at a gateway
  * @param limits of the queues and maps
  * @param blocks how edited strings are stored
  */
@@ -25,10 +19,7 @@ public record CoordinatorSettings(
     long requestTimeoutMillis,
     long attemptTimeoutMillis,
     long replicaTimeoutMillis,
-    int siblingLimit,
-    long rowLimitBytes,
-    long clockToleranceMillis,
-    long maxRowAgeMillis,
+    Supplier<RowLimits> rows,
     Limits limits,
     BlockLayout blocks) {
 
@@ -56,7 +47,7 @@ public record CoordinatorSettings(
       new CoordinatorSettings(1_000, 300, 150, 100, 32L << 20, 5_000, 30_000, Limits.DEFAULTS);
 
   public CoordinatorSettings {
-    if (requestTimeoutMillis < 1 || replicaTimeoutMillis < 1 || siblingLimit < 1) {
+    if (requestTimeoutMillis < 1 || replicaTimeoutMillis < 1 || rows.get().siblingLimit() < 1) {
       throw new IllegalArgumentException("timeouts and limits must be 1 or more");
     }
     if (attemptTimeoutMillis < 1 || attemptTimeoutMillis * 2 >= requestTimeoutMillis) {
@@ -68,7 +59,7 @@ public record CoordinatorSettings(
     }
   }
 
-  /** With the default blocks. */
+  /** With fixed limits of rows, and the default blocks. */
   public CoordinatorSettings(
       long requestTimeoutMillis,
       long attemptTimeoutMillis,
@@ -82,10 +73,7 @@ public record CoordinatorSettings(
         requestTimeoutMillis,
         attemptTimeoutMillis,
         replicaTimeoutMillis,
-        siblingLimit,
-        rowLimitBytes,
-        clockToleranceMillis,
-        maxRowAgeMillis,
+        () -> new RowLimits(siblingLimit, rowLimitBytes, clockToleranceMillis, maxRowAgeMillis),
         limits,
         BlockLayout.DEFAULT);
   }
@@ -97,6 +85,22 @@ public record CoordinatorSettings(
    */
   public static long transferMillis(long bytes) {
     return bytes <= SMALL_BYTES ? 0 : bytes / BYTES_PER_MILLI;
+  }
+
+  public int siblingLimit() {
+    return rows.get().siblingLimit();
+  }
+
+  public long rowLimitBytes() {
+    return rows.get().rowLimitBytes();
+  }
+
+  public long clockToleranceMillis() {
+    return rows.get().clockToleranceMillis();
+  }
+
+  public long maxRowAgeMillis() {
+    return rows.get().maxRowAgeMillis();
   }
 
   public long requestTimeoutNanos() {
@@ -114,7 +118,7 @@ public record CoordinatorSettings(
   /** No attempt at a write may be executed later than this after it was sent. */
   public long longestAttemptMillis() {
     return Math.max(
-        RequestTime.BUSY_TIMEOUTS * requestTimeoutMillis, requestTimeoutMillis(rowLimitBytes));
+        RequestTime.BUSY_TIMEOUTS * requestTimeoutMillis, requestTimeoutMillis(rowLimitBytes()));
   }
 
   /** When to send so many bytes again. More messages do not help a busy node, so it backs off. */
@@ -142,7 +146,7 @@ public record CoordinatorSettings(
 
   /** How long the rows of one write may be together: a message holds two of the longest rows. */
   public long writeLimitBytes() {
-    return Math.max(rowLimitBytes, 2 * rowLimitBytes - MESSAGE_HEADER_BYTES);
+    return Math.max(rowLimitBytes(), 2 * rowLimitBytes() - MESSAGE_HEADER_BYTES);
   }
 
   /** How long before its deadline a coordinator answers. */
@@ -161,6 +165,21 @@ public record CoordinatorSettings(
   public long requestTimeoutMillis(long valueBytes) {
     return requestTimeoutMillis + 4 * transferMillis(valueBytes);
   }
+
+  /**
+   * The limits that follow from the cluster-wide settings.
+   *
+   * @param siblingLimit how many live siblings a key may have; a write that would exceed it is
+   *     refused
+   * @param rowLimitBytes a write that would make a row of several siblings longer than this is
+   *     refused. At most half of what a message may carry, so that the rows of two coordinators
+   *     still fit into one when merged
+   * @param clockToleranceMillis the nodes agree on the time to within this
+   * @param maxRowAgeMillis what was read from peers longer ago than this is not stored: it may hold
+   *     a value that has since been deleted, and whose tombstone has been reaped
+   */
+  public record RowLimits(
+      int siblingLimit, long rowLimitBytes, long clockToleranceMillis, long maxRowAgeMillis) {}
 
   /**
    * The limits of one shard; requests beyond them are refused as busy. Nodes take no more from

@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command.connection;
 
+import io.cartwheel.resp.acl.GatewayLogins;
 import io.cartwheel.resp.acl.User;
 import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
@@ -18,7 +19,7 @@ final class Authentication {
     if (call.argc() > 3) {
       return Arguments.SYNTAX_ERROR;
     }
-    if (call.argc() == 2 && call.services().acl().users().isOpen()) {
+    if (call.argc() == 2 && call.services().acl().users().isOpen() && !isMembersPassword(call)) {
       return Reply.err(
           "AUTH <password> called without any password configured for the default user. Are you"
               + " sure your configuration is correct?");
@@ -26,6 +27,12 @@ final class Authentication {
     String user = call.argc() == 2 ? User.DEFAULT_NAME : Args.text(call.arg(1));
     Reply wrong = check(call, user, call.arg(call.argc() - 1));
     return wrong == null ? Reply.OK : wrong;
+  }
+
+  /** Any other password gets the error of an open server, which libraries know and ignore. */
+  private static boolean isMembersPassword(Call call) {
+    GatewayLogins gateway = call.services().acl().gateway();
+    return gateway != null && gateway.isMembersPassword(call.arg(1));
   }
 
   /** Authenticates the connection; returns null, or what is wrong. */

@@ -3,6 +3,7 @@ package io.cartwheel.resp.command.durability;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.CommandSpec.Order;
+import io.cartwheel.resp.command.Services;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
@@ -59,7 +60,7 @@ public final class WaitCommands {
     if (call.isInScript()) {
       return new Plan.Local(() -> firstAndOthers(0));
     }
-    if (!call.services().facts().storageEngine().equals("memory")) {
+    if (hasDisks(call.services())) {
       return new OwnerCount(call, Math.max(local, withFirst(replicas)), true)
           .plan(timeoutMillis, WaitCommands::firstAndOthers);
     }
@@ -67,6 +68,13 @@ public final class WaitCommands {
       throw refusal("WAITAOF cannot be used when numlocal is set but appendonly is disabled.");
     }
     return new Plan.Local(() -> firstAndOthers(0));
+  }
+
+  /** A gateway's own engine is always memory, and holds no rows. */
+  private static boolean hasDisks(Services node) {
+    return node.ring().isGateway()
+        ? node.ring().memberProfiles().stream().allMatch(member -> member.shared().isDurable())
+        : !node.facts().storageEngine().equals("memory");
   }
 
   private static long withFirst(long replicas) {

@@ -4,6 +4,7 @@ import static io.cartwheel.resp.command.Handler.local;
 
 import com.codahale.metrics.Counter;
 import io.cartwheel.cluster.reap.ReapMetrics;
+import io.cartwheel.resp.acl.GatewayLogins;
 import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** CONFIG: the settings of this node. */
 final class ConfigCommands {
@@ -172,7 +174,7 @@ final class ConfigCommands {
       String name = name(call, i);
       String value = Args.text(call.arg(i + 1));
       boolean holds = value.equalsIgnoreCase(ofThisPort(call).get(name));
-      String reason = holds ? null : config.immutable(name, value);
+      String reason = holds ? null : refusal(call, name, value);
       if (reason != null) {
         throw failed(name, reason);
       }
@@ -184,6 +186,13 @@ final class ConfigCommands {
     if (refusal != null) {
       throw failed(refusal.name(), refusal.reason());
     }
+  }
+
+  private static @Nullable String refusal(Call call, String name, String value) {
+    GatewayLogins gateway = call.services().acl().gateway();
+    return gateway != null && name.equals("requirepass")
+        ? gateway.requirepassRefusal()
+        : call.services().config().immutable(name, value);
   }
 
   private static String name(Call call, int index) {

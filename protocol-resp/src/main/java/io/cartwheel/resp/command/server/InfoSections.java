@@ -205,6 +205,8 @@ public final class InfoSections {
     fields.put("state", Objects.requireNonNullElse(state.unreadyReason(), "ok"));
     fields.put("health", state.severity().word());
     state.byCode().forEach((code, reason) -> fields.put("reason_" + code, reason));
+    fields.put("login_required", services.acl().users().isOpen() ? 0 : 1);
+    fields.put("unsaved_keyspace_events", services.config().hasUnsavedEvents() ? 1 : 0);
     Migrations.ImportHealth imported = services.process().migrations().importHealth();
     fields.put("import_state", imported.state());
     fields.put("import_stalled", imported.isStalled() ? 1 : 0);

@@ -4,6 +4,7 @@ import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.transport.tls.TlsHandler;
 import io.cartwheel.resp.protocol.RespDecoder;
 import io.cartwheel.resp.protocol.RespDecoder.Status;
+import io.cartwheel.resp.protocol.RespLimits;
 import io.cartwheel.resp.server.flow.ClientBudget;
 import io.cartwheel.resp.server.flow.SessionBudget;
 import io.netty.buffer.ByteBuf;
@@ -200,5 +201,10 @@ public final class SessionInput implements ClientBudget.Taker {
   /** How much the words of an incomplete command take. */
   public long wordBytes() {
     return decoder.wordBytes();
+  }
+
+  /** As {@link RespDecoder#setLimits}. */
+  public void setLimits(RespLimits limits) {
+    decoder.setLimits(limits);
   }
 }
