@@ -85,6 +85,11 @@ public record Keyspace(
     return options.maxSizeBytes() > 0;
   }
 
+  /** Whether it evicts keys or shows siblings, which no higher consistency level allows. */
+  public boolean needsEventual() {
+    return isCache() || conflicts == Conflicts.SIBLINGS;
+  }
+
   public boolean survivesFlush() {
     return options.flush() == KeyspaceOptions.OnFlush.KEEP;
   }

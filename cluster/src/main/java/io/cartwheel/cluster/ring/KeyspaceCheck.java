@@ -22,6 +22,8 @@ public final class KeyspaceCheck {
    */
   public record Cluster(int version, int members, List<NodeName> volatileMembers) {}
 
+  private static final String TO_LOWER = "; to lower the level, also set CONSISTENCY eventual";
+
   private KeyspaceCheck() {}
 
   /**
@@ -75,7 +77,7 @@ public final class KeyspaceCheck {
     Keyspace fixed = keyspace.atLevel(level);
     String needed = null;
     if (keyspace.conflicts() != fixed.conflicts()) {
-      needed = "conflicts newest, because it shows no siblings";
+      needed = "conflicts newest, because it shows no siblings" + TO_LOWER;
     } else if (!keyspace.hasQuorumsOf(fixed)) {
       needed = "n 3, r 2 and w 2, because it decides by majorities of three owners";
     } else if (keyspace.fsync() != fixed.fsync()) {
@@ -83,7 +85,7 @@ public final class KeyspaceCheck {
     } else if (fixed.r() + fixed.w() <= fixed.n() || Math.max(fixed.r(), fixed.w()) == fixed.n()) {
       needed = "r + w > n, with both below n, so that quorums meet and outlast a failed node";
     } else if (keyspace.isCache()) {
-      needed = "max-size 0, because only eventual keys may be evicted";
+      needed = "max-size 0, because only eventual keys may be evicted" + TO_LOWER;
     }
     return needed == null ? null : "consistency " + level.word() + " needs " + needed;
   }

@@ -18,7 +18,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KeyspaceEdit {
   /** Every request looks its key up among all keyspaces, and one message holds them all. */
-  private static final int MAX_KEYSPACES = 256;
+  public static final int MAX_KEYSPACES = 256;
+
+  public static final int MAX_PREFIX_BYTES = 256;
 
   private static final long DAY_MILLIS = 86_400_000;
   private static final long MAX_TTL_MILLIS = 100 * 365 * DAY_MILLIS;
@@ -111,14 +113,20 @@ public final class KeyspaceEdit {
     return new IllegalArgumentException(reason);
   }
 
-  /** Settings that are not named stay as they are for these keys, also in a new keyspace. */
+  /**
+   * Settings that are not named stay as they are for these keys, also in a new keyspace. Only a
+   * level that a new keyspace would inherit gives way, to a size limit or to siblings.
+   */
   public UnaryOperator<Keyspaces> asSet() {
     if (!hasSettings) {
       throw refused("no setting given; RING HELP shows the forms of RING KEYSPACE");
     }
     return keyspaces -> {
-      Keyspace set = applyTo(keyspaces.at(database, prefix));
-      String refusal = KeyspaceCheck.ofSideEffects(keyspaces, set, this::applyTo);
+      Keyspace old = keyspaces.at(database, prefix);
+      UnaryOperator<Keyspace> named =
+          keyspaces.all().contains(old) ? this::applyTo : this::applyToInherited;
+      Keyspace set = named.apply(old);
+      String refusal = KeyspaceCheck.ofSideEffects(keyspaces, set, named);
       if (refusal != null) {
         throw refused(refusal);
       }
@@ -136,6 +144,13 @@ public final class KeyspaceEdit {
    */
   private Keyspace applyTo(Keyspace old) {
     return withSettings(old.atLevel(old.options().with(options).consistency()));
+  }
+
+  private Keyspace applyToInherited(Keyspace inherited) {
+    Keyspace set = applyTo(inherited);
+    return set.needsEventual() && !options.containsKey(KeyspaceOptions.CONSISTENCY)
+        ? set.atLevel(Consistency.EVENTUAL)
+        : set;
   }
 
   private Keyspace withSettings(Keyspace old) {

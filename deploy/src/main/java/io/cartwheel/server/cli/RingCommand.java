@@ -5,9 +5,6 @@ import com.typesafe.config.ConfigValueFactory;
 import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.NodeClient;
 import io.cartwheel.server.client.Replies;
-import io.cartwheel.server.doctor.Finding;
-import io.cartwheel.server.doctor.FlushCheck;
-import io.cartwheel.server.doctor.PrefixCheck;
 import io.cartwheel.server.support.UserError;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -105,7 +102,7 @@ final class RingCommand implements Callable<Integer> {
         return 0;
       }
       System.out.println(answer(client));
-      warnOfPrefix();
+      KeyspaceNotes.print(node, words);
       if (waits) {
         if (words.get(0).equalsIgnoreCase("keyspace")) {
           awaitKeyspaces(client);
@@ -116,33 +113,6 @@ final class RingCommand implements Callable<Integer> {
       throw node.failure(e);
     }
     return 0;
-  }
-
-  /** Follows an accepted KEYSPACE SET prefix [option value ...]. */
-  private void warnOfPrefix() {
-    if (words.size() < 3
-        || !String.join(" ", words.subList(0, 2)).equalsIgnoreCase("keyspace set")) {
-      return;
-    }
-    String database = null;
-    for (int i = 3; i + 1 < words.size(); i += 2) {
-      database = words.get(i).equalsIgnoreCase("db") ? words.get(i + 1) : database;
-    }
-    try (NodeClient client = node.connect()) {
-      String prefix = words.get(2).equals("default") ? "" : words.get(2);
-      if (!prefix.isEmpty()) {
-        PrefixCheck.check(client, prefix, database).ifPresent(RingCommand::warn);
-      }
-      if (words.stream().skip(3).anyMatch("flush"::equalsIgnoreCase)) {
-        FlushCheck.of(client).findingsWithin(prefix, database).forEach(RingCommand::warn);
-      }
-    } catch (IOException e) {
-      System.err.println("warning: the prefix was not checked: " + e.getMessage());
-    }
-  }
-
-  private static void warn(Finding found) {
-    System.err.println("warning: " + found.problem() + ". " + found.advice());
   }
 
   private String answer(NodeClient client) throws IOException {

@@ -1,20 +1,17 @@
 package io.cartwheel.server.doctor;
 
 import io.cartwheel.server.client.NodeClient;
+import io.cartwheel.server.client.ReportedKeyspaces;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Finds keyspaces that flushes delete although they lie within one that has FLUSH keep. */
 public final class FlushCheck {
-  private static final Pattern PATH =
-      Pattern.compile("(?s)keyspaces\\.(?:db(\\d+)\\.)?(?:default|\"(.+)\")");
-
   /**
    * @param prefix empty for the default keyspace
    * @param database null for all
@@ -37,7 +34,7 @@ public final class FlushCheck {
    */
   FlushCheck(List<String> settings) {
     for (int i = 0; i + 1 < settings.size(); i += 2) {
-      Matcher path = PATH.matcher(settings.get(i));
+      Matcher path = ReportedKeyspaces.PATH.matcher(settings.get(i));
       if (path.matches()) {
         Scope scope = scope(Objects.requireNonNullElse(path.group(2), ""), path.group(1));
         (settings.get(i + 1).contains(" flush=keep") ? kept : flushed).add(scope);

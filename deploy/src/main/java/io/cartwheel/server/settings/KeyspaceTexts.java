@@ -1,5 +1,6 @@
 package io.cartwheel.server.settings;
 
+import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.KeyspaceCheck;
@@ -83,7 +84,9 @@ final class KeyspaceTexts {
 
   /**
    * A consistency level overrides what is inherited or a default, and refuses any other setting
-   * that contradicts it.
+   * that contradicts it. A cache that names no level is eventual, and inherits {@code conflicts =
+   * newest} from a higher one. Siblings lower no level here: released files name them under a
+   * higher default, and their keys must keep that level.
    *
    * @param named those of the texts that are not inherited
    */
@@ -93,6 +96,11 @@ final class KeyspaceTexts {
     Keyspace fixed = given.atLevel(given.consistency());
     if (!fixed.consistency().isTransactional()) {
       return fixed;
+    }
+    if (given.isCache() && !named.containsKey(KeyspaceOptions.CONSISTENCY)) {
+      Keyspace cache =
+          named.containsKey("conflicts") ? given : given.atLevel(Consistency.TRANSACTIONAL);
+      return cache.atLevel(Consistency.EVENTUAL);
     }
     Map<String, String> checked =
         new TreeMap<>(

@@ -183,6 +183,27 @@ class SettingsTest {
     assertTrue(refusal.contains("outlasts a restart"), refusal);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "max-size=1mb, r=2, newest, eventual",
+    "max-size=1mb, conflicts=siblings, siblings, eventual",
+    "consistency=eventual, conflicts=siblings, siblings, eventual",
+    "max-size=0, conflicts=siblings, newest, transactional"
+  })
+  void inheritedLevel_givesWayOnlyToACacheOrANamedLevel(
+      String one, String other, String conflicts, String level) {
+    Keyspace keyspace =
+        overrides(
+                "keyspaces.default.consistency=transactional",
+                "keyspaces.a." + one,
+                "keyspaces.a." + other)
+            .keyspaces()
+            .at(0, "a");
+
+    assertEquals(conflicts, keyspace.texts().get("conflicts"));
+    assertEquals(level, keyspace.consistency().word());
+  }
+
   private static Keyspace.Fsync fsync(Settings settings, String key) {
     return settings.keyspaces().of(new Key(key.getBytes(StandardCharsets.UTF_8))).fsync();
   }

@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command.ring;
 
+import static io.cartwheel.cluster.ring.KeyspaceEdit.MAX_PREFIX_BYTES;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cartwheel.cluster.node.KeyspaceAdmin;
@@ -29,7 +30,6 @@ import org.jspecify.annotations.Nullable;
 
 /** RING KEYSPACE: shows and changes the keyspaces of the whole cluster while it serves. */
 public final class KeyspaceCommand {
-  private static final int MAX_PREFIX_BYTES = 256;
   private static final Reply SYNTAX =
       Reply.err("syntax error; RING HELP shows the forms of RING KEYSPACE");
 

@@ -3,6 +3,7 @@ package io.cartwheel.resp.command.ring;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.resp.fake.Console;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -69,6 +70,38 @@ class KeyspaceCommandTest {
     ok("SET lock: DB 1 DEFAULT-TTL 30s");
     ok("SET lock: DEFAULT-TTL 30s");
     ok("SET job: CONSISTENCY transactional");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "a: MAX-SIZE 1mb, newest, eventual",
+    "default DB 0 MAX-SIZE 1mb, newest, eventual",
+    "a: CONFLICTS siblings, siblings, eventual",
+    "a: MAX-SIZE 1mb CONFLICTS siblings, siblings, eventual",
+    "a: MAX-SIZE 0, newest, transactional",
+    "a: CONFLICTS newest, newest, transactional"
+  })
+  void newKeyspace_inheritsNoLevelThatItsSettingsRuleOut(
+      String words, String conflicts, String level) {
+    ok("SET default CONSISTENCY transactional");
+
+    ok("SET " + words);
+
+    Keyspace set = console.ring().admin().keyspaces().status().keyspaces().at(0, "a:");
+    assertEquals(conflicts, set.texts().get("conflicts"));
+    assertEquals(level, set.consistency().word());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"a: MAX-SIZE 1mb", "a: CONFLICTS siblings", "default MAX-SIZE 1mb"})
+  void existingKeyspace_isLoweredOnlyOnRequest(String words) {
+    ok("SET default CONSISTENCY transactional");
+    ok("SET a: DEFAULT-TTL 1h");
+
+    String reply = console.line("RING KEYSPACE SET " + words);
+
+    assertTrue(reply.matches("-ERR .* also set CONSISTENCY eventual\r\n"), reply);
+    ok("SET " + words + " CONSISTENCY eventual");
   }
 
   @Test
