@@ -55,6 +55,7 @@ public final class Cli {
         new ServerCommand(node.starter, node.check),
         new GatewayCommand(node.starter, node.check),
         new LocalCommand(main),
+        new InitCommand(),
         new RingCommand(),
         new ImportCommand(scratch),
         new ExportCommand(),

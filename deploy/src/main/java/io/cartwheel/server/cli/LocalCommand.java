@@ -2,6 +2,7 @@ package io.cartwheel.server.cli;
 
 import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.server.client.ServerUrl;
+import io.cartwheel.server.support.Shell;
 import io.cartwheel.server.support.UserError;
 import io.cartwheel.server.tls.LocalAuthority;
 import java.io.File;
@@ -372,7 +373,7 @@ final class LocalCommand implements Callable<Integer> {
     System.out.println();
     String cli = "redis-cli";
     for (String option : usesTls ? certificates().redisCliOptions() : List.<String>of()) {
-      cli += " " + LocalNode.shellWord(option);
+      cli += " " + Shell.quote(option);
     }
     System.out.println("connect to any node:  " + cli + " -p " + port);
     System.out.println(

@@ -8,6 +8,7 @@ import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.NodeClient;
 import io.cartwheel.server.client.ReportedState;
 import io.cartwheel.server.client.ServerUrl;
+import io.cartwheel.server.support.Shell;
 import io.cartwheel.server.support.UserError;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -74,14 +75,10 @@ final class LocalNode {
 
   /** What a user types to start this node again. */
   String commandLine() {
-    return shellWord(System.getProperty("cartwheel-launcher", "cartwheel"))
+    return Shell.quote(System.getProperty("cartwheel-launcher", "cartwheel"))
         + " server --config "
-        + shellWord(settings().toString())
-        + overrides.stream().map(option -> " " + shellWord(option)).collect(Collectors.joining());
-  }
-
-  static String shellWord(String text) {
-    return text.matches("[\\w./+~=-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
+        + Shell.quote(settings().toString())
+        + overrides.stream().map(option -> " " + Shell.quote(option)).collect(Collectors.joining());
   }
 
   /**

@@ -8,7 +8,10 @@ import com.typesafe.config.ConfigIncluder;
 import com.typesafe.config.ConfigIncluderFile;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigParseOptions;
+import com.typesafe.config.ConfigResolveOptions;
+import com.typesafe.config.ConfigResolver;
 import com.typesafe.config.ConfigValue;
+import com.typesafe.config.ConfigValueFactory;
 import io.cartwheel.server.support.UserError;
 import java.io.File;
 import java.io.IOException;
@@ -46,7 +49,9 @@ final class HoconReader {
    */
   ConfigObject read(Path file) {
     try {
-      return parse(file, 0).resolve().root();
+      ConfigResolveOptions options =
+          ConfigResolveOptions.defaults().appendResolver(new DirectoryVariable(file));
+      return parse(file, 0).resolve(options).root();
     } catch (ConfigException e) {
       throw HoconText.syntaxError(file.toString(), e);
     }
@@ -94,6 +99,21 @@ final class HoconReader {
     } catch (IOException e) {
       throw UserError.usage(
           "settings file '" + file + "' cannot be read; give a readable file with --config");
+    }
+  }
+
+  /** Lets a file name its own directory, so that it can move together with its certificates. */
+  private record DirectoryVariable(Path file) implements ConfigResolver {
+    @Override
+    public @Nullable ConfigValue lookup(String name) {
+      return name.equals("CARTWHEEL_CONFIG_DIR")
+          ? ConfigValueFactory.fromAnyRef(String.valueOf(file.toAbsolutePath().getParent()))
+          : null;
+    }
+
+    @Override
+    public ConfigResolver withFallback(ConfigResolver fallback) {
+      throw new UnsupportedOperationException("this resolver is the last");
     }
   }
 

@@ -1,8 +1,6 @@
 package io.cartwheel.server.tls;
 
-import io.netty.pkitesting.CertificateBuilder;
-import io.netty.pkitesting.CertificateBuilder.KeyUsage;
-import io.netty.pkitesting.X509Bundle;
+import io.cartwheel.server.tls.CertificateAuthority.Issued;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,9 +9,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import javax.net.ssl.SSLSocketFactory;
-import org.bouncycastle.asn1.x509.AuthorityKeyIdentifier;
-import org.bouncycastle.asn1.x509.Extension;
-import org.bouncycastle.asn1.x509.SubjectKeyIdentifier;
 
 /**
  * The certificates of a local cluster: one for the nodes and one for clients, from a CA whose key
@@ -24,9 +19,6 @@ public record LocalAuthority(Path directory) {
 
   /** More than the time for which the doctor warns of an expiry. */
   private static final Duration RENEWED_BEFORE = Duration.ofDays(45);
-
-  /** Python checks strictly, and wants key identifiers. Any value links a leaf to its issuer. */
-  private static final byte[] CA_KEY_ID = {1};
 
   public Path authority() {
     return directory.resolve("ca.crt");
@@ -77,31 +69,15 @@ public record LocalAuthority(Path directory) {
     Files.createDirectories(directory);
     // Written last, so that a directory with it is complete.
     Files.deleteIfExists(authority());
-    try {
-      X509Bundle root =
-          certificate("Cartwheel local CA")
-              .setIsCertificateAuthority(true)
-              .setKeyUsage(true, KeyUsage.keyCertSign, KeyUsage.cRLSign)
-              .addExtensionOctetString(
-                  Extension.subjectKeyIdentifier.getId(),
-                  false,
-                  new SubjectKeyIdentifier(CA_KEY_ID).getEncoded())
-              .buildSelfSigned();
-      X509Bundle node =
-          leaf("Cartwheel local node")
-              .addSanDnsName("localhost")
-              .addSanIpAddress("127.0.0.1")
-              .addSanIpAddress("::1")
-              .addExtendedKeyUsageServerAuth()
-              .buildIssuedBy(root);
-      write(node, nodeCertificate(), nodeKey());
-      write(leaf("Cartwheel local client").buildIssuedBy(root), clientCertificate(), clientKey());
-      Files.writeString(authority(), root.getCertificatePEM());
-    } catch (IOException e) {
-      throw e;
-    } catch (Exception e) { // The builder declares nothing narrower.
-      throw new IOException("no certificate could be made: " + e.getMessage(), e);
-    }
+    Issued root = CertificateAuthority.newRoot("Cartwheel local CA", LIFETIME);
+    CertificateAuthority issuer = CertificateAuthority.of(root);
+    List<String> hosts = List.of("localhost", "127.0.0.1", "::1");
+    write(issuer.issue("Cartwheel local node", hosts, LIFETIME), nodeCertificate(), nodeKey());
+    write(
+        issuer.issue("Cartwheel local client", List.of(), LIFETIME),
+        clientCertificate(),
+        clientKey());
+    Files.writeString(authority(), root.certificate());
   }
 
   private boolean isUsable() {
@@ -115,28 +91,11 @@ public record LocalAuthority(Path directory) {
     }
   }
 
-  private static CertificateBuilder leaf(String name) throws IOException {
-    return certificate(name)
-        .setKeyUsage(true, KeyUsage.digitalSignature)
-        .addExtendedKeyUsageClientAuth()
-        .addExtensionOctetString(
-            Extension.authorityKeyIdentifier.getId(),
-            false,
-            new AuthorityKeyIdentifier(CA_KEY_ID).getEncoded());
-  }
-
-  private static CertificateBuilder certificate(String name) {
-    return new CertificateBuilder()
-        .subject("CN=" + name)
-        .ecp256()
-        .notAfter(Instant.now().plus(LIFETIME));
-  }
-
-  private static void write(X509Bundle bundle, Path certificate, Path key) throws IOException {
-    Files.writeString(certificate, bundle.getCertificatePEM());
+  private static void write(Issued issued, Path certificate, Path key) throws IOException {
+    Files.writeString(certificate, issued.certificate());
     Files.deleteIfExists(key);
     Files.createFile(
         key, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-    Files.writeString(key, bundle.getPrivateKeyPEM());
+    Files.writeString(key, issued.key());
   }
 }

@@ -1,0 +1,183 @@
+package io.cartwheel.server.cli;
+
+import io.cartwheel.cluster.ring.Consistency;
+import io.cartwheel.server.migration.report.FailureText;
+import io.cartwheel.server.setup.ClusterPlan;
+import io.cartwheel.server.setup.KeyspacePlan;
+import io.cartwheel.server.setup.PlannedNode;
+import io.cartwheel.server.setup.PlannedNode.Role;
+import io.cartwheel.server.setup.SetupDirectory;
+import io.cartwheel.server.support.UserError;
+import io.cartwheel.server.tls.TlsFileException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code cartwheel init}: writes the files of a cluster with the recommended setup. */
+@Command(
+    name = "init",
+    customSynopsis = {
+      "cartwheel init --members HOST,HOST,HOST [--gateways HOST,...] [OPTION...] --out DIR",
+      "       cartwheel init --add [--members HOST,...] [--gateways HOST,...] --out DIR",
+      "       cartwheel init --renew --out DIR"
+    },
+    description = {
+      "Write the settings and certificates of a new cluster.",
+      "Each machine gets a folder with the recommended setup: gateways, transactional keys, a password"
+          + " and TLS. The command contacts no machine, and prints the next steps."
+    })
+@NullMarked
+final class InitCommand implements Callable<Integer> {
+  @Option(
+      names = "--members",
+      paramLabel = "HOST,...",
+      description =
+          "Machines that store the data, each as HOST or HOST:PORT. The port, 6380 by default,"
+              + " serves tools with TLS; HTTP uses it + 2000, and other nodes + 10000.")
+  private List<String> members = new ArrayList<>();
+
+  @Option(
+      names = "--gateways",
+      paramLabel = "HOST,...",
+      description =
+          "Machines of the applications, each as HOST or HOST:PORT. The port, 6379 by default, is"
+              + " on loopback. Default: one folder, any-gateway, for all of them.")
+  private List<String> gateways = new ArrayList<>();
+
+  @Option(names = "--out", paramLabel = "DIR", description = "Directory for the folders.")
+  private String out = "";
+
+  @Option(
+      names = "--name",
+      paramLabel = "NAME",
+      description = "The cluster's name. Default: cartwheel.")
+  private String name = "cartwheel";
+
+  @Option(
+      names = "--racks",
+      paramLabel = "RACK,...",
+      description = "The rack or zone of each member, in the order of --members.")
+  private List<String> racks = new ArrayList<>();
+
+  @Option(
+      names = "--consistency",
+      paramLabel = "LEVEL",
+      description = "eventual, transactional or linearizable. Default: transactional.")
+  private String consistency = Consistency.TRANSACTIONAL.word();
+
+  @Option(
+      names = "--cache",
+      paramLabel = "PREFIX=SIZE",
+      description =
+          "Evict keys with this prefix above this size per member, as in cache:=2gb. Repeatable.")
+  private List<String> caches = new ArrayList<>();
+
+  @Option(
+      names = "--linearizable",
+      paramLabel = "PREFIX",
+      description = "Make keys with this prefix linearizable, as for locks. Repeatable.")
+  private List<String> linearizable = new ArrayList<>();
+
+  @Option(
+      names = "--days",
+      paramLabel = "N",
+      converter = Days.class,
+      description = "How long the machines' certificates last. Default: 365.")
+  private int days = 365;
+
+  @Option(names = "--add", description = "Add machines to the cluster in DIR.")
+  private boolean adds;
+
+  @Option(names = "--renew", description = "Replace all machines' certificates in DIR.")
+  private boolean renews;
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  static final class Days extends WholeNumber {
+    Days() {
+      super(1, 3_650);
+    }
+  }
+
+  @Override
+  public Integer call() {
+    // An unset shell variable leaves the next option in the directory's place.
+    if (out.isEmpty() || out.startsWith("--")) {
+      throw UserError.usage("init: no directory given; allowed: --out DIR");
+    }
+    UserError.requireDecoded("option --out", out);
+    try {
+      System.out.print(run(new SetupDirectory(Path.of(out), Duration.ofDays(days))));
+      return 0;
+    } catch (TlsFileException e) {
+      throw UserError.usage(String.valueOf(e.getMessage()));
+    } catch (IOException e) {
+      throw new UserError(UserError.OTHER, "init: " + FailureText.of(e));
+    }
+  }
+
+  private String run(SetupDirectory directory) throws IOException {
+    if (renews) {
+      allowOnly(List.of("--renew", "--out", "--days"));
+      return directory.renew();
+    }
+    List<PlannedNode> nodes = namedNodes();
+    if (adds) {
+      allowOnly(List.of("--add", "--out", "--days", "--members", "--gateways", "--racks"));
+      if (nodes.isEmpty()) {
+        throw UserError.usage("init --add: no machine given; allowed: --members, --gateways");
+      }
+      return directory.add(nodes);
+    }
+    if (gateways.isEmpty()) {
+      nodes.add(PlannedNode.ANY_GATEWAY);
+    }
+    return directory.create(
+        ClusterPlan.create(name, new KeyspacePlan(consistency, caches, linearizable), nodes));
+  }
+
+  private List<PlannedNode> namedNodes() {
+    List<String> hosts = split(members);
+    List<String> places = split(racks);
+    if (!places.isEmpty() && (places.size() != hosts.size() || places.contains(""))) {
+      throw UserError.usage("option --racks must name one rack for each host of --members");
+    }
+    List<PlannedNode> nodes = new ArrayList<>();
+    for (int i = 0; i < hosts.size(); i++) {
+      nodes.add(
+          PlannedNode.parse(Role.MEMBER, hosts.get(i), places.isEmpty() ? "" : places.get(i)));
+    }
+    split(gateways).forEach(host -> nodes.add(PlannedNode.parse(Role.GATEWAY, host, "")));
+    return nodes;
+  }
+
+  /** Keeps empty items, which picocli would drop, so that a missing host is an error. */
+  private static List<String> split(List<String> lists) {
+    return lists.stream()
+        .flatMap(list -> Stream.of(list.split(",", -1)))
+        .map(String::strip)
+        .toList();
+  }
+
+  /**
+   * @param allowed the option that names the action, and those that apply to it
+   */
+  private void allowOnly(List<String> allowed) {
+    for (OptionSpec given : spec.commandLine().getParseResult().matchedOptions()) {
+      if (!allowed.contains(given.longestName())) {
+        throw UserError.usage(
+            "option %s does not apply to init %s".formatted(given.longestName(), allowed.get(0)));
+      }
+    }
+  }
+}

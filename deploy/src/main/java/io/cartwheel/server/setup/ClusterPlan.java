@@ -1,0 +1,105 @@
+package io.cartwheel.server.setup;
+
+import io.cartwheel.server.support.UserError;
+import java.security.SecureRandom;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Everything that a cluster's settings files are made from. The constructor throws {@link
+ * UserError} for nodes that could not form a cluster.
+ */
+public record ClusterPlan(
+    String name, String secret, String password, KeyspacePlan keyspaces, List<PlannedNode> nodes) {
+  private static final int MIN_MEMBERS = 3;
+  private static final int MAX_OF_A_ROLE = 100;
+  private static final Pattern NAME = Pattern.compile("\\w[\\w.-]{0,47}");
+  private static final SecureRandom RANDOM = new SecureRandom();
+
+  public ClusterPlan {
+    nodes = List.copyOf(nodes);
+    checkName("the cluster's name", name);
+    List<PlannedNode> members = nodes.stream().filter(PlannedNode::isMember).toList();
+    if (members.size() < MIN_MEMBERS) {
+      throw UserError.usage(
+          "a cluster needs at least 3 members to outlast a failure; give --members HOST,HOST,HOST");
+    } else if (Math.max(members.size(), nodes.size() - members.size()) > MAX_OF_A_ROLE) {
+      throw UserError.usage("too many hosts; allowed: up to 100 members and 100 gateways");
+    }
+    checkRacks(members);
+    for (int i = 0; i < nodes.size(); i++) {
+      for (PlannedNode later : nodes.subList(i + 1, nodes.size())) {
+        checkTogether(nodes.get(i), later);
+      }
+    }
+  }
+
+  /** A new cluster, with a random secret and password. */
+  public static ClusterPlan create(String name, KeyspacePlan keyspaces, List<PlannedNode> nodes) {
+    return new ClusterPlan(name, randomHex(32), randomHex(24), keyspaces, nodes);
+  }
+
+  ClusterPlan with(List<PlannedNode> added) {
+    return new ClusterPlan(
+        name, secret, password, keyspaces, Stream.concat(nodes.stream(), added.stream()).toList());
+  }
+
+  List<PlannedNode> members() {
+    return nodes.stream().filter(PlannedNode::isMember).toList();
+  }
+
+  /** Whether all nodes run on one machine, straight from their folders. */
+  boolean isLocal() {
+    return members().get(0).isLoopback();
+  }
+
+  private static String randomHex(int bytes) {
+    byte[] random = new byte[bytes];
+    RANDOM.nextBytes(random);
+    return HexFormat.of().formatHex(random);
+  }
+
+  private static void checkName(String subject, String text) {
+    if (!NAME.matcher(text).matches()) {
+      throw UserError.usage(
+          "%s is '%s'; allowed: 1 to 48 letters, digits, dots, dashes and underscores"
+              .formatted(subject, text.replaceAll("\\p{C}", "?")));
+    }
+  }
+
+  private static void checkRacks(List<PlannedNode> members) {
+    List<String> racks =
+        members.stream().map(PlannedNode::rack).filter(rack -> !rack.isEmpty()).toList();
+    racks.forEach(rack -> checkName("a rack", rack));
+    if (!racks.isEmpty() && racks.size() < members.size()) {
+      throw UserError.usage(
+          "only some members would have a rack; allowed: --racks for all or none");
+    }
+  }
+
+  private static void checkTogether(PlannedNode one, PlannedNode other) {
+    String problem = null;
+    if (one.folder().equals(other.folder())
+        && (one.role() == other.role() || !one.host().equals(other.host()))) {
+      problem = "would have the same files; allowed: one member and one gateway on each machine";
+    } else if (one.sharesAPortWith(other)) {
+      problem = "would use the same port; give one of them another, as HOST:PORT";
+    } else if (isOutOfReach(one, other) || isOutOfReach(other, one)) {
+      problem = "could not connect, because only its own machine reaches a member on loopback";
+    }
+    if (problem != null) {
+      throw UserError.usage(one + " and " + other + " " + problem);
+    }
+  }
+
+  private static boolean isOutOfReach(PlannedNode target, PlannedNode caller) {
+    return target.isMember() && target.isLoopback() && !caller.isLoopback();
+  }
+
+  @Override
+  public String toString() {
+    return name + " " + nodes;
+  }
+}

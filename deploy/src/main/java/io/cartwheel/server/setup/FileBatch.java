@@ -1,0 +1,92 @@
+package io.cartwheel.server.setup;
+
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+import static java.util.Objects.requireNonNull;
+
+import io.cartwheel.server.support.UserError;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * Writes files that only their owner can read. If one cannot be written, the others are removed
+ * again. Existing files are replaced last, each by an atomic rename. All paths are absolute.
+ */
+final class FileBatch {
+  private final Map<Path, String> creations = new LinkedHashMap<>();
+  private final Map<Path, String> replacements = new LinkedHashMap<>();
+
+  /** The files and directories to remove after a failure, newest first. */
+  private final Deque<Path> made = new ArrayDeque<>();
+
+  /**
+   * @throws UserError if the file exists
+   */
+  void create(Path file, String text) {
+    if (Files.exists(file, NOFOLLOW_LINKS)) {
+      throw UserError.usage(file + " exists; move it away first");
+    }
+    creations.put(file, text);
+  }
+
+  void replace(Path file, String text) {
+    replacements.put(file, text);
+  }
+
+  void commit() throws IOException {
+    try {
+      for (Map.Entry<Path, String> file : creations.entrySet()) {
+        makeParent(file.getKey());
+        fill(Files.createFile(file.getKey(), mode("rw-------")), file.getValue());
+      }
+      Map<Path, Path> staged = new LinkedHashMap<>();
+      for (Map.Entry<Path, String> file : replacements.entrySet()) {
+        Path next = Files.createTempFile(makeParent(file.getKey()), ".", ".tmp", mode("rw-------"));
+        fill(next, file.getValue());
+        staged.put(next, file.getKey());
+      }
+      for (Map.Entry<Path, Path> move : staged.entrySet()) {
+        Files.move(move.getKey(), move.getValue(), StandardCopyOption.ATOMIC_MOVE);
+      }
+    } catch (IOException failure) {
+      rollBack(failure);
+      throw failure;
+    }
+  }
+
+  private Path makeParent(Path path) throws IOException {
+    Path parent = requireNonNull(path.getParent());
+    if (!Files.isDirectory(parent)) {
+      makeParent(parent);
+      made.push(Files.createDirectory(parent, mode("rwx------")));
+    }
+    return parent;
+  }
+
+  private void fill(Path created, String text) throws IOException {
+    made.push(created);
+    Files.writeString(created, text, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+  }
+
+  private void rollBack(IOException failure) {
+    for (Path path : made) {
+      try {
+        Files.deleteIfExists(path);
+      } catch (IOException e) {
+        failure.addSuppressed(e);
+      }
+    }
+  }
+
+  private static FileAttribute<?> mode(String permissions) {
+    return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions));
+  }
+}

@@ -1,0 +1,106 @@
+package io.cartwheel.server.setup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.typesafe.config.ConfigUtil;
+import io.cartwheel.cluster.ring.Consistency;
+import io.cartwheel.cluster.ring.KeyspaceEdit;
+import io.cartwheel.cluster.ring.KeyspaceOptions;
+import io.cartwheel.server.support.UserError;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The keyspaces of a new cluster, as the options name them.
+ *
+ * @param level the consistency level of all other keys
+ * @param caches each as {@code PREFIX=SIZE}
+ */
+public record KeyspacePlan(String level, List<String> caches, List<String> linearizable) {
+  private static final long MIB = 1 << 20;
+
+  /**
+   * A line of HOCON for each keyspace.
+   *
+   * @throws UserError if a level, prefix or size is wrong
+   */
+  List<String> lines() {
+    if (caches.size() + linearizable.size() >= KeyspaceEdit.MAX_KEYSPACES) {
+      throw UserError.usage("too many prefixes; allowed: " + (KeyspaceEdit.MAX_KEYSPACES - 1));
+    }
+    Set<String> seen = new HashSet<>();
+    List<String> lines = new ArrayList<>(List.of("default { " + settingsAt(parsedLevel()) + " }"));
+    for (String cache : caches) {
+      int equals = cache.lastIndexOf('=');
+      String size = size(cache, equals < 0 ? "" : cache.substring(equals + 1));
+      lines.add(
+          "%s { %s, max-size = %s }"
+              .formatted(
+                  key("--cache", cache.substring(0, equals), seen),
+                  settingsAt(Consistency.EVENTUAL),
+                  size));
+    }
+    for (String prefix : linearizable) {
+      lines.add(
+          key("--linearizable", prefix, seen)
+              + " { "
+              + settingsAt(Consistency.LINEARIZABLE)
+              + " }");
+    }
+    return lines;
+  }
+
+  /** Unchanged applications cannot read siblings, so eventual keys show only their newest value. */
+  private static String settingsAt(Consistency level) {
+    return "consistency = "
+        + level.word()
+        + (level.isTransactional() ? "" : ", conflicts = newest");
+  }
+
+  private Consistency parsedLevel() {
+    try {
+      return Consistency.parse(level);
+    } catch (IllegalArgumentException e) {
+      throw refused("--consistency", level, "eventual, transactional, linearizable");
+    }
+  }
+
+  private static String size(String cache, String text) {
+    UserError wrong = refused("--cache", cache, "PREFIX=SIZE, from 1mb up, such as cache:=2gb");
+    long bytes;
+    try {
+      bytes = KeyspaceOptions.DEFAULTS.with(Map.of(KeyspaceOptions.MAX_SIZE, text)).maxSizeBytes();
+    } catch (IllegalArgumentException e) {
+      throw wrong;
+    }
+    // A smaller number has probably lost its unit.
+    if (bytes < MIB) {
+      throw wrong;
+    }
+    return bytes % MIB == 0 ? bytes / MIB + "MB" : Long.toString(bytes);
+  }
+
+  private static String key(String option, String prefix, Set<String> seen) {
+    UserError.requireDecoded("option " + option, prefix);
+    if (prefix.isEmpty() || prefix.equals("default") || prefix.startsWith("--")) {
+      throw refused(option, prefix, "a key prefix; --consistency sets the level of all keys");
+    } else if (prefix.endsWith("*")) {
+      throw refused(option, prefix, "a prefix without the *, because it is no pattern");
+    } else if (prefix.getBytes(UTF_8).length > KeyspaceEdit.MAX_PREFIX_BYTES) {
+      throw refused(
+          option, prefix, "a prefix of up to " + KeyspaceEdit.MAX_PREFIX_BYTES + " bytes");
+    } else if (!seen.add(prefix)) {
+      throw refused(option, prefix, "each prefix only once");
+    }
+    return ConfigUtil.quoteString(prefix);
+  }
+
+  private static UserError refused(String option, String text, String allowed) {
+    return UserError.usage(
+        "option %s has '%s'; allowed: %s"
+            .formatted(option, text.replaceAll("\\p{C}", "?"), allowed));
+  }
+}

@@ -1,0 +1,179 @@
+package io.cartwheel.server.setup;
+
+import static io.cartwheel.server.setup.SettingsText.CA_FILE;
+import static io.cartwheel.server.setup.SettingsText.IDENTITY_FILE;
+import static java.util.stream.Collectors.joining;
+
+import io.cartwheel.server.setup.PlannedNode.Role;
+import io.cartwheel.server.support.Address;
+import io.cartwheel.server.support.Shell;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Writes the numbered steps that follow one run of {@code cartwheel init}. They show no secret,
+ * because terminals and build logs are kept.
+ */
+final class NextSteps {
+  static final String ENVIRONMENT_FILE = "admin.env";
+
+  private static final String INSTALL = "sudo install -o cartwheel -g cartwheel -m 600 ";
+
+  private final Path root;
+  private final ClusterPlan plan;
+  private final String launcher =
+      Shell.quote(System.getProperty("cartwheel-launcher", "cartwheel"));
+  private final StringBuilder text = new StringBuilder();
+  private int steps;
+
+  NextSteps(Path root, ClusterPlan plan) {
+    this.root = root;
+    this.plan = plan;
+  }
+
+  String afterCreating(Instant expiry) {
+    wrote(plan.nodes());
+    start(plan.nodes());
+    step("When the nodes serve, check the cluster:", withTools(Stream.of("doctor")));
+    urls(plan.nodes());
+    paragraph(
+        """
+        Keep this directory safe, and off the cluster's machines: it has the CA's key.
+        The certificates expire on %s. Renew them with: cartwheel init --renew --out %s"""
+            .formatted(date(expiry), path("")));
+    return text.toString();
+  }
+
+  String afterAdding(List<PlannedNode> added) {
+    wrote(added);
+    start(added);
+    List<String> joins =
+        withRole(added, Role.MEMBER).map(member -> "ring join " + member.folder()).toList();
+    if (joins.isEmpty()) {
+      step("When the gateways serve, check the cluster:", withTools(Stream.of("doctor")));
+    } else {
+      step(
+          "When the new members wait to join, give them their share of the data:",
+          withTools(Stream.concat(joins.stream(), Stream.of("ring --wait commit", "doctor"))));
+    }
+    urls(added);
+    return text.toString();
+  }
+
+  String afterRenewing(Instant expiry) {
+    paragraph("Renewed %s in each folder, until %s.".formatted(IDENTITY_FILE, date(expiry)));
+    if (!plan.isLocal()) {
+      step(
+          "Copy each file to its machine:",
+          plan.nodes().stream().map(node -> copy(node, node.folder() + "/" + IDENTITY_FILE)));
+      step(
+          "On each machine:",
+          Stream.of(INSTALL + IDENTITY_FILE + " /etc/cartwheel && rm " + IDENTITY_FILE));
+    }
+    step(
+        "The nodes load the files within seconds, without a restart. Then check the cluster:",
+        withTools(Stream.of("doctor")));
+    return text.toString();
+  }
+
+  private void wrote(List<PlannedNode> nodes) {
+    paragraph("Wrote to %s: %s".formatted(root, listed(nodes.stream(), PlannedNode::folder)));
+  }
+
+  private void start(List<PlannedNode> nodes) {
+    if (plan.isLocal()) {
+      step("Start the nodes:", nodes.stream().map(this::startHere));
+      return;
+    }
+    step(
+        """
+        Install Cartwheel's package on each machine. At the members, open port %s to all nodes,
+           and ports %s (tools) and %s (console, metrics) to operators. Copy the folders:"""
+            .formatted(
+                listed(plan.members().stream(), member -> member.peerAddress().port()),
+                listed(plan.members().stream(), PlannedNode::port),
+                listed(plan.members().stream(), PlannedNode::httpPort)),
+        nodes.stream().map(node -> copy(node, node.folder())));
+    for (Role role : nodes.stream().map(PlannedNode::role).distinct().toList()) {
+      step(
+          "On %s, in the copied folder:".formatted(listed(withRole(nodes, role), NextSteps::host)),
+          Stream.of(
+              INSTALL
+                  + String.join(" ", role.settingsFile, IDENTITY_FILE, CA_FILE, "/etc/cartwheel"),
+              "sudo systemctl enable --now " + role.service));
+      text.append(
+          "   Without the Debian package, run: cartwheel %s --config %s\n"
+              .formatted(role.subcommand, role.settingsFile));
+    }
+  }
+
+  private String startHere(PlannedNode node) {
+    return "%s%s %s --config %s >>%s 2>&1 &"
+        .formatted(
+            node.isMember() ? "CARTWHEEL_JAVA_OPTS=-Xmx512m " : "",
+            launcher,
+            node.role().subcommand,
+            path(node.folder() + "/" + node.role().settingsFile),
+            path(node.folder() + "/" + node.role().word() + ".log"));
+  }
+
+  private String copy(PlannedNode node, String source) {
+    String host = host(node);
+    return "scp -rp %s %s"
+        .formatted(path(source), Shell.quote((host.contains(":") ? "[" + host + "]" : host) + ":"));
+  }
+
+  private static String host(PlannedNode node) {
+    return node.isLoopback() ? "EACH-APPLICATION-HOST" : node.host();
+  }
+
+  private Stream<String> withTools(Stream<String> subcommands) {
+    return Stream.concat(
+        Stream.of(". " + path(ENVIRONMENT_FILE)), subcommands.map(words -> launcher + " " + words));
+  }
+
+  private void urls(List<PlannedNode> nodes) {
+    String urls =
+        withRole(nodes, Role.GATEWAY)
+            .map(
+                node ->
+                    "\n  redis://default:$REDISCLI_AUTH@" + new Address(node.bind(), node.port()))
+            .distinct()
+            .collect(joining());
+    if (!urls.isEmpty()) {
+      paragraph(
+          "Applications use the gateway on their machine, with the password from %s:%s"
+              .formatted(ENVIRONMENT_FILE, urls));
+    }
+  }
+
+  private void step(String instruction, Stream<String> commands) {
+    paragraph(++steps + ". " + instruction);
+    commands.distinct().forEach(command -> text.append(command.indent(5)));
+  }
+
+  private void paragraph(String lines) {
+    text.append(text.isEmpty() ? "" : "\n").append(lines).append('\n');
+  }
+
+  private String path(String relative) {
+    return Shell.quote(root.resolve(relative).toString());
+  }
+
+  private static Stream<PlannedNode> withRole(List<PlannedNode> nodes, Role role) {
+    return nodes.stream().filter(node -> node.role() == role);
+  }
+
+  private static String listed(Stream<PlannedNode> nodes, Function<PlannedNode, Object> property) {
+    return nodes.map(property).map(Object::toString).distinct().collect(joining(", "));
+  }
+
+  private static LocalDate date(Instant time) {
+    return LocalDate.ofInstant(time, ZoneOffset.UTC);
+  }
+}
