@@ -242,6 +242,21 @@ groups:
         annotations:
           summary: An upgrade has been pending for three days
           description: RING UPGRADE STATUS shows who is missing. Finalize the upgrade, or roll it back.
+      - alert: CartwheelUnreadableKeys
+        # A keyspace's counter appears with its first reply, which increase() alone would miss.
+        expr: >-
+          sum by (job, keyspace) (
+            increase(cartwheel_sibling_replies_total[15m]) > 0
+            or (cartwheel_sibling_replies_total > 0 unless cartwheel_sibling_replies_total offset 15m))
+        labels: {severity: warning}
+        annotations:
+          summary: Keyspace {{ $labels.keyspace }} answers plain GETs with siblings, which Redis clients cannot read
+          # The template quotes the prefix for a shell, and turns db1.cache: into 'cache:' db 1.
+          description: >-
+            Unless its applications merge siblings, run: cartwheel ring --wait keyspace set
+            {{ $labels.keyspace | reReplaceAll "'" "'\\''" | printf "'%s'" | reReplaceAll "^'db([0-9]+)[.](.*)" "'$2 db $1" }}
+            consistency transactional
+            (for a cache or with linked sites, end it with conflicts newest instead).
       - alert: CartwheelUnmergedSiblings
         expr: sum by (job) (cartwheel_conflicting_keys) > 0
         for: 1h

@@ -7,6 +7,7 @@ import io.cartwheel.server.doctor.Doctor;
 import io.cartwheel.server.doctor.Finding;
 import io.cartwheel.server.doctor.Finding.Severity;
 import io.cartwheel.server.doctor.PrefixCheck;
+import io.cartwheel.server.doctor.SiblingCheck;
 import io.cartwheel.server.doctor.Survey;
 import io.cartwheel.server.support.UserError;
 import java.io.IOException;
@@ -51,22 +52,25 @@ final class DoctorCommand implements Callable<Integer> {
       throw node.failure(e);
     }
     Map<String, List<Finding>> checks = Doctor.examine(survey, clusterWideSettings.get());
-    checks.put("keyspaces", checkPrefixes());
+    checks.put("keyspaces", checkKeyspaces(survey));
     System.out.println(isJson ? json(checks) : survey.summary() + "\n\n" + text(checks, survey));
     return count(checks, Severity.FAILURE) == 0 ? 0 : UserError.OTHER;
   }
 
   /** A scan can time out in a cluster with faults, whose other findings matter more. */
-  private List<Finding> checkPrefixes() {
+  private List<Finding> checkKeyspaces(Survey survey) {
+    List<Finding> findings = new ArrayList<>();
     try (NodeClient client = node.connect()) {
-      return PrefixCheck.run(client);
+      findings.addAll(SiblingCheck.of(client).observedIn(survey));
+      findings.addAll(PrefixCheck.run(client));
     } catch (IOException e) {
-      return List.of(
+      findings.add(
           new Finding(
               Severity.WARNING,
               "the prefixes were not checked: " + e.getMessage(),
               "Run the doctor again."));
     }
+    return findings;
   }
 
   private static String text(Map<String, List<Finding>> checks, Survey survey) {

@@ -194,11 +194,13 @@ final class ImportCommand implements Callable<Integer> {
             limits,
             temporaryDirectory);
     KeySink.Opener sink =
-        () ->
-            isDryRun
-                ? new DryRunSink(limits.databases(), report)
-                : ServerSink.open(target, what.sortSpace(), report)
-                    .reportingTo(options.keptKeys(target, report));
+        () -> {
+          KeyspaceNotes.beforeImport(node, what.selection());
+          return isDryRun
+              ? new DryRunSink(limits.databases(), report)
+              : ServerSink.open(target, what.sortSpace(), report)
+                  .reportingTo(options.keptKeys(target, report));
+        };
     return new Foreground(output, report)
         .run(
             () -> {
@@ -276,6 +278,7 @@ final class ImportCommand implements Callable<Integer> {
     if (ImportWatch.isRunning(watch.status())) {
       throw new UserError(UserError.OTHER, "an import is running; see cartwheel import status");
     }
+    KeyspaceNotes.beforeImport(node, options.selection(Selection.of(source)));
     int usersCode = copiesUsers ? copyUsers(source) : 0;
     watch.start(startWords(source), options.comparesKeptKeys() && !isDryRun);
     return Math.max(usersCode, watchOrDetach(watch));

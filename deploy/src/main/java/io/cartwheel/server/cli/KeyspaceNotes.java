@@ -9,6 +9,8 @@ import io.cartwheel.server.client.ReportedKeyspaces;
 import io.cartwheel.server.doctor.Finding;
 import io.cartwheel.server.doctor.FlushCheck;
 import io.cartwheel.server.doctor.PrefixCheck;
+import io.cartwheel.server.doctor.SiblingCheck;
+import io.cartwheel.server.migration.sink.Selection;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -16,7 +18,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
-/** Tells an operator about the effects of {@code ring keyspace set} that are easy to overlook. */
+/** Tells an operator about those effects of keyspaces that are easy to overlook. */
 @NullMarked
 final class KeyspaceNotes {
   private KeyspaceNotes() {}
@@ -24,7 +26,7 @@ final class KeyspaceNotes {
   /**
    * @param words a subcommand of RING that the node has accepted
    */
-  static void print(NodeOptions node, List<String> words) {
+  static void afterChange(NodeOptions node, List<String> words) {
     if (words.size() < 3
         || !String.join(" ", words.subList(0, 2)).equalsIgnoreCase("keyspace set")) {
       return;
@@ -50,6 +52,17 @@ final class KeyspaceNotes {
       }
     } catch (IOException e) {
       System.err.println("warning: the prefix was not checked: " + e.getMessage());
+    }
+  }
+
+  /** Imported keys belong to applications that were written for Redis, and know no siblings. */
+  static void beforeImport(NodeOptions node, Selection keys) {
+    try (NodeClient client = node.connect()) {
+      SiblingCheck.of(client)
+          .expectedFor(keys.match(), keys.databases())
+          .forEach(KeyspaceNotes::warn);
+    } catch (IOException e) {
+      System.err.println("warning: the keyspaces were not checked for siblings: " + e.getMessage());
     }
   }
 

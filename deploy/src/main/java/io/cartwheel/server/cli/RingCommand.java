@@ -102,7 +102,7 @@ final class RingCommand implements Callable<Integer> {
         return 0;
       }
       System.out.println(answer(client));
-      KeyspaceNotes.print(node, words);
+      KeyspaceNotes.afterChange(node, words);
       if (waits) {
         if (words.get(0).equalsIgnoreCase("keyspace")) {
           awaitKeyspaces(client);

@@ -65,6 +65,9 @@ final class FileBatch {
   private Path makeParent(Path path) throws IOException {
     Path parent = requireNonNull(path.getParent());
     if (!Files.isDirectory(parent)) {
+      if (Files.exists(parent, NOFOLLOW_LINKS)) {
+        throw new IOException(parent + " exists, and is no directory");
+      }
       makeParent(parent);
       made.push(Files.createDirectory(parent, mode("rwx------")));
     }

@@ -53,6 +53,7 @@ public final class FrontMetrics {
           counter("flush.keys", "keys that this node's flushes have deleted"),
           counter("keyspace.hits", "keys that were read and had a value"),
           counter("keyspace.misses", "keys that were read and had none"),
+          SiblingReplies.METRIC,
           counter("network.input-bytes", "what clients have sent").in(BYTES),
           counter("network.output-bytes", "what has been sent to clients").in(BYTES),
           counter("network.reads", "times that something of a client was read"),
@@ -80,6 +81,7 @@ public final class FrontMetrics {
   public final Counter outputBytes;
   public final Counter reads;
   public final Counter writes;
+  public final SiblingReplies siblingReplies;
 
   /** The commands that took long. */
   public final SlowLog slowLog = new SlowLog();
@@ -112,6 +114,7 @@ public final class FrontMetrics {
     outputBytes = registry.counter("network.output-bytes");
     reads = registry.counter("network.reads");
     writes = registry.counter("network.writes");
+    siblingReplies = new SiblingReplies(registry);
   }
 
   /** One command's numbers. */
@@ -227,6 +230,7 @@ public final class FrontMetrics {
         .forEach(counter -> counter.dec(counter.getCount()));
     commands.clear();
     errors.clear();
+    siblingReplies.reset();
     for (Counter counter :
         List.of(
             connectionsReceived,

@@ -213,6 +213,7 @@ public final class InfoSections {
     fields.put("import_lag_seconds", imported.lagSeconds());
     fields.put("import_source_ids", imported.sourceIds());
     fields.putAll(sample.metricFields());
+    fields.putAll(services.frontMetrics().siblingReplies.fields());
     return fields;
   }
 }

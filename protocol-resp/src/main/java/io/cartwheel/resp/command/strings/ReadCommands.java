@@ -3,11 +3,13 @@ package io.cartwheel.resp.command.strings;
 import static io.cartwheel.resp.command.CommandSpec.command;
 
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.version.ByteRange;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
+import io.cartwheel.resp.command.Services;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.Plan.Join;
@@ -59,7 +61,8 @@ final class ReadCommands {
   private static Plan get(Call call) throws ReplyException {
     Key key = call.key();
     if (call.argc() == 2) {
-      return new Plan.Read(key, StringViews::valueOrSiblings);
+      Services services = call.services();
+      return new Plan.Read(key, (same, reading) -> plainValue(services, same, reading));
     }
     boolean withToken = false;
     int r = 0;
@@ -78,14 +81,24 @@ final class ReadCommands {
   }
 
   private static Plan mget(Call call) {
-    List<Plan.Read> reads =
-        call.keys().stream().map(key -> new Plan.Read(key, ReadCommands::valueOrNull)).toList();
+    Services services = call.services();
+    Plan.View view = (key, reading) -> orNull(plainValue(services, key, reading));
+    List<Plan.Read> reads = call.keys().stream().map(key -> new Plan.Read(key, view)).toList();
     return new Plan.Each(reads, Join.ARRAY, "read");
   }
 
-  /** As in Redis, MGET shows nothing where there is something other than a string. */
-  private static Reply valueOrNull(Key key, Reading reading) {
+  /** The reply to a client that has not asked for siblings, and probably cannot read them. */
+  private static Reply plainValue(Services services, Key key, Reading reading) {
     Reply value = StringViews.valueOrSiblings(key, reading);
+    if (value instanceof Reply.Array) {
+      Keyspaces keyspaces = services.ring().admin().keyspaces().inEffect().declared();
+      services.frontMetrics().siblingReplies.count(keyspaces.of(key));
+    }
+    return value;
+  }
+
+  /** As in Redis, MGET shows nothing where there is something other than a string. */
+  private static Reply orNull(Reply value) {
     return value instanceof Reply.Error ? Reply.NULL : value;
   }
 
