@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.cartwheel.cluster.ring.Consistency;
+import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.server.settings.FileSettings;
@@ -63,13 +64,19 @@ class InitCommandTest {
 
   @Test
   void machineWithAName_listensEverywhere_butItsGatewayOnLoopback() throws Exception {
-    String steps = init("--members a.invalid,b.invalid,c.invalid --gateways a.invalid").text();
+    String steps =
+        init("--members a.invalid,b.invalid,c.invalid --gateways a.invalid,d.invalid:7000 --gateway-racks x,y")
+            .text();
 
     Map<String, String> member = texts("a.invalid/cartwheel.conf");
     assertEquals("0.0.0.0 -::", member.get("peer.bind"));
     assertEquals("a.invalid:16380", member.get("peer.announce"));
     assertEquals("/var/lib/cartwheel", member.get("node.data-dir"));
     assertEquals("127.0.0.1", texts("a.invalid/gateway.conf").get("resp.bind"));
+    assertEquals("y", texts("d.invalid/gateway.conf").get("node.rack"));
+    assertTrue(
+        steps.matches("(?s).*gateway\\.socket.*On d.invalid, .*--now cartwheel-gateway\n.*"),
+        steps);
     assertTrue(steps.contains("scp -rp '" + out + "/b.invalid' b.invalid:\n"), steps);
     assertTrue(steps.contains("redis://default:$REDISCLI_AUTH@127.0.0.1:6379\n"), steps);
   }
@@ -101,7 +108,7 @@ class InitCommandTest {
 
     Keyspaces keyspaces = settings("127.0.0.4/cartwheel.conf").keyspaces();
     assertEquals(settings("127.0.0.1/cartwheel.conf").keyspaces(), keyspaces);
-    assertEquals(2L << 30, keyspaces.at(0, odd).options().maxSizeBytes());
+    assertEquals(2L << 30, keyspaces.at(Database.ALL, odd).options().maxSizeBytes());
     assertEquals(Consistency.LINEARIZABLE, keyspaces.at(0, "lock:").consistency());
     assertEquals(Consistency.EVENTUAL, keyspaces.at(0, "").consistency());
     keyspaces.all().forEach(one -> assertEquals(Keyspace.Conflicts.NEWEST, one.conflicts()));

@@ -70,6 +70,12 @@ final class InitCommand implements Callable<Integer> {
   private List<String> racks = new ArrayList<>();
 
   @Option(
+      names = "--gateway-racks",
+      paramLabel = "RACK,...",
+      description = "The same for --gateways.")
+  private List<String> gatewayRacks = new ArrayList<>();
+
+  @Option(
       names = "--consistency",
       paramLabel = "LEVEL",
       description = "eventual, transactional or linearizable. Default: transactional.")
@@ -131,9 +137,12 @@ final class InitCommand implements Callable<Integer> {
       allowOnly(List.of("--renew", "--out", "--days"));
       return directory.renew();
     }
-    List<PlannedNode> nodes = namedNodes();
+    List<PlannedNode> nodes = named(Role.MEMBER, members, racks);
+    nodes.addAll(named(Role.GATEWAY, gateways, gatewayRacks));
     if (adds) {
-      allowOnly(List.of("--add", "--out", "--days", "--members", "--gateways", "--racks"));
+      allowOnly(
+          List.of(
+              "--add", "--out", "--days", "--members", "--gateways", "--racks", "--gateway-racks"));
       if (nodes.isEmpty()) {
         throw UserError.usage("init --add: no machine given; allowed: --members, --gateways");
       }
@@ -146,18 +155,19 @@ final class InitCommand implements Callable<Integer> {
         ClusterPlan.create(name, new KeyspacePlan(consistency, caches, linearizable), nodes));
   }
 
-  private List<PlannedNode> namedNodes() {
-    List<String> hosts = split(members);
-    List<String> places = split(racks);
+  private static List<PlannedNode> named(
+      Role role, List<String> hostLists, List<String> rackLists) {
+    List<String> hosts = split(hostLists);
+    List<String> places = split(rackLists);
     if (!places.isEmpty() && (places.size() != hosts.size() || places.contains(""))) {
-      throw UserError.usage("option --racks must name one rack for each host of --members");
+      String option = role == Role.MEMBER ? "--racks" : "--gateway-racks";
+      throw UserError.usage(
+          "option " + option + " must name one rack for each host, so " + hosts.size());
     }
     List<PlannedNode> nodes = new ArrayList<>();
     for (int i = 0; i < hosts.size(); i++) {
-      nodes.add(
-          PlannedNode.parse(Role.MEMBER, hosts.get(i), places.isEmpty() ? "" : places.get(i)));
+      nodes.add(PlannedNode.parse(role, hosts.get(i), places.isEmpty() ? "" : places.get(i)));
     }
-    split(gateways).forEach(host -> nodes.add(PlannedNode.parse(Role.GATEWAY, host, "")));
     return nodes;
   }
 

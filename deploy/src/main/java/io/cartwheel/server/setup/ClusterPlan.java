@@ -28,7 +28,7 @@ public record ClusterPlan(
     } else if (Math.max(members.size(), nodes.size() - members.size()) > MAX_OF_A_ROLE) {
       throw UserError.usage("too many hosts; allowed: up to 100 members and 100 gateways");
     }
-    checkRacks(members);
+    checkRacks(nodes);
     for (int i = 0; i < nodes.size(); i++) {
       for (PlannedNode later : nodes.subList(i + 1, nodes.size())) {
         checkTogether(nodes.get(i), later);
@@ -69,11 +69,10 @@ public record ClusterPlan(
     }
   }
 
-  private static void checkRacks(List<PlannedNode> members) {
-    List<String> racks =
-        members.stream().map(PlannedNode::rack).filter(rack -> !rack.isEmpty()).toList();
-    racks.forEach(rack -> checkName("a rack", rack));
-    if (!racks.isEmpty() && racks.size() < members.size()) {
+  private static void checkRacks(List<PlannedNode> nodes) {
+    nodes.stream().filter(PlannedNode::hasRack).forEach(node -> checkName("a rack", node.rack()));
+    if (nodes.stream().filter(PlannedNode::isMember).map(PlannedNode::hasRack).distinct().count()
+        > 1) {
       throw UserError.usage(
           "only some members would have a rack; allowed: --racks for all or none");
     }

@@ -2,7 +2,9 @@ package io.cartwheel.server.setup;
 
 import static io.cartwheel.server.setup.SettingsText.CA_FILE;
 import static io.cartwheel.server.setup.SettingsText.IDENTITY_FILE;
+import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.joining;
+import static java.util.stream.Collectors.toList;
 
 import io.cartwheel.server.setup.PlannedNode.Role;
 import io.cartwheel.server.support.Address;
@@ -11,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -99,17 +102,24 @@ final class NextSteps {
                 listed(plan.members().stream(), PlannedNode::port),
                 listed(plan.members().stream(), PlannedNode::httpPort)),
         nodes.stream().map(node -> copy(node, node.folder())));
-    for (Role role : nodes.stream().map(PlannedNode::role).distinct().toList()) {
-      step(
-          "On %s, in the copied folder:".formatted(listed(withRole(nodes, role), NextSteps::host)),
-          Stream.of(
-              INSTALL
-                  + String.join(" ", role.settingsFile, IDENTITY_FILE, CA_FILE, "/etc/cartwheel"),
-              "sudo systemctl enable --now " + role.service));
-      text.append(
-          "   Without the Debian package, run: cartwheel %s --config %s\n"
-              .formatted(role.subcommand, role.settingsFile));
-    }
+    nodes.stream()
+        .collect(groupingBy(PlannedNode::units, LinkedHashMap::new, toList()))
+        .forEach(this::install);
+  }
+
+  private void install(String units, List<PlannedNode> alike) {
+    Role role = alike.get(0).role();
+    step(
+        "On %s, in the copied folder:".formatted(listed(alike.stream(), NextSteps::host)),
+        Stream.of(
+            INSTALL + String.join(" ", role.settingsFile, IDENTITY_FILE, CA_FILE, "/etc/cartwheel"),
+            "sudo systemctl enable --now " + units));
+    text.append(
+        "   Without the Debian package, %srun: cartwheel %s --config %s\n"
+            .formatted(
+                role == Role.MEMBER ? "set node.data-dir and " : "",
+                role.subcommand,
+                role.settingsFile));
   }
 
   private String startHere(PlannedNode node) {

@@ -103,6 +103,16 @@ public record PlannedNode(Role role, String host, int port, String rack) {
     return role == Role.MEMBER;
   }
 
+  boolean hasRack() {
+    return !rack.isEmpty();
+  }
+
+  /** The package's systemd units for this node. Its socket unit has a fixed address. */
+  String units() {
+    boolean fitsSocket = !isMember() && port == role.defaultPort && bind().equals(LOOPBACK);
+    return fitsSocket ? role.service + ".socket " + role.service : role.service;
+  }
+
   boolean hasIpAddress() {
     return NetUtil.isValidIpV4Address(host) || NetUtil.isValidIpV6Address(host);
   }

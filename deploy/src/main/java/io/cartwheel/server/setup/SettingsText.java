@@ -32,7 +32,7 @@ final class SettingsText {
   private static String member(PlannedNode node, ClusterPlan plan) {
     String identity =
         line("node.name", node.folder())
-            + (node.rack().isEmpty() ? "" : line("node.rack", node.rack()))
+            + rack(node)
             + "node.data-dir = "
             + (plan.isLocal() ? beside("data") : "/var/lib/cartwheel");
     String addresses =
@@ -67,6 +67,7 @@ final class SettingsText {
   private static String gateway(PlannedNode node) {
     return "node.role = gateway\n"
         + (node.equals(PlannedNode.ANY_GATEWAY) ? "" : line("node.name", node.folder()))
+        + rack(node)
         + "# The host that the certificate names.\n"
         + line("peer.announce", node.address())
         + "\n# Applications connect on loopback, without TLS.\n"
@@ -96,6 +97,10 @@ final class SettingsText {
             beside(IDENTITY_FILE),
             beside(IDENTITY_FILE),
             beside(CA_FILE));
+  }
+
+  private static String rack(PlannedNode node) {
+    return node.hasRack() ? line("node.rack", node.rack()) : "";
   }
 
   static String list(List<String> texts) {
