@@ -1,5 +1,6 @@
 package io.cartwheel.server;
 
+import io.cartwheel.cluster.membership.ClusterReplacedException;
 import io.cartwheel.cluster.membership.OldCopyException;
 import io.cartwheel.cluster.time.ClockAheadException;
 import io.cartwheel.server.settings.Settings;
@@ -19,7 +20,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps a node running in this process. It starts the node again after the failures that a start
  * can mend: damaged files, which it salvages first; an old copy of the data directory or of its
- * database; and a time that has run far ahead. Any other failure ends the process.
+ * database; a time that has run far ahead; and the replacement of a gateway's cluster. Any other
+ * failure ends the process.
  */
 final class Supervisor {
   private static final Logger log = LoggerFactory.getLogger(Supervisor.class);
@@ -80,6 +82,7 @@ final class Supervisor {
   private static boolean needsOnlyRestart(Throwable cause) {
     return cause instanceof OldCopyException
         || cause instanceof ClockAheadException
+        || cause instanceof ClusterReplacedException
         || Stream.iterate(cause, Objects::nonNull, Throwable::getCause)
             .anyMatch(RolledBackException.class::isInstance);
   }

@@ -75,4 +75,24 @@ class GatewayReportsTest extends GatewayFixture {
 
     await(metrics, "\ncartwheel_lease_missing 1");
   }
+
+  @Test
+  void lossOfTheLastSeed_isNamedByThePlan_andThenByTheDoctor() throws Exception {
+    OneNode old = member("node.name=old");
+    OneNode fresh = start(List.of("node.name=fresh", seedsOf(old)));
+    await(() -> ask(old, "RING JOIN fresh"), "^OK");
+    gateway(old, seedsOf(old).replace("127.0.0.1", "localhost"));
+    gateway(old, "node.name=ready", seedsOf(old) + ",127.0.0.1:" + (fresh.port() + 10_000));
+    assertFalse(ask(old, "RING PLAN").contains("seed"));
+    assertFalse(doctor(old).contains("seed"));
+
+    assertEquals("OK", ask(old, "RING LEAVE old"));
+
+    String plan = ask(old, "RING PLAN");
+    assertFinds("warning=gateway-without-seed name=shop-", plan);
+    assertFalse(plan.contains("ready-"), plan);
+    assertEquals("OK", ask(old, "RING COMMIT"));
+    await(() -> ask(fresh, "INFO gateways"), "shop-");
+    await(() -> doctor(fresh), "gateway shop-.* would not find the cluster");
+  }
 }

@@ -27,6 +27,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
@@ -59,6 +60,7 @@ public final class Inspector implements ConflictsView, HotKeysView, FlushesView,
   private final int requestTimeoutMillis;
   private final KeySample sample = new KeySample();
   private volatile Reporter reporter = (name, reply) -> {};
+  private volatile BiConsumer<byte[], Consumer<byte[]>> credentials = (question, reply) -> {};
 
   /** No flush runs before the front end has started. */
   private volatile Local flushes =
@@ -163,6 +165,23 @@ public final class Inspector implements ConflictsView, HotKeysView, FlushesView,
         done);
   }
 
+  /**
+   * Sets who answers {@link #checkCredentials} here. It is called on a loop, so it must not block.
+   */
+  public void serveCredentials(BiConsumer<byte[], Consumer<byte[]>> own) {
+    credentials = own;
+  }
+
+  /** Puts a question of the transport to gateways, and collects their answers. */
+  public void checkCredentials(
+      List<NodeName> gateways, byte[] question, Consumer<SortedMap<NodeName, byte[]>> done) {
+    ask(
+        gateways,
+        Topic.CREDENTIALS.question(out -> out.writeBytes(question)),
+        in -> in.readRaw(in.remaining()),
+        done);
+  }
+
   @Override
   public KeySample sample() {
     return sample;
@@ -254,6 +273,8 @@ public final class Inspector implements ConflictsView, HotKeysView, FlushesView,
       shards.get(shard).loop().execute(() -> KeyInspection.answer(replica, shard, key, reply));
     } else if (topic == Topic.REPORT.code) {
       reporter.report(question.readString(), reply);
+    } else if (topic == Topic.CREDENTIALS.code) {
+      credentials.accept(question.readBytes(), reply);
     } else if (topic == Topic.FLUSHES.code) {
       flushes.inspect(question.readBoolean(), own -> reply.accept(own.encode()));
     } else if (topic == Topic.KEYSPACES.code) {

@@ -28,6 +28,8 @@ enum Topic {
 
   /** The node's keyspaces, if they differ from the asker's. */
   KEYSPACES(6),
+  /** Whether a gateway could connect to the asker after a change of secrets or certificates. */
+  CREDENTIALS(12),
   /** The subscriptions of the node's clients, as part of a {@link Census}. */
   SUBSCRIPTIONS(20),
   /** The node's clients, likewise. The question can also close one. */

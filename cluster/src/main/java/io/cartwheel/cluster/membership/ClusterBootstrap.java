@@ -117,6 +117,11 @@ final class ClusterBootstrap {
     return known;
   }
 
+  /** As {@link Seeds#answeredNames}. */
+  List<NodeName> answeredAtSeeds() {
+    return seeds.answeredNames();
+  }
+
   /** Notes the IP addresses of a host name that is dialled. */
   void onResolved(String name, List<String> addresses) {
     seeds.onResolved(name, addresses);

@@ -9,10 +9,11 @@ import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.SharedSettings;
-import io.cartwheel.cluster.time.ClockAheadException;
 import io.cartwheel.cluster.transport.Network;
 import io.cartwheel.cluster.version.HybridClock;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -47,7 +48,7 @@ public final class Membership {
    * @param diskLow whether this node accepts no more values because its disk is low on space; asked
    *     from any thread
    * @param io runs what waits for the disk
-   * @param onClockAhead must restart the node
+   * @param restart must restart the node, for the reason that it is given
    */
   public record Machine(
       Clock clock,
@@ -55,7 +56,7 @@ public final class Membership {
       BooleanSupplier diskLow,
       Executor io,
       VersionStore versions,
-      Consumer<ClockAheadException> onClockAhead) {}
+      Consumer<RuntimeException> restart) {}
 
   private final MembershipParts parts;
   private final MembershipEvents events;
@@ -89,6 +90,15 @@ public final class Membership {
   /** As {@link Network.Links#refusals}; from any thread. */
   public List<String> refusals() {
     return parts.links.isOpen() ? parts.links.opened().refusals() : List.of();
+  }
+
+  /** The nodes that have answered at this node's seeds, or announce one; from any thread. */
+  public SortedSet<NodeName> seedNodes() {
+    SortedSet<NodeName> nodes = new TreeSet<>(parts.bootstrap.answeredAtSeeds());
+    view().seats().stream()
+        .filter(seat -> parts.settings.seeds().contains(seat.member().peerAddress()))
+        .forEach(seat -> nodes.add(seat.name()));
+    return nodes;
   }
 
   /** Decides which peers may connect. */

@@ -80,7 +80,7 @@ final class MembershipParts {
                 settings.clockStepDelayMillis(),
                 settings.heartbeatTimeoutMillis(),
                 CounterHistory.read(memory).inSyncMillis()),
-            machine.onClockAhead());
+            machine.restart()::accept);
     this.heartbeats = new Heartbeats(self.name(), machine.diskLow(), clocks);
     this.convergence = new Convergence(self.name(), heartbeats);
     this.horizon = new SyncHorizon(self.name(), heartbeats);
@@ -149,7 +149,18 @@ final class MembershipParts {
             new GossipHost(),
             new KeyspaceAgreement.Peers(heartbeats.reports(), memberSettings, versions, leases));
     this.proposals = new KeyspaceProposals(self.name(), keyspaces, gossip, new GossipHost());
-    this.gate = new PeerGate(members, bootstrap, restore, versions);
+    this.gate =
+        new PeerGate(
+            members,
+            bootstrap,
+            restore,
+            versions,
+            new ReplacementDetector(
+                bootstrap,
+                peer -> reachability.connected().contains(peer),
+                clock,
+                GrantedLeases.LEASE_TIMEOUTS * timeoutNanos,
+                machine.restart()));
     this.views = new Views(self.name(), bootstrap, reachability, clock, configured::get, leases);
     this.liveness =
         new Liveness(

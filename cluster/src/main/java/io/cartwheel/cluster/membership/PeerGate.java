@@ -17,10 +17,16 @@ final class PeerGate implements Network.Gate {
   private final ClusterBootstrap bootstrap;
   private final Restore restore;
   private final VersionAgreement versions;
+  private final ReplacementDetector replacement;
   private volatile ClusterIdentity identity;
 
   PeerGate(
-      Members members, ClusterBootstrap bootstrap, Restore restore, VersionAgreement versions) {
+      Members members,
+      ClusterBootstrap bootstrap,
+      Restore restore,
+      VersionAgreement versions,
+      ReplacementDetector replacement) {
+    this.replacement = replacement;
     this.versions = versions;
     this.members = members;
     this.bootstrap = bootstrap;
@@ -45,7 +51,9 @@ final class PeerGate implements Network.Gate {
 
   @Override
   public @Nullable String refuse(Member peer, ClusterIdentity theirs) {
-    String reason = identity.conflict(members.self().name(), theirs, peer.name());
+    String reason = replacement.onHandshake(peer, theirs);
+    reason =
+        reason != null ? reason : identity.conflict(members.self().name(), theirs, peer.name());
     if (reason == null && theirs.isCopy() && !identity.isCopy() && isRestoredAlready(peer)) {
       reason =
           peer.name()

@@ -24,6 +24,8 @@ final class Seeds {
   /** Who answered at a seed's IP address, or announces a seed as its own address. */
   private final Map<String, Member> answered = new TreeMap<>();
 
+  private volatile List<NodeName> answeredNames = List.of();
+
   /**
    * @param configured {@code host:port}, with or without this node
    */
@@ -41,6 +43,7 @@ final class Seeds {
     if (configured.contains(name)) {
       resolved.put(name, addresses);
       answered.keySet().removeIf(address -> !isOfSeed(address));
+      publish();
     }
   }
 
@@ -48,6 +51,16 @@ final class Seeds {
     Stream.of(address, who.peerAddress())
         .filter(this::isOfSeed)
         .forEach(at -> answered.put(at, who));
+    publish();
+  }
+
+  private void publish() {
+    answeredNames = answered.values().stream().map(Member::name).toList();
+  }
+
+  /** The nodes that have answered; unlike the other methods, from any thread. */
+  List<NodeName> answeredNames() {
+    return answeredNames;
   }
 
   void onConnected(Member peer) {

@@ -182,6 +182,6 @@ final class ControlPlane {
             space::isLow,
             ports.io(),
             versions,
-            ahead -> ports.io().execute(() -> onBroken.accept(ahead))));
+            reason -> ports.io().execute(() -> onBroken.accept(reason))));
   }
 }

@@ -15,6 +15,7 @@ import io.cartwheel.cluster.ring.ClusterLimits;
 import io.cartwheel.cluster.site.SitePort;
 import io.cartwheel.cluster.state.NodeState;
 import io.cartwheel.cluster.transport.Completion;
+import io.cartwheel.cluster.transport.GatewayQuery;
 import io.cartwheel.cluster.transport.NettyNetwork;
 import io.cartwheel.cluster.transport.TransportSettings;
 import io.cartwheel.cluster.transport.handshake.ClusterFacts;
@@ -24,6 +25,7 @@ import io.cartwheel.cluster.transport.loop.IoThreads;
 import io.cartwheel.cluster.transport.loop.LargeReads;
 import io.cartwheel.cluster.transport.loop.NettyLoops;
 import io.cartwheel.cluster.transport.loop.SystemClock;
+import io.cartwheel.cluster.version.MalformedException;
 import io.cartwheel.storage.StorageEngine;
 import io.cartwheel.storage.Table;
 import java.nio.file.Path;
@@ -203,20 +205,32 @@ public final class NettyNode implements AutoCloseable {
    */
   public void start() {
     node.start();
+    inspector()
+        .serveCredentials(
+            (question, reply) -> io.execute(() -> answerCredentialCheck(question, reply)));
+  }
+
+  private void answerCredentialCheck(byte[] question, Consumer<byte[]> reply) {
+    try {
+      reply.accept(network.answerCredentialCheck(question));
+    } catch (MalformedException e) {
+      log.warn("a member asked for a check of credentials with {}", e.getMessage());
+    }
   }
 
   /** As {@link NettyNetwork#changeSecurity}; only after {@link #start}. */
   public @Nullable String changeSecurity(PeerSecurity security) {
     NettyNetwork sites = siteNetwork;
-    String refusal = network.changeSecurity(security);
+    String refusal = network.changeSecurity(security, inspector()::checkCredentials);
     if (refusal == null && sites != null && site != null) {
       // The node's certificate serves both ports, so a new one must suit both.
       refusal =
           sites.changeSecurity(
               new PeerSecurity(
-                  site.security().secrets(), security.tls(), site.security().requiresTls()));
+                  site.security().secrets(), security.tls(), site.security().requiresTls()),
+              GatewayQuery.NONE);
       if (refusal != null) {
-        network.changeSecurity(peerSecurity);
+        network.changeSecurity(peerSecurity, inspector()::checkCredentials);
       }
     }
     peerSecurity = refusal == null ? security : peerSecurity;

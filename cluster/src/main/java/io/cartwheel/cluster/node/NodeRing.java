@@ -197,6 +197,11 @@ final class NodeRing implements RingView {
     return membership.leases().granted().holders().stream().map(this::describe).toList();
   }
 
+  @Override
+  public List<NodeName> seedNodes() {
+    return List.copyOf(membership.seedNodes());
+  }
+
   private Gateway describe(Member holder) {
     NodeVersions versions = membership.versions().of(holder.name());
     return new Gateway(

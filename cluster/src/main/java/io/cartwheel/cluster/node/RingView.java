@@ -77,6 +77,11 @@ public interface RingView {
     return false;
   }
 
+  /** The nodes to which this node's seeds lead. A gateway needs one of them for each start. */
+  default List<NodeName> seedNodes() {
+    return List.of();
+  }
+
   /** The gateways and former members that hold a lease from this node, in order of their names. */
   default List<Gateway> gateways() {
     return List.of();

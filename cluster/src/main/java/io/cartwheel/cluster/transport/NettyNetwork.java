@@ -4,6 +4,7 @@ import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.transport.handshake.ClusterFacts;
+import io.cartwheel.cluster.transport.handshake.CredentialCheck;
 import io.cartwheel.cluster.transport.handshake.PeerSecurity;
 import io.cartwheel.cluster.transport.loop.NettyLoops;
 import io.cartwheel.cluster.transport.loop.SystemClock;
@@ -71,7 +72,15 @@ public final class NettyNetwork implements Network {
    *
    * @return null, or why nothing was changed: a connected peer could not connect again
    */
-  public @Nullable String changeSecurity(PeerSecurity security) {
-    return Objects.requireNonNull(opened).changeSecurity(security);
+  public @Nullable String changeSecurity(PeerSecurity security, GatewayQuery gateways) {
+    return Objects.requireNonNull(opened).changeSecurity(security, gateways);
+  }
+
+  /**
+   * As {@link CredentialCheck#answer}, for a network that is open. It verifies signatures, so not
+   * on a loop.
+   */
+  public byte[] answerCredentialCheck(byte[] question) {
+    return CredentialCheck.answer(Objects.requireNonNull(opened).handshake(), question);
   }
 }

@@ -161,9 +161,13 @@ final class NettyTransport implements Network.Links {
         TransportMetrics.OLD_SECRET, () -> () -> handshake.security().secrets().size() - 1L);
   }
 
+  Handshake handshake() {
+    return handshake;
+  }
+
   /** As {@link NettyNetwork#changeSecurity}. */
-  synchronized @Nullable String changeSecurity(PeerSecurity security) {
-    SecurityChange change = new SecurityChange(table, addresses, connector);
+  synchronized @Nullable String changeSecurity(PeerSecurity security, GatewayQuery gateways) {
+    SecurityChange change = new SecurityChange(table, addresses, connector, gateways);
     Handshake next = handshake.with(security);
     String refusal = change.refusal(handshake, next);
     if (refusal == null) {

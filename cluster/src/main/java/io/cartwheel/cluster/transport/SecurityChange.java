@@ -2,31 +2,45 @@ package io.cartwheel.cluster.transport;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
+import io.cartwheel.cluster.format.Feature;
+import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.transport.frame.PeerChannel;
+import io.cartwheel.cluster.transport.handshake.CredentialCheck;
 import io.cartwheel.cluster.transport.handshake.DialerHandshake;
 import io.cartwheel.cluster.transport.handshake.Handshake;
 import io.cartwheel.cluster.transport.handshake.Handshake.Card;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The steps of a change of secrets or certificates in a running node. Links are authenticated only
  * when they form, so a wrong change would show only at the next lost connection, perhaps weeks
- * later. It is therefore tried on a spare connection to each peer first. Both methods block, and
- * must not be called on a loop.
+ * later. It is therefore tried on a spare connection to each member first, and by a {@link
+ * CredentialCheck} with each gateway. Both methods block, and must not be called on a loop.
  */
-record SecurityChange(LinkTable table, Addresses addresses, Connector connector) {
+record SecurityChange(
+    LinkTable table, Addresses addresses, Connector connector, GatewayQuery query) {
+  private static final Logger LOG = LoggerFactory.getLogger(SecurityChange.class);
+
+  /** A refusal names at most so many gateways beside the first. */
+  private static final int MAX_NAMES = 10;
+
   private static final long POLL_NANOS = MILLISECONDS.toNanos(1);
 
   /** Why a connected peer could not connect again after the change; null if all could. */
   @Nullable String refusal(Handshake current, Handshake next) {
     for (Link link : table.up()) {
       if (link.member().isGateway()) {
-        // It cannot be dialled.
         continue;
       }
       Optional<String> problem = tryHandshake(link, next);
@@ -35,7 +49,64 @@ record SecurityChange(LinkTable table, Addresses addresses, Connector connector)
         return "the node would lose " + link.name() + ": " + problem.get();
       }
     }
-    return null;
+    return refusalForGateways(current, next);
+  }
+
+  private @Nullable String refusalForGateways(Handshake current, Handshake next) {
+    SortedMap<NodeName, String> lost = new TreeMap<>();
+    List<Link> asked = new ArrayList<>();
+    for (Link link : table.up().stream().filter(one -> one.member().isGateway()).toList()) {
+      if (link.supports(Feature.GATEWAY_REPORTS)) {
+        asked.add(link);
+      } else if (next.security().requiresTls() && !link.isEncrypted()) {
+        lost.put(
+            link.name(),
+            "its release cannot be asked for its certificate; set tls-cluster yes there first");
+      } else {
+        LOG.warn(
+            "gateway {} runs an earlier release, so the new secrets and certificates are not tried with it",
+            link.name());
+      }
+    }
+    Map<NodeName, Optional<String>> after = check(asked, next);
+    asked.removeIf(link -> Optional.empty().equals(after.get(link.name())));
+    Map<NodeName, Optional<String>> before =
+        check(asked.stream().filter(link -> after.containsKey(link.name())).toList(), current);
+    for (Link link : asked) {
+      boolean failsAlready = before.getOrDefault(link.name(), Optional.empty()).isPresent();
+      if (link.isUp() && !failsAlready) {
+        lost.put(
+            link.name(),
+            after
+                .getOrDefault(link.name(), Optional.empty())
+                .orElse("it does not answer; try again, or stop it"));
+      }
+    }
+    return lost.isEmpty() ? null : describe(lost);
+  }
+
+  /** What would go wrong with each gateway that answers; empty if nothing would. */
+  private Map<NodeName, Optional<String>> check(List<Link> gateways, Handshake handshake) {
+    if (gateways.isEmpty()) {
+      return Map.of();
+    }
+    CredentialCheck check = new CredentialCheck(handshake);
+    CompletableFuture<Map<NodeName, byte[]>> answers = new CompletableFuture<>();
+    query.ask(gateways.stream().map(Link::name).toList(), check.question(), answers::complete);
+    Map<NodeName, Optional<String>> problems = new TreeMap<>();
+    await(answers, Map.of())
+        .forEach((name, answer) -> problems.put(name, Optional.ofNullable(check.problem(answer))));
+    return problems;
+  }
+
+  private static String describe(SortedMap<NodeName, String> lost) {
+    String first =
+        "the node would lose gateway " + lost.firstKey() + ": " + lost.get(lost.firstKey());
+    List<String> others =
+        lost.keySet().stream().skip(1).limit(MAX_NAMES).map(NodeName::value).toList();
+    return others.isEmpty()
+        ? first
+        : first + "; and " + (lost.size() - 1) + " more, such as " + String.join(", ", others);
   }
 
   /** A link pauses for its handshakes, so one at a time: the others keep the quorums going. */

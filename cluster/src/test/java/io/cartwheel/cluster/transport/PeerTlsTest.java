@@ -132,7 +132,7 @@ class PeerTlsTest {
               .map(
                   node ->
                       CompletableFuture.supplyAsync(
-                          () -> node.links.changeSecurity(requiring(GOOD))))
+                          () -> node.links.changeSecurity(requiring(GOOD), GatewayQuery.NONE)))
               .toList();
       changes.forEach(change -> assertNull(change.join()));
       SocketNode.await("encrypted", () -> isEncrypted(a) && isEncrypted(b));
@@ -180,7 +180,7 @@ class PeerTlsTest {
     SocketNode a = start("a", null, false);
     SocketNode b = start("b", bad, false);
     link(a, b);
-    String refusal = a.links.changeSecurity(requiring(GOOD));
+    String refusal = a.links.changeSecurity(requiring(GOOD), GatewayQuery.NONE);
     assertTrue(refusal.startsWith("the node would lose b: ") && refusal.contains(reason), refusal);
     a.links.disconnect(b.name, "a test");
     SocketNode.await("connected again, without TLS", () -> a.changes().size() == 3);
@@ -192,13 +192,16 @@ class PeerTlsTest {
     SocketNode b = start("b", null, false);
     link(a, b);
     PeerSecurity both = new PeerSecurity(List.of("new", "s"), null, false);
-    assertNull(a.links.changeSecurity(both));
+    assertNull(a.links.changeSecurity(both, GatewayQuery.NONE));
     a.links.disconnect(b.name, "a test");
     SocketNode.await("connected again", () -> a.changes().size() == 3 && b.sees(a));
 
-    assertTrue(a.links.changeSecurity(PeerSecurity.of("new")).contains("cluster.secret of b"));
-    assertNull(b.links.changeSecurity(both));
-    assertNull(a.links.changeSecurity(PeerSecurity.of("new")));
+    assertTrue(
+        a.links
+            .changeSecurity(PeerSecurity.of("new"), GatewayQuery.NONE)
+            .contains("cluster.secret of b"));
+    assertNull(b.links.changeSecurity(both, GatewayQuery.NONE));
+    assertNull(a.links.changeSecurity(PeerSecurity.of("new"), GatewayQuery.NONE));
 
     SocketNode late = start("c", null, false);
     late.links.dial(a.config.address());

@@ -2,6 +2,7 @@ package io.cartwheel.server.doctor;
 
 import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.state.Condition;
+import io.cartwheel.resp.command.PeerProbe;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -21,6 +22,7 @@ final class GatewayCheck {
     List<Finding> findings = new ArrayList<>(asSeenByMembers(survey));
     for (NodeReport gateway : survey.gateways().reports()) {
       findings.addAll(service(gateway));
+      findings.addAll(seeds(gateway, survey));
       findings.addAll(NodeChecks.descriptors(gateway));
       findings.addAll(NodeChecks.security(gateway));
       findings.addAll(OpenGatewayCheck.examine(gateway, survey));
@@ -37,6 +39,24 @@ final class GatewayCheck {
                         "gateway %s could not be checked (%s)".formatted(name, reason),
                         "The doctor needs the right to RING GATEWAYS, and members of its own release. Or run it at that gateway.")));
     return findings;
+  }
+
+  private static List<Finding> seeds(NodeReport gateway, Survey survey) {
+    List<String> lasting =
+        survey.members().stream()
+            .filter(line -> line.text("status").equals("member"))
+            .map(line -> line.text("name"))
+            .toList();
+    if (!new PeerProbe.GatewayReport(
+            gateway.name(), gateway.info().values(), gateway.settings().values())
+        .lacksSeedAmong(lasting)) {
+      return List.of();
+    }
+    return List.of(
+        Finding.warning(
+            "gateway %s would not find the cluster after a restart: no member stays at its seeds %s"
+                .formatted(gateway.name(), gateway.settings().text("cluster.seeds")),
+            "Put the peer addresses of present members into its cluster.seeds, and restart it."));
   }
 
   private static List<Finding> service(NodeReport gateway) {

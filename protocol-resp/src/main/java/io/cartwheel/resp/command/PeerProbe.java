@@ -1,9 +1,11 @@
 package io.cartwheel.resp.command;
 
 import io.cartwheel.cluster.ring.NodeName;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** Asks other nodes about their processes. Each callback is called once, on any thread. */
@@ -26,5 +28,16 @@ public interface PeerProbe {
    * @param info the fields of INFO's sections server, clients, memory and ring
    * @param settings what CONFIG GET shows, which includes no secret
    */
-  record GatewayReport(String name, Map<String, String> info, Map<String, String> settings) {}
+  record GatewayReport(String name, Map<String, String> info, Map<String, String> settings) {
+    /** The field of INFO that lists the nodes to which a gateway's seeds lead. */
+    public static final String SEED_NODES = "seed_nodes";
+
+    /**
+     * Whether its next start would find none of these members. A former member has stored its ring.
+     */
+    public boolean lacksSeedAmong(Collection<String> members) {
+      String seeds = info.get(SEED_NODES);
+      return seeds != null && Stream.of(seeds.split(",")).noneMatch(members::contains);
+    }
+  }
 }

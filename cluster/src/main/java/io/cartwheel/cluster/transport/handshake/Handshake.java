@@ -279,7 +279,7 @@ public final class Handshake {
     return what + " is " + here + " at " + self.name() + ", " + there + " at " + peer;
   }
 
-  private byte[] nonce() {
+  byte[] nonce() {
     byte[] nonce = new byte[NONCE_BYTES];
     random.nextBytes(nonce);
     return nonce;

@@ -154,13 +154,27 @@ public final class TlsContext {
    * identity and {@linkplain #hasAuthorities CAs}.
    */
   public @Nullable String problemAsNode(String peerAddress) {
-    String problem = NodeCertificate.problem(chain.get(0), peerAddress);
+    return problemOfPeer(chain, peerAddress);
+  }
+
+  /** This side's certificate, then its issuers. */
+  public List<X509Certificate> chain() {
+    return chain;
+  }
+
+  public List<String> protocols() {
+    return List.of(protocols);
+  }
+
+  /** As {@link #problemAsNode}, for the certificates of another node. */
+  public @Nullable String problemOfPeer(List<X509Certificate> theirs, String peerAddress) {
+    String problem = NodeCertificate.problem(theirs.get(0), peerAddress);
     if (problem != null) {
       return problem;
     }
     try {
       ((X509TrustManager) trust[0])
-          .checkClientTrusted(chain.toArray(X509Certificate[]::new), "UNKNOWN");
+          .checkClientTrusted(theirs.toArray(X509Certificate[]::new), "UNKNOWN");
       return null;
     } catch (CertificateException e) {
       return TlsErrors.ofCertificate(e);

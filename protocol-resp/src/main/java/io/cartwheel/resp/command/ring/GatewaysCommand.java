@@ -1,5 +1,7 @@
 package io.cartwheel.resp.command.ring;
 
+import io.cartwheel.cluster.node.RingView;
+import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.PeerProbe.GatewayReport;
@@ -51,5 +53,21 @@ final class GatewaysCommand {
             .flatMap(field -> Stream.of(field.getKey(), field.getValue()))
             .<Reply>map(Reply::bulk)
             .toList());
+  }
+
+  /** The lines of RING PLAN for the gateways that could not start again after the commit. */
+  static String seedWarnings(RingView ring, List<GatewayReport> reports) {
+    List<String> lasting =
+        ring.admin().seats().stream()
+            .filter(seat -> seat.planned() == MemberState.Status.MEMBER)
+            .map(seat -> seat.name().value())
+            .toList();
+    StringBuilder text = new StringBuilder();
+    for (GatewayReport gateway : reports) {
+      if (gateway.lacksSeedAmong(lasting)) {
+        new Line(text).pair("warning", "gateway-without-seed").pair("name", gateway.name()).end();
+      }
+    }
+    return text.toString();
   }
 }

@@ -13,9 +13,11 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.resp.command.Call;
+import io.cartwheel.resp.command.PeerProbe.GatewayReport;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
+import io.cartwheel.resp.command.plan.ReportPlans;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -195,7 +197,23 @@ public final class PlanCommands {
     }
   }
 
-  static Reply plan(Call call) throws ReplyException {
+  static Plan plan(Call call) throws ReplyException {
+    RingView ring = call.services().ring();
+    if (!ring.isGateway() && ring.gateways().isEmpty()) {
+      return new Plan.Local(() -> new Reply.Verbatim(describe(call)));
+    }
+    return ReportPlans.<List<GatewayReport>>of(
+        call.services().process().peers()::gatewayReports,
+        reports -> {
+          try {
+            return new Reply.Verbatim(describe(call) + GatewaysCommand.seedWarnings(ring, reports));
+          } catch (ReplyException noRing) {
+            return noRing.reply();
+          }
+        });
+  }
+
+  private static String describe(Call call) throws ReplyException {
     RingAdmin admin = admin(call);
     Ownership then = admin.planned();
     StringBuilder text = new StringBuilder();
@@ -233,7 +251,7 @@ public final class PlanCommands {
     if (then != null) {
       warn(call, then, text);
     }
-    return new Reply.Verbatim(text.toString());
+    return text.toString();
   }
 
   /** What an administrator may not want, or has to wait for. */

@@ -94,7 +94,7 @@ public final class RingCommands {
                             PlanCommands::weight),
                     ring("plan", 2)
                         .complexity("O(N), N the number of partitions")
-                        .build("Shows what a commit would change.", local(PlanCommands::plan)),
+                        .build("Shows what a commit would change.", PlanCommands::plan),
                     change("commit", -2)
                         .complexity("O(N), N the number of partitions; the moves go on after")
                         .build("Carries out the planned changes of members.", PlanCommands::commit),

@@ -3,10 +3,12 @@ package io.cartwheel.resp.command.server;
 import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.KeyCount;
+import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.state.NodeState;
 import io.cartwheel.resp.command.Migrations;
 import io.cartwheel.resp.command.SentinelRole;
+import io.cartwheel.resp.command.PeerProbe;
 import io.cartwheel.resp.command.ServerFacts;
 import io.cartwheel.resp.command.ServerMode;
 import io.cartwheel.resp.command.Services;
@@ -200,6 +202,11 @@ public final class InfoSections {
     fields.put("members", ring.members().size());
     fields.put(
         "members_reachable", ring.members().stream().filter(RingView.Peer::reachable).count());
+    if (ring.isGateway()) {
+      fields.put(
+          PeerProbe.GatewayReport.SEED_NODES,
+          String.join(",", ring.seedNodes().stream().map(NodeName::value).toList()));
+    }
     fields.put("partitions", ownership == null ? 0 : ownership.partitions());
     NodeState state = ring.state().snapshot();
     fields.put("state", Objects.requireNonNullElse(state.unreadyReason(), "ok"));
