@@ -7,12 +7,15 @@ import io.cartwheel.server.settings.Settings;
 import io.cartwheel.server.support.UserError;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -70,10 +73,50 @@ final class ClientPorts {
     }
   }
 
+  /**
+   * The sockets that the service manager holds for this node.
+   *
+   * @throws UserError if the settings do not tell whether one of them needs TLS
+   */
+  static List<InheritedSocket> inherited(Settings settings) {
+    List<InheritedSocket> sockets = InheritedSocket.allFor(settings);
+    for (InheritedSocket socket : sockets) {
+      if (socket.address() instanceof InetSocketAddress tcp
+          && of(settings).stream().noneMatch(port -> port.number == tcp.getPort())) {
+        throw UserError.usage(
+            "the service manager listens on port "
+                + tcp.getPort()
+                + ", which is neither cartwheel.resp.port nor cartwheel.tls-port; change the setting, or ListenStream in the socket unit");
+      }
+    }
+    return sockets;
+  }
+
+  /** The Unix socket that the node must create itself, or null. */
+  static @Nullable UnixSocket ownUnixSocket(Settings settings, List<InheritedSocket> inherited) {
+    UnixSocket own = UnixSocket.of(settings);
+    return own == null || isCovered(UnixDomainSocketAddress.of(own.path()), inherited) ? null : own;
+  }
+
+  private static boolean isCovered(SocketAddress own, List<InheritedSocket> inherited) {
+    return inherited.stream().anyMatch(socket -> socket.covers(own));
+  }
+
   static void listen(Settings settings, RespServer resp, TlsAcceptor tls) throws IOException {
+    List<InheritedSocket> inherited = inherited(settings);
+    for (InheritedSocket socket : inherited) {
+      boolean usesTls =
+          socket.address() instanceof InetSocketAddress tcp
+              && tcp.getPort() == settings.number("tls-port");
+      resp.adopt(socket.newChannel(), socket.address(), usesTls ? tls : null);
+      log.info("the service manager keeps {} open during restarts", socket.address());
+    }
     for (String host : settings.hosts("resp")) {
       for (Port port : of(settings)) {
         InetSocketAddress address = new InetSocketAddress(host, port.number);
+        if (isCovered(address, inherited)) {
+          continue;
+        }
         if (port.usesTls) {
           resp.listenWithTls(address, port.isForCluster, settings.number("tls-port"), tls);
         } else if (port.isForCluster) {
@@ -83,7 +126,7 @@ final class ClientPorts {
         }
       }
     }
-    UnixSocket socket = UnixSocket.of(settings);
+    UnixSocket socket = ownUnixSocket(settings, inherited);
     if (socket != null) {
       socket.listen(staged -> resp.listenOnUnixSocket(staged, socket.path()));
       log.info("clients on this machine: {}", socket.path());

@@ -1,6 +1,7 @@
 package io.cartwheel.server;
 
 import io.cartwheel.cluster.transport.loop.NettyLoops;
+import io.cartwheel.server.settings.BindAddress;
 import io.cartwheel.server.settings.Settings;
 import io.cartwheel.server.settings.SiteSettings;
 import io.cartwheel.server.support.UserError;
@@ -64,7 +65,7 @@ final class ListenAddresses {
     for (int i = 0; i < listeners.size(); i++) {
       Listener one = listeners.get(i);
       for (Listener earlier : listeners.subList(0, i)) {
-        if (overlap(one.address, earlier.address)) {
+        if (BindAddress.overlap(one.address, earlier.address)) {
           throw UserError.usage(
               one.failure(
                   one.setting.equals(earlier.setting)
@@ -81,8 +82,11 @@ final class ListenAddresses {
    *
    * @throws UserError if an address cannot be bound
    */
-  void probe() {
+  void probe(List<InheritedSocket> inherited) {
     for (Listener listener : listeners) {
+      if (inherited.stream().anyMatch(socket -> socket.covers(listener.address))) {
+        continue;
+      }
       try (Socket socket = new Socket()) {
         socket.setReuseAddress(true);
         socket.bind(listener.address);
@@ -91,14 +95,5 @@ final class ListenAddresses {
             UserError.OTHER, listener.failure(NettyLoops.whyNotBound(e) + listener.advice));
       }
     }
-  }
-
-  private static boolean overlap(InetSocketAddress one, InetSocketAddress other) {
-    return one.getPort() == other.getPort()
-        && (one.equals(other) || isWildcard(one) || isWildcard(other));
-  }
-
-  private static boolean isWildcard(InetSocketAddress address) {
-    return !address.isUnresolved() && address.getAddress().isAnyLocalAddress();
   }
 }

@@ -26,6 +26,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -49,8 +50,10 @@ final class Preflight {
    */
   static void check(Settings settings, Path data) {
     checkSettings(settings);
-    ListenAddresses.of(settings).probe();
-    Optional.ofNullable(UnixSocket.of(settings)).ifPresent(UnixSocket::prepare);
+    List<InheritedSocket> inherited = ClientPorts.inherited(settings);
+    ListenAddresses.of(settings).probe(inherited);
+    Optional.ofNullable(ClientPorts.ownUnixSocket(settings, inherited))
+        .ifPresent(UnixSocket::prepare);
     checkSecret(settings, data);
   }
 

@@ -39,6 +39,7 @@ public final class TestNode {
   private SocketFactory sockets = SocketFactory.getDefault();
   private int clientPort;
   private Process process;
+  private List<String> wrapper = List.of();
   private boolean endWasSeen;
   private String classPath = LIB + "/*";
   private List<String> config = List.of();
@@ -96,6 +97,12 @@ public final class TestNode {
   /** Undoes {@link #withClasses} and {@link #withJars}. */
   public TestNode withOwnClasses() {
     classPath = LIB + "/*";
+    return this;
+  }
+
+  /** A command that runs the JVM from the next start on, and then is the {@link #process}. */
+  public TestNode withWrapper(List<String> command) {
+    wrapper = command;
     return this;
   }
 
@@ -158,7 +165,7 @@ public final class TestNode {
   /** Starts the process; does not wait until it serves. */
   public TestNode start() {
     endWasSeen = false;
-    List<String> command = new ArrayList<>();
+    List<String> command = new ArrayList<>(wrapper);
     command.add(jdk.resolve("bin/java").toString());
     command.addAll(
         List.of(

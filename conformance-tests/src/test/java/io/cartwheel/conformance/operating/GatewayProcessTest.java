@@ -95,6 +95,30 @@ class GatewayProcessTest {
   }
 
   @Test
+  void gatewayOfARebuiltCluster_startsAfresh() throws Exception {
+    try (TestCluster cluster = TestCluster.start(1)) {
+      TestNode member = cluster.node(0);
+      TestNode gateway = cluster.add().startAsGateway();
+      assertEquals("+OK", gateway.ask("ACL", "SETUSER", "former"));
+
+      member.kill();
+      member.deleteData();
+      member.start();
+
+      Await.until("the gateway serves", 120_000, () -> gateway.ask("SET", "k", "v").equals("+OK"));
+      assertEquals("$1 v", member.ask("GET", "k"));
+      cluster.nodes().forEach(node -> assertEquals("*1 $7 default", node.ask("ACL", "USERS")));
+    }
+  }
+
+  @Test
+  void check_judgesTheSettingsAsAGateways() throws Exception {
+    assertContains("give --seeds", runTool("gateway", "--check"));
+    assertContains(
+        "The settings are valid", runTool("gateway", "--check", "--seeds", "127.0.0.1:1"));
+  }
+
+  @Test
   void localCluster_getsAGateway() throws Exception {
     List<Integer> ports = TestCluster.freePorts(2);
     try (LocalCluster local =

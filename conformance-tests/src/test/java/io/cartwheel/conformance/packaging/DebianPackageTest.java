@@ -102,6 +102,7 @@ class DebianPackageTest {
             "--recursive-errors=no",
             "cartwheel.service",
             "cartwheel-gateway.service",
+            "cartwheel-gateway.socket",
             "cartwheel-backup.service",
             "cartwheel-backup.timer"));
     // Exposure from 0 to 100; a unit without any hardening has 96.

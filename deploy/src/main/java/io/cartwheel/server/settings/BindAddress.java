@@ -90,4 +90,14 @@ public record BindAddress(String written) {
   public String toString() {
     return written;
   }
+
+  /** Whether two sockets could not be bound to these addresses at once. */
+  public static boolean overlap(InetSocketAddress one, InetSocketAddress other) {
+    return one.getPort() == other.getPort()
+        && (one.equals(other) || isWildcard(one) || isWildcard(other));
+  }
+
+  private static boolean isWildcard(InetSocketAddress address) {
+    return !address.isUnresolved() && address.getAddress().isAnyLocalAddress();
+  }
 }

@@ -42,9 +42,20 @@ final class AcceptLimit extends ChannelInboundHandlerAdapter {
   }
 
   @Override
-  public void channelActive(ChannelHandlerContext context) {
+  public void channelRegistered(ChannelHandlerContext context) {
     listeners.incrementAndGet();
-    adjust(context.channel());
+    if (!context.channel().config().isAutoRead()) {
+      // An adopted socket may read only after Netty's task that adds the handler for its clients.
+      context.executor().execute(() -> adjust(context.channel()));
+    }
+    context.fireChannelRegistered();
+  }
+
+  @Override
+  public void channelActive(ChannelHandlerContext context) {
+    if (context.channel().config().isAutoRead()) {
+      adjust(context.channel());
+    }
     context.fireChannelActive();
   }
 

@@ -32,6 +32,10 @@ final class ClientHandover {
    * @param closePlainPorts keeps the clients of a load balancer from being led back here
    */
   void run(Runnable closePlainPorts) throws InterruptedException {
+    if (services.ring().isGateway()) {
+      handOverToNextProcess(closePlainPorts);
+      return;
+    }
     if (applications().isEmpty() || !hasSuccessor()) {
       return;
     }
@@ -47,6 +51,17 @@ final class ClientHandover {
     registry.all().forEach(session -> session.loop().execute(session.shedding()::onStopping));
     long tookMillis = TimeUnit.NANOSECONDS.toMillis(services.clock().monotonicNanos() - begunNanos);
     awaitClosed(applications(), TOTAL_MILLIS - tookMillis);
+  }
+
+  /**
+   * A gateway's clients come back to the same port, where they wait if a service manager holds it.
+   */
+  private void handOverToNextProcess(Runnable closePorts) throws InterruptedException {
+    closePorts.run();
+    registry.unpause();
+    List<Session> open = registry.all();
+    open.forEach(session -> session.loop().execute(session.shedding()::dismissWhenQuiet));
+    awaitClosed(open, NOTICE_MILLIS);
   }
 
   private List<Session> applications() {

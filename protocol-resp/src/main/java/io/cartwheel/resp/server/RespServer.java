@@ -14,16 +14,19 @@ import io.cartwheel.resp.server.flow.ServerLimits;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.ServerChannel;
 import io.netty.channel.socket.SocketChannel;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -118,26 +121,28 @@ public final class RespServer implements AutoCloseable {
   private InetSocketAddress listen(
       InetSocketAddress address, NodeServices face, @Nullable TlsAcceptor tls) throws IOException {
     ServerBootstrap bootstrap =
-        new ServerBootstrap()
-            .channel(loops.serverChannel())
-            .option(ChannelOption.SO_REUSEADDR, true)
-            .childOption(ChannelOption.TCP_NODELAY, true)
-            // A client that has finished sending still gets its replies.
-            .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
-            .childHandler(
-                new ChannelInitializer<SocketChannel>() {
-                  @Override
-                  protected void initChannel(SocketChannel channel) {
-                    if (tls == null) {
-                      accept(channel, face);
-                    } else {
-                      // A refusal can be read only after the handshake.
-                      tls.accept(channel, NOT_TLS, () -> accept(channel, face));
-                    }
-                  }
-                });
+        forTcp(face, tls).channel(loops.serverChannel()).option(ChannelOption.SO_REUSEADDR, true);
     String name = address.getHostString() + ", port " + address.getPort();
-    return (InetSocketAddress) bind(bootstrap, address, name, face).localAddress();
+    return (InetSocketAddress) open(bootstrap.bind(address), name, face).localAddress();
+  }
+
+  private ServerBootstrap forTcp(NodeServices face, @Nullable TlsAcceptor tls) {
+    return newBootstrap()
+        .childOption(ChannelOption.TCP_NODELAY, true)
+        // A client that has finished sending still gets its replies.
+        .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
+        .childHandler(
+            new ChannelInitializer<SocketChannel>() {
+              @Override
+              protected void initChannel(SocketChannel channel) {
+                if (tls == null) {
+                  accept(channel, face);
+                } else {
+                  // A refusal can be read only after the handshake.
+                  tls.accept(channel, NOT_TLS, () -> accept(channel, face));
+                }
+              }
+            });
   }
 
   /**
@@ -148,41 +153,63 @@ public final class RespServer implements AutoCloseable {
    */
   public void listenOnUnixSocket(Path staged, Path path) throws IOException {
     NodeServices face = frontEnd.face(backend.facts(), false);
-    ServerBootstrap bootstrap =
-        new ServerBootstrap()
-            .channel(loops.io().unixServerChannel())
-            .childAttr(FrontEnd.SOCKET_PATH, path)
-            .childHandler(
-                new ChannelInitializer<Channel>() {
-                  @Override
-                  protected void initChannel(Channel channel) {
-                    // NIO lacks this option, and the bootstrap would warn of that for each client.
-                    channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
-                    accept(channel, face);
-                  }
-                });
-    bind(bootstrap, loops.io().unixAddress(staged), path.toString(), face)
+    ServerBootstrap bootstrap = forUnixSocket(face, path).channel(loops.io().unixServerChannel());
+    open(bootstrap.bind(loops.io().unixAddress(staged)), path.toString(), face)
         .closeFuture()
         // The next start removes a file that cannot be deleted here.
         .addListener(ended -> path.toFile().delete());
   }
 
-  private Channel bind(
-      ServerBootstrap bootstrap, SocketAddress address, String name, NodeServices face)
+  private ServerBootstrap forUnixSocket(NodeServices face, Path path) {
+    return newBootstrap()
+        .childAttr(FrontEnd.SOCKET_PATH, path)
+        .childHandler(
+            new ChannelInitializer<Channel>() {
+              @Override
+              protected void initChannel(Channel channel) {
+                // NIO lacks this option, and the bootstrap would warn of that for each client.
+                channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
+                accept(channel, face);
+              }
+            });
+  }
+
+  /**
+   * Accepts ordinary clients on a socket that listens already, such as one from a service manager.
+   *
+   * @param tls null for a plain port, and for a Unix socket
+   */
+  public void adopt(ServerChannel listener, SocketAddress address, @Nullable TlsAcceptor tls)
       throws IOException {
+    ServerFacts facts = backend.facts();
+    if (tls != null && address instanceof InetSocketAddress port) {
+      facts = facts.at(port.getPort(), facts.mode(), true);
+    }
+    NodeServices face = frontEnd.face(facts, false);
+    ServerBootstrap bootstrap =
+        address instanceof UnixDomainSocketAddress unix
+            ? forUnixSocket(face, unix.getPath())
+            : forTcp(face, tls);
+    ChannelFactory<ServerChannel> existing = () -> listener;
+    // Clients wait already. The accept limit turns reading on once the pipeline can take them.
+    bootstrap.channelFactory(existing).option(ChannelOption.AUTO_READ, false);
+    open(bootstrap.register(), address.toString(), face);
+  }
+
+  private ServerBootstrap newBootstrap() {
     if (!isStarted) {
       isStarted = true;
       frontEnd.start();
     }
-    ChannelFuture bound =
-        bootstrap
-            .group(loops.group())
-            .option(ChannelOption.SO_BACKLOG, BACKLOG)
-            .option(ChannelOption.RECVBUF_ALLOCATOR, acceptLimit.allocator())
-            .handler(acceptLimit)
-            .bind(address)
-            .awaitUninterruptibly();
-    if (!bound.isSuccess()) {
+    return new ServerBootstrap()
+        .group(loops.group())
+        .option(ChannelOption.SO_BACKLOG, BACKLOG)
+        .option(ChannelOption.RECVBUF_ALLOCATOR, acceptLimit.allocator())
+        .handler(acceptLimit);
+  }
+
+  private Channel open(ChannelFuture bound, String name, NodeServices face) throws IOException {
+    if (!bound.awaitUninterruptibly().isSuccess()) {
       throw new IOException(
           "cannot listen for clients on " + name + ": " + NettyLoops.whyNotBound(bound.cause()),
           bound.cause());

@@ -234,11 +234,15 @@ public final class SessionShedding {
     if (moved != null) {
       wasRedirected |= client.blocking().unblockWith(moved);
     } else if (usesData() && !services.clusterFace()) {
-      dismissWhenQuiet(QUIET_LOOKS);
+      dismissWhenQuiet();
     }
   }
 
   /** A command that crosses the close fails in libraries that do not resend it. */
+  public void dismissWhenQuiet() {
+    dismissWhenQuiet(QUIET_LOOKS);
+  }
+
   private void dismissWhenQuiet(int looksLeft) {
     long entered = replies.entered();
     boolean wasBusy = replies.isExecuting();

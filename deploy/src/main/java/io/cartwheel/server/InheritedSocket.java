@@ -1,0 +1,129 @@
+package io.cartwheel.server;
+
+import com.sun.jna.Native;
+import com.sun.jna.NativeLibrary;
+import io.cartwheel.cluster.transport.loop.Io;
+import io.cartwheel.server.settings.BindAddress;
+import io.cartwheel.server.settings.Settings;
+import io.cartwheel.server.support.UserError;
+import io.netty.channel.ServerChannel;
+import io.netty.channel.epoll.EpollServerDomainSocketChannel;
+import io.netty.channel.epoll.EpollServerSocketChannel;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
+import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * A listening socket that the service manager has passed to a gateway, as in systemd's socket
+ * activation. It stays open while the gateway restarts, so clients wait instead of being refused.
+ */
+@NullMarked
+record InheritedSocket(int descriptor, SocketAddress address) {
+  /** See sd_listen_fds(3). */
+  private static final int FIRST_DESCRIPTOR = 3;
+
+  // Linux's values, which are the same on both processors that Netty's epoll supports here.
+  private static final int AF_UNIX = 1;
+  private static final int AF_INET = 2;
+  private static final int AF_INET6 = 10;
+  private static final int SOL_SOCKET = 1;
+  private static final int SO_ACCEPTCONN = 30;
+  private static final int F_SETFL = 4;
+  private static final int F_DUPFD_CLOEXEC = 1030;
+  private static final int O_NONBLOCK = 2048;
+  private static final int SOCKADDR_BYTES = 128;
+
+  /**
+   * The sockets of this process. A member takes none: while it is down, its clients must be refused
+   * so that they turn to another.
+   *
+   * @throws UserError if they cannot be used
+   */
+  static List<InheritedSocket> allFor(Settings settings) {
+    String count = System.getenv().getOrDefault("LISTEN_FDS", "");
+    boolean areOurs =
+        Long.toString(ProcessHandle.current().pid()).equals(System.getenv("LISTEN_PID"));
+    if (!settings.isGateway() || !areOurs || !count.matches("[1-9]\\d{0,3}")) {
+      return List.of();
+    }
+    if (Io.named(settings.text("node.io")) != Io.EPOLL) {
+      throw settings.wrong("node.io", "epoll, which socket activation needs");
+    }
+    return IntStream.range(FIRST_DESCRIPTOR, FIRST_DESCRIPTOR + Integer.parseInt(count))
+        .mapToObj(number -> new InheritedSocket(number, addressOf(number)))
+        .toList();
+  }
+
+  private static SocketAddress addressOf(int descriptor) {
+    int[] listens = {0};
+    byte[] raw = new byte[SOCKADDR_BYTES];
+    if (call(
+                "getsockopt",
+                descriptor,
+                SOL_SOCKET,
+                SO_ACCEPTCONN,
+                listens,
+                new int[] {Integer.BYTES})
+            != 0
+        || listens[0] == 0
+        || call("getsockname", descriptor, raw, new int[] {raw.length}) != 0) {
+      throw unusable(descriptor);
+    }
+    int port = ByteBuffer.wrap(raw).getChar(2);
+    try {
+      return switch (ByteBuffer.wrap(raw).order(ByteOrder.nativeOrder()).getShort()) {
+        case AF_UNIX ->
+            UnixDomainSocketAddress.of(Native.toString(Arrays.copyOfRange(raw, 2, raw.length)));
+        case AF_INET ->
+            new InetSocketAddress(InetAddress.getByAddress(Arrays.copyOfRange(raw, 4, 8)), port);
+        case AF_INET6 ->
+            new InetSocketAddress(InetAddress.getByAddress(Arrays.copyOfRange(raw, 8, 24)), port);
+        default -> throw unusable(descriptor);
+      };
+    } catch (UnknownHostException e) {
+      throw new IllegalStateException("4 and 16 bytes are IP addresses", e);
+    }
+  }
+
+  private static UserError unusable(int descriptor) {
+    return UserError.usage(
+        "descriptor "
+            + descriptor
+            + " from the service manager is no listening TCP or Unix socket; use ListenStream and Accept=no");
+  }
+
+  /** Whether this socket takes the place of one that the node would bind itself. */
+  boolean covers(SocketAddress own) {
+    return (address instanceof InetSocketAddress one && own instanceof InetSocketAddress other)
+        ? BindAddress.overlap(one, other)
+        : address.equals(own);
+  }
+
+  /**
+   * Opens a duplicate of the descriptor, so that a restart within this process finds the original
+   * open.
+   */
+  ServerChannel newChannel() throws IOException {
+    int copy = call("fcntl", descriptor, F_DUPFD_CLOEXEC, 0);
+    if (copy < 0 || call("fcntl", copy, F_SETFL, O_NONBLOCK) != 0) {
+      throw new IOException(
+          "cannot use the inherited socket " + address + ": errno " + Native.getLastError());
+    }
+    return address instanceof InetSocketAddress
+        ? new EpollServerSocketChannel(copy)
+        : new EpollServerDomainSocketChannel(copy);
+  }
+
+  private static int call(String function, Object... arguments) {
+    return NativeLibrary.getProcess().getFunction(function).invokeInt(arguments);
+  }
+}
