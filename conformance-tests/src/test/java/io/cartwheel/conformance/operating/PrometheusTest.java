@@ -31,7 +31,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/** A real Prometheus scrapes three nodes, with the shipped alert rules and dashboard. */
+/**
+ * A real Prometheus scrapes three members and a gateway, with the shipped alert rules and
+ * dashboard.
+ */
 @Tag("long")
 @Tag("console")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -40,6 +43,7 @@ class PrometheusTest {
   private static final String PASSWORD = "scrape-me";
 
   private static TestCluster cluster;
+  private static TestNode gateway;
   private static Process prometheus;
   private static String prometheusAddress;
 
@@ -55,6 +59,7 @@ class PrometheusTest {
         client.call("CLIENT", "ID");
       }
     }
+    gateway = cluster.add("node.role=gateway", "cartwheel.requirepass=" + PASSWORD).start();
     Path config = cluster.directory().resolve("prometheus.yml");
     Files.writeString(
         config,
@@ -82,7 +87,7 @@ class PrometheusTest {
             .redirectErrorStream(true)
             .redirectOutput(Path.of("target", "prometheus.log").toFile())
             .start();
-    Await.until("three ready nodes", 90_000, () -> query("cartwheel_ready == 1").size() == 3);
+    Await.until("four ready nodes", 90_000, () -> query("cartwheel_ready == 1").size() == 4);
   }
 
   @AfterAll
@@ -178,7 +183,7 @@ class PrometheusTest {
   }
 
   @Test
-  @Order(Integer.MAX_VALUE)
+  @Order(Integer.MAX_VALUE - 1)
   void killedNode_firesAnAlert_thatEndsWithItsReturn() throws IOException {
     String firing = "ALERTS{alertstate='firing'}";
     assertEquals(List.of(), query(firing));
@@ -190,10 +195,38 @@ class PrometheusTest {
     JsonObject labels = query(firing).get(0).getAsJsonObject().getAsJsonObject("metric");
     assertEquals("CartwheelNodeDown", labels.get("alertname").getAsString());
     assertEquals(victim.httpAddress(), labels.get("instance").getAsString());
-    assertEquals(2, query("ALERTS{alertname='CartwheelMembersUnreachable'}").size());
+    assertEquals(3, query("ALERTS{alertname='CartwheelMembersUnreachable'}").size());
     assertEquals("ok\n", fetch(cluster.node(0).httpAddress(), "/health/ready"));
 
     victim.start().awaitServing();
     Await.until("the alert's end", 60_000, () -> query(firing).isEmpty());
+  }
+
+  @Test
+  @Order(Integer.MAX_VALUE)
+  void gateway_raisesNoAlertWhileHealthy_andOneWithoutALease() throws IOException {
+    String instance = "instance='" + gateway.httpAddress() + "'";
+    Await.until(
+        "enough samples for a trend",
+        60_000,
+        () -> !query("count_over_time(cartwheel_ready{" + instance + "}[1m]) > 5").isEmpty());
+    Await.until(
+        "no alert is even pending", 60_000, () -> query("ALERTS{" + instance + "}").isEmpty());
+
+    cluster.nodes().subList(0, 3).forEach(TestNode::kill);
+
+    String firing = "ALERTS{" + instance + ", alertstate='firing'}";
+    Await.until("an alert", 120_000, () -> !query(firing).isEmpty());
+    assertEquals(
+        List.of("CartwheelGatewayWithoutLease"),
+        query(firing).stream()
+            .map(
+                alert ->
+                    alert
+                        .getAsJsonObject()
+                        .getAsJsonObject("metric")
+                        .get("alertname")
+                        .getAsString())
+            .toList());
   }
 }
