@@ -1,6 +1,7 @@
 package io.cartwheel.server;
 
 import io.cartwheel.cluster.node.RingView;
+import io.cartwheel.cluster.state.Condition;
 import io.cartwheel.cluster.transport.tls.TlsAcceptor;
 import io.cartwheel.resp.server.RespServer;
 import io.cartwheel.server.settings.Settings;
@@ -67,10 +68,18 @@ final class ClientPorts {
    */
   static void awaitFirstLease(RingView ring, BooleanSupplier lacksUsers) {
     long startNanos = System.nanoTime();
-    while ((ring.ownership() == null || ring.lacksLease() || lacksUsers.getAsBoolean())
+    while ((!servesAllKeys(ring) || lacksUsers.getAsBoolean())
         && System.nanoTime() - startNanos < FIRST_LEASE_WAIT.toNanos()) {
       LockSupport.parkNanos(LEASE_POLL.toNanos());
     }
+  }
+
+  /** The first lease can come before the links to the other members, while clients wait already. */
+  private static boolean servesAllKeys(RingView ring) {
+    return ring.ownership() != null
+        && !ring.lacksLease()
+        && Stream.of(Condition.NO_QUORUM, Condition.KEYS_WITHOUT_QUORUM)
+            .noneMatch(ring.state()::has);
   }
 
   /**

@@ -94,7 +94,7 @@ public final class RingCommands {
                             PlanCommands::weight),
                     ring("plan", 2)
                         .complexity("O(N), N the number of partitions")
-                        .build("Shows what a commit would change.", PlanCommands::plan),
+                        .build("Shows what a commit would change.", PlanPreview::plan),
                     change("commit", -2)
                         .complexity("O(N), N the number of partitions; the moves go on after")
                         .build("Carries out the planned changes of members.", PlanCommands::commit),
@@ -331,7 +331,7 @@ public final class RingCommands {
   private static long shouldOwn(RingView ring, Ownership ownership, NodeName name) {
     long copies = ownership.all().mapToLong(owners -> owners.wanted().size()).sum();
     return Math.round(
-        PlanCommands.shares(ring.admin().seats(), copies, ownership.partitions())
+        PlanPreview.shares(ring.admin().seats(), copies, ownership.partitions())
             .getOrDefault(name, 0.0));
   }
 
