@@ -246,7 +246,7 @@ class LayersTest {
                 .and(
                     not(
                         nameMatching(
-                            ".*\\.(DeliveryCall|EventStream|NodeBus|Reaper|RowSender)(\\$.*)?"))))
+                            ".*\\.(DeliveryCall|EventStream|Reaper|RemotePlaces|RowSender)(\\$.*)?"))))
         .should()
         .accessTargetWhere(
             describe(

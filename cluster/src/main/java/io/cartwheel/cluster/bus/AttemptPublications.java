@@ -64,6 +64,7 @@ final class AttemptPublications {
   }
 
   private final Shard shard;
+  private final Router router;
 
   /** Never iterated over. */
   private final Map<RequestId, Pending> byTicket = new HashMap<>();
@@ -71,8 +72,9 @@ final class AttemptPublications {
   /** The tasks that the backlog holds back, oldest first. */
   private final Map<Pending, Runnable> throttled = new LinkedHashMap<>();
 
-  AttemptPublications(Shard shard) {
-    this.shard = shard;
+  AttemptPublications(Router router) {
+    this.shard = router.shard();
+    this.router = router;
   }
 
   Publication begin(RequestId ticket, Publisher.Held held, List<Publication.ChangedKey> keys) {
@@ -90,7 +92,7 @@ final class AttemptPublications {
     Pending pending = byTicket.get(told.ticket());
     Claim claim = pending == null ? null : pending.claims.get(coordinator);
     if (pending == null || claim == null) {
-      shard.send(coordinator, new Release(told.ticket()));
+      router.send(coordinator, new Release(told.ticket()));
     } else {
       claim.isPlaced = true;
       claim.isFirst |= told.isFirst();
@@ -127,7 +129,7 @@ final class AttemptPublications {
       claims.forEach(
           (coordinator, claim) -> {
             if (!claim.isFirst) {
-              shard.send(coordinator, claim.request(ticket));
+              router.send(coordinator, claim.request(ticket));
             }
           });
       timer = shard.loop().schedule(REPEAT_MILLIS, this::onTimer);
@@ -138,7 +140,7 @@ final class AttemptPublications {
           .entrySet()
           .removeIf(
               claim ->
-                  !shard.health().mayBeServing(claim.getKey())
+                  !router.routes().reaches(claim.getKey())
                       || ++claim.getValue().silentRepeats > MAX_SILENT_REPEATS);
       ask();
       advance();
@@ -202,7 +204,7 @@ final class AttemptPublications {
     }
 
     private void releasePlaces() {
-      claims.keySet().forEach(coordinator -> shard.send(coordinator, new Release(ticket)));
+      claims.keySet().forEach(coordinator -> router.send(coordinator, new Release(ticket)));
       claims.clear();
     }
   }

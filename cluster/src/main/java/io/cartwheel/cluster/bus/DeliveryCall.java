@@ -5,6 +5,7 @@ import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.OrderMessages.AwaitDelivery;
 import io.cartwheel.cluster.message.OrderMessages.Delivery;
 import io.cartwheel.cluster.message.OrderMessages.Status;
+import io.cartwheel.cluster.request.ClusterBus;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Receipt;
 import io.cartwheel.cluster.request.Result;
@@ -32,8 +33,9 @@ final class DeliveryCall implements Calls.Answer {
   private static final int MAX_UNANSWERED = 120;
 
   private final Shard shard;
+  private final Router router;
   private final Receipt receipt;
-  private final Runnable onWithheld;
+  private final Consumer<Consumer<List<Integer>>> publishHere;
   private final Consumer<Result<List<Integer>>> done;
   private EventLoop.@Nullable Timer timer;
   private long id;
@@ -41,13 +43,17 @@ final class DeliveryCall implements Calls.Answer {
   private int unanswered;
 
   /**
-   * @param onWithheld run in place of {@code done} if it is certain that nothing is published
+   * @param publishHere publishes and counts the messages, if it is certain that nobody else does
    */
   DeliveryCall(
-      Shard shard, Receipt receipt, Runnable onWithheld, Consumer<Result<List<Integer>>> done) {
-    this.shard = shard;
+      Router router,
+      Receipt receipt,
+      Consumer<Consumer<List<Integer>>> publishHere,
+      Consumer<Result<List<Integer>>> done) {
+    this.shard = router.shard();
+    this.router = router;
     this.receipt = receipt;
-    this.onWithheld = onWithheld;
+    this.publishHere = publishHere;
     this.done = done;
   }
 
@@ -58,12 +64,12 @@ final class DeliveryCall implements Calls.Answer {
   }
 
   private void ask() {
-    shard.send(receipt.publisher(), new AwaitDelivery(id, receipt.ticket()));
+    router.send(receipt.publisher(), new AwaitDelivery(id, receipt.ticket()));
     timer = shard.loop().schedule(REPEAT_MILLIS, this::onTimer);
   }
 
   private void onTimer() {
-    if (shard.health().mayBeServing(receipt.publisher()) && ++unanswered < MAX_UNANSWERED) {
+    if (router.routes().reaches(receipt.publisher()) && ++unanswered < MAX_UNANSWERED) {
       ask();
     } else {
       close();
@@ -82,10 +88,18 @@ final class DeliveryCall implements Calls.Answer {
     if (reply instanceof Delivery delivery && delivery.status() != Status.PENDING) {
       close();
       switch (delivery.status()) {
-        case PUBLISHED -> done.accept(new Result<>(delivery.receivers(), null));
-        case WITHHELD -> onWithheld.run();
+        case PUBLISHED -> onPublished(delivery.receivers());
+        case WITHHELD -> publishHere.accept(this::onPublished);
         default -> fail();
       }
+    }
+  }
+
+  private void onPublished(List<Integer> receivers) {
+    if (receivers.contains(ClusterBus.UNCONFIRMED)) {
+      fail();
+    } else {
+      done.accept(new Result<>(receivers, null));
     }
   }
 

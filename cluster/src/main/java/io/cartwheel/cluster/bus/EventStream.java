@@ -1,23 +1,28 @@
 package io.cartwheel.cluster.bus;
 
+import io.cartwheel.cluster.environment.Backoff;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.message.ClusterEvent;
 import io.cartwheel.cluster.message.EventMessages;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.request.ClusterBus;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.Calls;
 import io.cartwheel.cluster.shard.Shard;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The notices of one shard for one node. One batch is under way at a time, and is sent again until
  * it is answered (stop-and-wait; Bartlett, Scantlebury and Wilkinson 1969); what comes meanwhile is
- * the next batch. Whenever notices are dropped, a {@link ClusterEvent.Gap} follows. On the shard's
- * loop only.
+ * the next batch. The batches take whichever route there is. Dropped messages and events are
+ * followed by a {@link ClusterEvent.Missed}, and other dropped notices by a {@link
+ * ClusterEvent.Gap}. On the shard's loop only.
  */
 final class EventStream implements Calls.Answer {
   /** A batch takes no further notice once it is this long. */
@@ -35,9 +40,14 @@ final class EventStream implements Calls.Answer {
    */
   private static final int MAX_ATTEMPTS = 48;
 
+  /** A batch for which a queue had no room is sent again after this pause, which then doubles. */
+  private static final int REFUSED_MILLIS = 10;
+
   private record Item(ClusterEvent notice, IntConsumer done) {}
 
   private final Shard shard;
+  private final Router router;
+  private final Routes routes;
   private final NodeName to;
   private final long stream;
   private final ArrayDeque<Item> waiting = new ArrayDeque<>();
@@ -46,7 +56,13 @@ final class EventStream implements Calls.Answer {
   /** The calls of all attempts at this batch: the answer to any will do. */
   private final List<Long> calls = new ArrayList<>();
 
+  private final MissedMessages missed = new MissedMessages();
   private EventLoop.@Nullable Timer timer;
+
+  /** Where the latest attempt has gone. */
+  private @Nullable NodeName hop;
+
+  private long waitingBytes;
   private long batchBytes;
   private long number;
   private boolean hasGap;
@@ -56,18 +72,22 @@ final class EventStream implements Calls.Answer {
    * @param stream as in {@link EventMessages.Notify}
    * @param lastNumber no earlier batch to this node has had a higher one
    */
-  EventStream(Shard shard, NodeName to, long stream, long lastNumber) {
+  EventStream(Router router, NodeName to, long stream, long lastNumber) {
     this.number = lastNumber;
-    this.shard = shard;
+    this.shard = router.shard();
+    this.router = router;
+    this.routes = router.routes();
     this.to = to;
     this.stream = stream;
   }
 
   /**
-   * @param done told how many clients the notice has reached; 0 if it was dropped
+   * @param done told how many clients the notice has reached. If it was dropped, that is 0, or
+   *     {@link ClusterBus#UNCONFIRMED} if the node will not hear of the loss
    */
   void add(ClusterEvent notice, IntConsumer done) {
     waiting.add(new Item(notice, done));
+    waitingBytes += notice.sizeBytes();
     resume();
   }
 
@@ -75,15 +95,53 @@ final class EventStream implements Calls.Answer {
     return number;
   }
 
-  /** Something for this node has been dropped elsewhere. */
+  /** The size of the notices that wait behind the batch that is under way. */
+  long waitingBytes() {
+    return waitingBytes;
+  }
+
+  /** A notice for this node has been dropped before it was added. */
+  void onDropped(ClusterEvent notice) {
+    noteLoss(notice, routes.isRecentlyCutOff());
+    resume();
+  }
+
+  private void noteLoss(ClusterEvent notice, boolean isCutOff) {
+    if (notice instanceof ClusterEvent.Unawaited unawaited) {
+      noteLoss(unawaited.notice(), isCutOff);
+      return;
+    }
+    ClusterEvent content =
+        notice instanceof ClusterEvent.Relayed relayed ? relayed.notice() : notice;
+    // This stream repeats its report, and a gateway gives unconfirmed notices to another relay.
+    boolean isResent =
+        notice instanceof ClusterEvent.Missed
+            || (notice instanceof ClusterEvent.Relayed && shard.ring().isOutside());
+    if (!routes.isActive() || !(content instanceof ClusterEvent.ForSubscribers message)) {
+      hasGap = true;
+    } else if (!isCutOff && !isResent) {
+      missed.add(message, shard.nanos());
+    }
+  }
+
+  /** The route to the node may have come, gone or changed. */
+  void onRoute() {
+    if (batch.isEmpty()) {
+      resume();
+    } else if (!Objects.equals(hop, routes.nextHop(to))) {
+      attempt();
+    }
+  }
+
+  /** Has the node drop its clients' caches, and repeat its interest. */
   void onGap() {
     hasGap = true;
     resume();
   }
 
   /** Sends what there is at the end of this turn, unless a batch is under way. */
-  void resume() {
-    if (!nextComes && batch.isEmpty() && (hasGap || !waiting.isEmpty())) {
+  private void resume() {
+    if (!nextComes && batch.isEmpty() && (hasGap || !missed.isEmpty() || !waiting.isEmpty())) {
       nextComes = true;
       shard.loop().atTurnEnd(EventLoop.Phase.RELEASE, this::sendNext);
     }
@@ -93,19 +151,24 @@ final class EventStream implements Calls.Answer {
   void drop() {
     batch.addAll(waiting);
     waiting.clear();
-    hasGap |= !batch.isEmpty();
-    endBatch(List.of());
+    waitingBytes = 0;
+    boolean isCutOff = routes.isRecentlyCutOff();
+    batch.forEach(item -> noteLoss(item.notice, isCutOff));
+    endBatch(Collections.nCopies(batch.size(), isCutOff ? ClusterBus.UNCONFIRMED : 0));
   }
 
   private void sendNext() {
     nextComes = false;
-    if (!shard.health().mayBeServing(to)) {
+    if (!routes.reaches(to)) {
       drop();
       return;
     }
     if (hasGap) {
       hasGap = false;
-      waiting.addFirst(new Item(new ClusterEvent.Gap(), receivers -> {}));
+      batch.add(new Item(new ClusterEvent.Gap(), receivers -> {}));
+    }
+    if (!missed.isEmpty()) {
+      batch.add(reportOfMissed());
     }
     batchBytes = 0;
     while (batchBytes < BATCH_BYTES && !waiting.isEmpty()) {
@@ -113,20 +176,51 @@ final class EventStream implements Calls.Answer {
       batch.add(item);
       batchBytes += item.notice.sizeBytes();
     }
+    waitingBytes -= batchBytes;
     number++;
     attempt();
   }
 
+  private Item reportOfMissed() {
+    long additions = missed.additions();
+    return new Item(
+        missed.report(shard.nanos()),
+        answer -> {
+          if (answer == Inbox.ACKNOWLEDGED) {
+            missed.onReported(additions);
+          }
+        });
+  }
+
   private void attempt() {
-    if (calls.size() == MAX_ATTEMPTS) {
+    hop = routes.nextHop(to);
+    if (hop == null || calls.size() == MAX_ATTEMPTS) {
       drop();
       resume();
       return;
     }
     List<ClusterEvent> notices = batch.stream().map(Item::notice).toList();
-    calls.add(
-        shard.calls().ask(to, id -> new EventMessages.Notify(id, stream, number, notices), this));
-    timer = shard.loop().schedule(PATIENCE_MILLIS + batchBytes / BYTES_PER_MILLI, this::attempt);
+    long id = shard.calls().expect(to, this);
+    calls.add(id);
+    if (router.send(to, new EventMessages.Notify(id, stream, number, notices))) {
+      repeatAfter(PATIENCE_MILLIS + batchBytes / BYTES_PER_MILLI);
+    } else {
+      onRefused();
+    }
+  }
+
+  /**
+   * Nothing is in transit, so the long patience for a large batch would only hold up the stream.
+   */
+  private void onRefused() {
+    repeatAfter(Backoff.doubled(REFUSED_MILLIS, calls.size() - 1, 2 * PATIENCE_MILLIS));
+  }
+
+  private void repeatAfter(long millis) {
+    if (timer != null) {
+      timer.cancel();
+    }
+    timer = shard.loop().schedule(millis, this::attempt);
   }
 
   @Override
@@ -138,6 +232,8 @@ final class EventStream implements Calls.Answer {
       // The node waits for its subscribers, and disconnects those that do not read.
       calls.remove(Long.valueOf(reply.id()));
       shard.calls().close(reply.id());
+    } else if (reply instanceof Message.Overloaded && reply.id() == calls.get(calls.size() - 1)) {
+      onRefused();
     }
   }
 

@@ -3,11 +3,10 @@ package io.cartwheel.cluster.bus;
 import com.codahale.metrics.Counter;
 import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.message.ClusterEvent;
+import io.cartwheel.cluster.request.ClusterBus;
 import io.cartwheel.cluster.ring.NodeName;
-import io.cartwheel.cluster.shard.Shard;
 import java.util.Collection;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
@@ -18,7 +17,7 @@ import java.util.function.LongConsumer;
  * only.
  */
 final class EventStreams {
-  private final Shard shard;
+  private final Router router;
   private final ByteBudget budget;
   private final Counter dropped;
   private final SortedMap<NodeName, EventStream> streams = new TreeMap<>();
@@ -26,15 +25,15 @@ final class EventStreams {
   /** A forgotten gateway may return, and would ignore batches with numbers that it has seen. */
   private long forgottenNumber;
 
-  EventStreams(Shard shard, ByteBudget budget, Counter dropped) {
-    this.shard = shard;
+  EventStreams(Router router, ByteBudget budget, Counter dropped) {
+    this.router = router;
     this.budget = budget;
     this.dropped = dropped;
   }
 
   EventStream to(NodeName node) {
     return streams.computeIfAbsent(
-        node, name -> new EventStream(shard, name, shard.incarnation(), forgottenNumber));
+        node, name -> new EventStream(router, name, router.shard().incarnation(), forgottenNumber));
   }
 
   /** Sends a notice for which nobody waits, if there is room for it. */
@@ -53,44 +52,44 @@ final class EventStreams {
                 done.run();
               });
     } else {
-      to(node).onGap();
+      to(node).onDropped(notice);
       done.run();
     }
   }
 
   /**
-   * Sends a notice to this node and all that can be reached.
+   * Sends a notice to each of these nodes.
    *
-   * @param done told how many clients it has reached
+   * @param done told the {@link #sum} of their answers
    */
-  void tellAll(ClusterEvent notice, LongConsumer done) {
-    SortedSet<NodeName> nodes = shard.health().servingPeers();
-    nodes.add(shard.self());
-    tellEach(nodes, node -> notice, done);
-  }
-
-  /** As {@link #tellAll}, for these nodes. */
   void tellEach(
       Collection<NodeName> nodes, Function<NodeName, ClusterEvent> notice, LongConsumer done) {
     if (nodes.isEmpty()) {
       done.accept(0);
       return;
     }
-    IntConsumer sum =
+    IntConsumer onAnswer =
         new IntConsumer() {
           private int missing = nodes.size();
           private long reached;
 
           @Override
           public void accept(int receivers) {
-            reached += receivers;
+            reached = sum(reached, receivers);
             missing--;
             if (missing == 0) {
               done.accept(reached);
             }
           }
         };
-    nodes.forEach(node -> to(node).add(notice.apply(node), sum));
+    nodes.forEach(node -> to(node).add(notice.apply(node), onAnswer));
+  }
+
+  /** Adds two counts of clients, either of which may be {@link ClusterBus#UNCONFIRMED}. */
+  static long sum(long one, long other) {
+    return one == ClusterBus.UNCONFIRMED || other == ClusterBus.UNCONFIRMED
+        ? ClusterBus.UNCONFIRMED
+        : one + other;
   }
 
   /** Returns false, and counts the notice as dropped, if there is none. */
@@ -106,12 +105,10 @@ final class EventStreams {
     budget.giveBack(notice.sizeBytes());
   }
 
-  void onReachability(NodeName peer, boolean reachable) {
+  void onRoute(NodeName peer) {
     EventStream stream = streams.get(peer);
-    if (stream != null && reachable) {
-      stream.resume();
-    } else if (stream != null) {
-      stream.drop();
+    if (stream != null) {
+      stream.onRoute();
     }
   }
 

@@ -30,6 +30,7 @@ final class Expiries {
   private static final int WATCH_MILLIS = 500;
 
   private final Shard shard;
+  private final Routes routes;
   private final Interests interests;
   private final Publisher events;
   private final RowLookup rows;
@@ -43,8 +44,9 @@ final class Expiries {
   private long replacedFromMillis;
   private long replacedUntilMillis;
 
-  Expiries(Shard shard, Interests interests, Publisher events, RowLookup rows, long maxBytes) {
-    this.shard = shard;
+  Expiries(Router router, Interests interests, Publisher events, RowLookup rows, long maxBytes) {
+    this.shard = router.shard();
+    this.routes = router.routes();
     this.interests = interests;
     this.events = events;
     this.rows = rows;
@@ -68,7 +70,9 @@ final class Expiries {
   private boolean isToPublish(EntryId key, long expiryMillis) {
     Ring ring = shard.ring();
     boolean wasReplaced = replacedFromMillis < expiryMillis && expiryMillis < replacedUntilMillis;
+    // An earlier owner behind a broken link still publishes, so it is not replaced.
     return ring.heads(key)
+        && ring.ownersOf(key).head(routes::reaches, ring.health()::isImpaired).equals(ring.self())
         && !(wasReplaced
             && !Collections.disjoint(ring.health().reachable(), ring.ownersOf(key).committed()));
   }

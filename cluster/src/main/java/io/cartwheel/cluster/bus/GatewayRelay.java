@@ -2,6 +2,7 @@ package io.cartwheel.cluster.bus;
 
 import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.ClusterEvent;
+import io.cartwheel.cluster.request.ClusterBus;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
@@ -9,7 +10,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.NullMarked;
 
@@ -26,14 +26,18 @@ final class GatewayRelay {
   private static final int MAX_ORIGINS = 4_096;
 
   private final Shard shard;
+  private final Routes routes;
+  private final Broadcaster broadcaster;
   private final Interests interests;
   private final EventStreams streams;
 
   /** The latest number of each origin, from the least recently used on. */
   private final Map<Long, Long> latest = new LinkedHashMap<>();
 
-  GatewayRelay(Shard shard, Interests interests, EventStreams streams) {
-    this.shard = shard;
+  GatewayRelay(Router router, Interests interests, EventStreams streams, Broadcaster broadcaster) {
+    this.shard = router.shard();
+    this.routes = router.routes();
+    this.broadcaster = broadcaster;
     this.interests = interests;
     this.streams = streams;
   }
@@ -42,10 +46,10 @@ final class GatewayRelay {
    * @param done told the answer for the sender, once the other gateways have answered
    */
   void passOn(NodeName from, ClusterEvent.Relayed relayed, IntConsumer done) {
-    streams.tellEach(
-        receiversOf(relayed.notice(), from),
-        gateway -> relayed,
-        reached -> done.accept((int) reached + CONFIRMED));
+    broadcaster.send(
+        () -> receiversOf(relayed.notice(), from),
+        relayed,
+        reached -> done.accept(reached == ClusterBus.UNCONFIRMED ? 0 : (int) reached + CONFIRMED));
   }
 
   /**
@@ -61,7 +65,7 @@ final class GatewayRelay {
   }
 
   private SortedSet<NodeName> receiversOf(ClusterEvent.ForSubscribers notice, NodeName from) {
-    SortedSet<NodeName> receivers = new TreeSet<>(shard.health().gateways());
+    SortedSet<NodeName> receivers = routes.knownGateways();
     receivers.remove(from);
     if (notice instanceof ClusterEvent.Happened happened) {
       receivers.removeIf(gateway -> !interests.isWantedBy(gateway, happened.event()));

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.bus;
 
+import com.codahale.metrics.Counter;
 import io.cartwheel.cluster.message.ClusterEvent;
 import io.cartwheel.cluster.message.EventMessages;
 import io.cartwheel.cluster.message.Message;
@@ -20,6 +21,9 @@ import java.util.TreeMap;
  * this node wants. On the loop of the first shard, except for the listener's getter and setter.
  */
 final class Inbox {
+  /** The answer to a notice that reaches no client, which tells it from one that was dropped. */
+  static final int ACKNOWLEDGED = 1;
+
   /**
    * So many streams of a node are remembered: one for each shard that it may have. Those of its
    * earlier processes go first.
@@ -51,6 +55,9 @@ final class Inbox {
   }
 
   private final Shard shard;
+  private final Router router;
+  private final Routes routes;
+  private final LocalSubscribers subscribers;
   private final Interests interests;
   private final EventStreams streams;
   private final Changes changes;
@@ -71,17 +78,30 @@ final class Inbox {
 
   private volatile ClusterBus.Listener listener = new ClusterBus.Listener() {};
 
-  Inbox(Shard shard, Interests interests, EventStreams streams) {
-    this.shard = shard;
+  Inbox(
+      Router router,
+      Interests interests,
+      EventStreams streams,
+      Broadcaster broadcaster,
+      Counter closedSubscribers) {
+    this.shard = router.shard();
+    this.router = router;
+    this.routes = router.routes();
+    this.subscribers = new LocalSubscribers(router, streams, this::listener, closedSubscribers);
     this.interests = interests;
     this.streams = streams;
-    this.relay = new GatewayRelay(shard, interests, streams);
+    this.relay = new GatewayRelay(router, interests, streams, broadcaster);
     ChangeBursts bursts = new ChangeBursts(shard.loop(), burst -> listener.onChanged(burst));
     this.changes = new Changes(shard, bursts::onWrite);
   }
 
   void listen(ClusterBus.Listener next) {
     listener = next;
+    shard.loop().execute(subscribers::onListening);
+  }
+
+  LocalSubscribers subscribers() {
+    return subscribers;
   }
 
   ClusterBus.Listener listener() {
@@ -93,7 +113,7 @@ final class Inbox {
     own = interest;
     hasWanted |= !interest.isEmpty();
     if (hasWanted) {
-      SortedSet<NodeName> nodes = shard.health().servingPeers();
+      SortedSet<NodeName> nodes = routes.reachablePeers();
       nodes.add(shard.self());
       tellInterest(nodes, done);
     } else {
@@ -107,7 +127,7 @@ final class Inbox {
         this::interestFor,
         known -> {
           if (known < nodes.size()) {
-            shard.health().servingPeers().stream().filter(nodes::contains).forEach(this::beginAnew);
+            routes.reachablePeers().stream().filter(nodes::contains).forEach(this::beginAnew);
           }
           done.run();
         });
@@ -115,19 +135,20 @@ final class Inbox {
 
   /** A gateway stores no keys, but its transactions raise events that other gateways may want. */
   private ClusterEvent.Interest interestFor(NodeName node) {
-    return shard.health().gateways().contains(node)
+    return routes.isGateway(node)
         ? new ClusterEvent.Interest(own.events() | gatewayEvents, List.of())
         : own;
   }
 
   /** Runs the task once all gateways know which events any of them wants. */
   private void shareGatewayEvents(Runnable done) {
-    SortedSet<NodeName> gateways = shard.health().gateways();
+    SortedSet<NodeName> gateways = routes.knownGateways();
     long events = gateways.stream().mapToLong(interests::eventsOf).reduce(0, (a, b) -> a | b);
     if (events == gatewayEvents) {
       done.run();
     } else {
       gatewayEvents = events;
+      gateways.removeIf(gateway -> !routes.reaches(gateway));
       tellInterest(gateways, done);
     }
   }
@@ -146,10 +167,10 @@ final class Inbox {
       paused.add(next);
       resume();
     } else if (batch.number() == last.number && last.open == 0) {
-      shard.send(from, new EventMessages.Notified(batch.id(), last.receivers));
+      router.send(from, new EventMessages.Notified(batch.id(), last.receivers));
     } else if (batch.number() == last.number && batch.id() != last.callId) {
       // A call takes one reply: as at a lock, the earlier one tells the sender to keep asking.
-      shard.send(from, new Message.Locked(last.callId));
+      router.send(from, new Message.Locked(last.callId));
       last.callId = batch.id();
     }
   }
@@ -185,7 +206,7 @@ final class Inbox {
     ClusterEvent notice = batch.left.remove();
     int index = batch.receivers.size();
     batch.receivers.add(take(batch.from, notice));
-    if (!shard.health().gateways().contains(batch.from)) {
+    if (!routes.isGateway(batch.from)) {
       return;
     }
     if (notice instanceof ClusterEvent.Relayed relayed) {
@@ -207,20 +228,17 @@ final class Inbox {
 
   private void onStepDone(Taken batch) {
     if (--batch.open == 0) {
-      shard.send(batch.from, new EventMessages.Notified(batch.callId, batch.receivers));
+      router.send(batch.from, new EventMessages.Notified(batch.callId, batch.receivers));
     }
   }
 
   private boolean admits(ClusterEvent notice) {
     boolean isMessage =
-        notice instanceof ClusterEvent.ForSubscribers || notice instanceof ClusterEvent.Relayed;
+        notice instanceof ClusterEvent.Broadcast || notice instanceof ClusterEvent.Unawaited;
     return !isMessage || listener.admitsMessage();
   }
 
-  /**
-   * Returns how many clients a message has reached; 1 for an interest, to tell it from one that was
-   * dropped.
-   */
+  /** Returns how many clients a message has reached, or {@link #ACKNOWLEDGED}. */
   private int take(NodeName from, ClusterEvent notice) {
     if (notice instanceof ClusterEvent.Published published) {
       return listener.onPublished(published.channel(), published.payload(), published.sharded());
@@ -229,45 +247,59 @@ final class Inbox {
     } else if (notice instanceof ClusterEvent.Changed changed) {
       changes.onTold(changed);
     } else if (notice instanceof ClusterEvent.Relayed relayed) {
-      boolean hasArrived = shard.ring().isOutside() && shard.health().isReachable(from);
+      boolean hasArrived = shard.ring().isOutside() && routes.isMember(from);
       return hasArrived && relay.isNew(relayed) ? take(from, relayed.notice()) : 0;
+    } else if (notice instanceof ClusterEvent.Unawaited unawaited) {
+      return subscribers.wereUnknownTo(from) ? take(from, unawaited.notice()) : 0;
     } else if (notice instanceof ClusterEvent.Called called) {
       listener.onCalled(called.tickets());
     } else if (notice instanceof ClusterEvent.Interest interest) {
       interests.set(from, interest);
-      return 1;
+      return ACKNOWLEDGED;
+    } else if (notice instanceof ClusterEvent.Audience audience) {
+      interests.setAudience(from, audience.hasSubscribers());
+      return ACKNOWLEDGED;
+    } else if (notice instanceof ClusterEvent.Missed missed) {
+      subscribers.onMissed(missed);
+      return ACKNOWLEDGED;
     } else {
+      // The sender may still hold the interest of this node's previous process.
+      hasWanted |= routes.isActive();
       beginAnew(from);
     }
     return 0;
   }
 
-  void onReachability(NodeName peer, boolean reachable) {
-    if (!reachable && interests.set(peer, null)) {
-      streams.to(peer).onGap();
-    }
+  void onFound(NodeName peer) {
+    subscribers.onFound(peer);
     beginAnew(peer);
+    shareGatewayEvents(() -> {});
   }
 
   /** Unlike a member's, a gateway's coming and going invalidates no client's cache. */
-  void onGateway(NodeName gateway, boolean reachable) {
-    if (reachable) {
-      remind(gateway);
-    } else {
-      interests.set(gateway, null);
-      streams.to(gateway).onGap();
+  void onLost(NodeName peer, boolean wasGateway) {
+    if (wasGateway || interests.hasInterest(peer)) {
+      streams.to(peer).onGap();
+    }
+    // From cluster version 6 on the interest stays, so that the streams note the events that the
+    // peer misses.
+    if (!routes.isActive()) {
+      interests.set(peer, null);
       shareGatewayEvents(() -> {});
+    }
+    if (!wasGateway) {
+      listener.onLost();
     }
   }
 
   private void remind(NodeName gateway) {
-    if (shard.health().gateways().contains(gateway)) {
+    if (routes.isGateway(gateway) && routes.reaches(gateway)) {
       streams
           .to(gateway)
           .add(
               interestFor(gateway),
               known -> {
-                if (known == 0) {
+                if (known < ACKNOWLEDGED) {
                   remind(gateway);
                 }
               });
@@ -276,23 +308,24 @@ final class Inbox {
 
   void forget(NodeName gateway) {
     taken.remove(gateway);
-    interests.set(gateway, null);
+    interests.forget(gateway);
+    shareGatewayEvents(() -> {});
   }
 
   /**
    * A node may have left changes untold, and goes on so until it knows again what this one wants.
    */
   private void beginAnew(NodeName node) {
-    if (shard.health().gateways().contains(node)) {
+    if (routes.isGateway(node)) {
       remind(node);
-    } else if (hasWanted && shard.health().isReachable(node)) {
+    } else if (hasWanted && routes.reaches(node)) {
       streams
           .to(node)
           .add(
               own,
               known -> {
                 listener.onLost();
-                if (known == 0) {
+                if (known < ACKNOWLEDGED) {
                   beginAnew(node);
                 }
               });

@@ -2,7 +2,9 @@ package io.cartwheel.cluster.bus;
 
 import io.cartwheel.cluster.message.ClusterEvent;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.NodeNames;
 import java.util.Arrays;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -19,19 +21,46 @@ final class Interests {
 
   private volatile boolean anyPrefix;
 
+  /** The nodes that have said that they have no subscribers. */
+  private volatile NodeNames idle = NodeNames.NONE;
+
+  void setAudience(NodeName node, boolean hasSubscribers) {
+    Set<NodeName> next = new TreeSet<>(idle.inOrder());
+    if (hasSubscribers) {
+      next.remove(node);
+    } else {
+      next.add(node);
+    }
+    idle = new NodeNames(next);
+  }
+
+  boolean mayHaveSubscribers(NodeName node) {
+    return !idle.contains(node);
+  }
+
+  boolean hasInterest(NodeName node) {
+    return byNode.containsKey(node);
+  }
+
+  void forget(NodeName node) {
+    setAudience(node, true);
+    set(node, null);
+  }
+
   /**
    * @param interest null for none
-   * @return whether the node had one before
    */
-  boolean set(NodeName node, ClusterEvent.@Nullable Interest interest) {
+  void set(NodeName node, ClusterEvent.@Nullable Interest interest) {
     SortedMap<NodeName, ClusterEvent.Interest> next = new TreeMap<>(byNode);
-    ClusterEvent.Interest before =
-        interest == null || interest.isEmpty() ? next.remove(node) : next.put(node, interest);
+    if (interest == null || interest.isEmpty()) {
+      next.remove(node);
+    } else {
+      next.put(node, interest);
+    }
     byNode = next;
     events =
         next.values().stream().mapToLong(ClusterEvent.Interest::events).reduce(0, (a, b) -> a | b);
     anyPrefix = next.values().stream().anyMatch(one -> !one.prefixes().isEmpty());
-    return before != null;
   }
 
   boolean isAnyEventWanted() {

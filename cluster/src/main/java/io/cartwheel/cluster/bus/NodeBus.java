@@ -1,9 +1,7 @@
 package io.cartwheel.cluster.bus;
 
 import com.codahale.metrics.MetricRegistry;
-import io.cartwheel.cluster.collection.BlockingQueues;
 import io.cartwheel.cluster.environment.ByteBudget;
-import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.memory.MemoryAccount;
 import io.cartwheel.cluster.memory.MemoryUse;
 import io.cartwheel.cluster.memory.NodeMemory;
@@ -42,6 +40,8 @@ public final class NodeBus implements ClusterBus {
   private final List<ShardNotices> parts = new ArrayList<>();
   private final ShardNotices first;
   private final Inbox inbox;
+  private final Routes routes;
+  private final RouteMonitor monitor;
   private final Settings settings;
 
   /**
@@ -61,13 +61,15 @@ public final class NodeBus implements ClusterBus {
       NodeMemory memory,
       MetricRegistry metrics) {
     this.settings = settings;
+    this.routes = new Routes(shards.get(0).ring(), shards.get(0).clock());
     ByteBudget waiting = memory.newBudget(MemoryUse.EVENTS, settings.budgetBytes / 4);
     for (Shard shard : shards) {
-      EventStreams streams = new EventStreams(shard, waiting, metrics.counter(BusMetrics.DROPPED));
+      Router router = new Router(shard, routes);
+      EventStreams streams = new EventStreams(router, waiting, metrics.counter(BusMetrics.DROPPED));
       RowStore rows = replica.rows(shard.index());
       ShardNotices part =
           new ShardNotices(
-              shard,
+              router,
               rows,
               replica.elements(shard.index()).upkeep(),
               streams,
@@ -77,7 +79,14 @@ public final class NodeBus implements ClusterBus {
       parts.add(part);
     }
     this.first = parts.get(0);
-    this.inbox = new Inbox(first.shard, interests, first.streams);
+    this.inbox =
+        new Inbox(
+            first.router,
+            interests,
+            first.streams,
+            first.publications.publisher().broadcaster(),
+            metrics.counter(BusMetrics.SUBSCRIBERS_CLOSED));
+    this.monitor = new RouteMonitor(first.shard, routes, new RouteChanges());
   }
 
   /** What takes a shard's messages. */
@@ -119,7 +128,17 @@ public final class NodeBus implements ClusterBus {
 
   @Override
   public void want(long events, List<byte[]> prefixes, Runnable done) {
-    first.shard.loop().execute(() -> inbox.want(new ClusterEvent.Interest(events, prefixes), done));
+    whenRoutesAreKnown(() -> inbox.want(new ClusterEvent.Interest(events, prefixes), done));
+  }
+
+  @Override
+  public void announceSubscriber(Runnable done) {
+    whenRoutesAreKnown(() -> inbox.subscribers().announce(done));
+  }
+
+  private void whenRoutesAreKnown(Runnable task) {
+    Broadcaster broadcaster = first.publications.publisher().broadcaster();
+    first.shard.loop().execute(() -> broadcaster.whenRoutesAreKnown(task));
   }
 
   @Override
@@ -161,32 +180,50 @@ public final class NodeBus implements ClusterBus {
         Share.shardOf(Position.partition(position, settings.partitions), parts.size()));
   }
 
-  private record RemotePlaces(Shard shard) implements Wave.Places {
+  private final class RouteChanges implements RouteMonitor.Listener {
     @Override
-    public boolean canAdmit() {
-      return shard.ring().isActive(Feature.BULK_ADMISSION);
+    public void onFound(NodeName node) {
+      onRerouted(node);
+      inbox.onFound(node);
     }
 
     @Override
-    public Runnable admit(
-        BlockingQueues.Place place, long admittedMicros, int count, Consumer<List<Long>> done) {
-      long call =
-          shard
-              .calls()
-              .ask(
-                  place.node(),
-                  id -> new EventMessages.Admit(id, place.ticket(), admittedMicros, count),
-                  (from, reply) -> {
-                    if (reply instanceof EventMessages.Admitted admitted) {
-                      done.accept(admitted.arrivalsMicros());
-                    }
-                  });
-      return () -> shard.calls().close(call);
+    public void onLost(NodeName node, boolean wasGateway) {
+      onRerouted(node);
+      onEachShard(part -> part.lines.dismiss(node));
+      inbox.onLost(node, wasGateway);
+    }
+
+    @Override
+    public void onRerouted(NodeName node) {
+      onEachShard(part -> part.streams.onRoute(node));
+    }
+
+    @Override
+    public void onMemberLeft() {
+      inbox.listener().onLost();
+    }
+
+    @Override
+    public void onForgotten(NodeName node) {
+      onEachShard(part -> part.tracked.onForgotten(node));
+      onEachShard(part -> part.streams.forget(node));
+      inbox.forget(node);
+    }
+
+    @Override
+    public void onActivated() {
+      inbox.subscribers().tellAll();
+    }
+
+    private void onEachShard(Consumer<ShardNotices> task) {
+      parts.forEach(part -> part.shard.loop().execute(() -> task.accept(part)));
     }
   }
 
   private final class ShardNotices implements ShardService, RowListener {
     private final Shard shard;
+    private final Router router;
     private final EventStreams streams;
     private final Publications publications;
     private final Reservations.KeyShard keyShard;
@@ -196,26 +233,27 @@ public final class NodeBus implements ClusterBus {
     private final BlockedClients lines;
 
     ShardNotices(
-        Shard shard,
+        Router router,
         RowStore rows,
         ElementUpkeep upkeep,
         EventStreams streams,
         MemoryAccount trackedMemory,
         int shards) {
       long budgetBytes = settings.budgetBytes / shards;
-      this.shard = shard;
+      this.shard = router.shard();
+      this.router = router;
       this.streams = streams;
       this.lines =
           new BlockedClients(
               shard.loop(),
               (node, tickets) -> streams.tell(node, new ClusterEvent.Called(tickets)),
-              new RemotePlaces(shard),
+              new RemotePlaces(router),
               settings.replicaTimeoutMillis,
               budgetBytes / 2);
       this.publications =
-          new Publications(shard, interests, streams, position -> partAt(position).keyShard);
+          new Publications(router, interests, streams, position -> partAt(position).keyShard);
       this.expiries =
-          new Expiries(shard, interests, publications.publisher(), rows.lookup(), budgetBytes / 4);
+          new Expiries(router, interests, publications.publisher(), rows.lookup(), budgetBytes / 4);
       this.keyShard = new Reservations.KeyShard(shard.loop(), publications.lines(), expiries);
       this.events =
           new KeyEvents(interests, publications, expiries, lines, NodeBus.this::invalidate);
@@ -234,6 +272,9 @@ public final class NodeBus implements ClusterBus {
     @Override
     public void start() {
       expiries.watchDisk();
+      if (this == first) {
+        monitor.start();
+      }
     }
 
     @Override
@@ -262,6 +303,10 @@ public final class NodeBus implements ClusterBus {
         shard.send(from, new EventMessages.Abandoned(asked.id(), abandoned));
       } else if (message instanceof EventMessages.Notify batch) {
         inbox.onNotify(from, batch);
+      } else if (message instanceof EventMessages.Routed routed) {
+        onRouted(routed);
+      } else if (message instanceof EventMessages.LinkState state) {
+        monitor.onReport(from, state);
       } else if (message instanceof Message.AboutPublication about) {
         publications.onMessage(from, about);
       } else if (message instanceof EventMessages.Admit asked) {
@@ -275,7 +320,21 @@ public final class NodeBus implements ClusterBus {
       return true;
     }
 
+    private void onRouted(EventMessages.Routed routed) {
+      if (!routed.target().equals(shard.self())) {
+        router.forward(routed);
+      } else if (routed.message() instanceof Message.Reply reply) {
+        shard.calls().onReply(routed.origin(), reply);
+      } else {
+        onMessage(routed.origin(), routed.message());
+      }
+    }
+
     void publish(ClusterEvent.Published published, LongConsumer done) {
+      if (publications.publisher().broadcaster().isCutOffFromSubscribers()) {
+        done.accept(REFUSED);
+        return;
+      }
       tellSites(published);
       publications.publisher().publish(published, done);
     }
@@ -310,7 +369,7 @@ public final class NodeBus implements ClusterBus {
         tellSites(published);
       } else {
         streams.tell(shard.self(), published);
-        shard.health().servingPeers().forEach(peer -> streams.tell(peer, published));
+        routes.knownPeers().forEach(peer -> streams.tell(peer, published));
       }
     }
 
@@ -320,44 +379,27 @@ public final class NodeBus implements ClusterBus {
               shard
                   .loop()
                   .execute(
-                      () -> shard.send(from, new EventMessages.Admitted(asked.id(), arrivals)));
+                      () -> router.send(from, new EventMessages.Admitted(asked.id(), arrivals)));
       inbox.listener().onAdmitted(asked.ticket(), asked.admittedMicros(), asked.count(), reply);
     }
 
     @Override
     public void onReachability(NodeName peer, boolean reachable) {
-      // A member that leaves goes on as a gateway, and is to miss no message.
-      streams.onReachability(peer, reachable || shard.health().gateways().contains(peer));
-      if (!reachable) {
-        lines.dismiss(peer);
-      }
       if (this == first) {
-        inbox.onReachability(peer, reachable);
+        monitor.onLink(peer, reachable);
       }
     }
 
     @Override
     public void onGateway(NodeName gateway, boolean reachable) {
-      streams.onReachability(gateway, reachable);
-      if (!reachable) {
-        lines.dismiss(gateway);
-      }
-      if (this == first) {
-        inbox.onGateway(gateway, reachable);
-      }
-    }
-
-    @Override
-    public void onForgotten(NodeName gateway) {
-      tracked.onForgotten(gateway);
-      streams.forget(gateway);
-      if (this == first) {
-        inbox.forget(gateway);
-      }
+      onReachability(gateway, reachable);
     }
 
     @Override
     public void onRing() {
+      if (this == first) {
+        monitor.review();
+      }
       tracked.onRing();
       lines.onRing(key -> shard.ring().heads(key));
     }

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class Publications {
   private final Shard shard;
+  private final Router router;
   private final KeyLines lines = new KeyLines();
   private final Receipts receipts;
   private final Publisher publisher;
@@ -32,16 +33,16 @@ final class Publications {
   private final AttemptPublications attempts;
 
   Publications(
-      Shard shard,
+      Router router,
       Interests interests,
       EventStreams streams,
       LongFunction<Reservations.KeyShard> shardOfPosition) {
-    this.shard = shard;
-    this.receipts = new Receipts(shard);
-    this.publisher =
-        new Publisher(interests, streams, new RelaySender(shard, streams), receipts, lines);
-    this.reservations = new Reservations(shard, shardOfPosition);
-    this.attempts = new AttemptPublications(shard);
+    this.shard = router.shard();
+    this.router = router;
+    this.receipts = new Receipts(router);
+    this.publisher = new Publisher(router, interests, streams, receipts, lines);
+    this.reservations = new Reservations(router, shardOfPosition);
+    this.attempts = new AttemptPublications(router);
   }
 
   Publisher publisher() {
@@ -80,10 +81,8 @@ final class Publications {
    * client's node then publishes the messages itself.
    */
   void await(Receipt receipt, List<ChannelMessage> messages, Consumer<Result<List<Integer>>> done) {
-    Runnable onWithheld =
-        () ->
-            publisher.publishAll(messages, receivers -> done.accept(new Result<>(receivers, null)));
-    new DeliveryCall(shard, receipt, onWithheld, done).start();
+    new DeliveryCall(router, receipt, counts -> publisher.publishAll(messages, counts), done)
+        .start();
   }
 
   void onMessage(NodeName from, Message.AboutPublication message) {

@@ -21,21 +21,23 @@ import org.jspecify.annotations.Nullable;
 final class Publisher {
   private final Interests interests;
   private final EventStreams streams;
+  private final Broadcaster broadcaster;
   private final RelaySender relay;
   private final Receipts receipts;
   private final KeyLines lines;
 
   Publisher(
-      Interests interests,
-      EventStreams streams,
-      RelaySender relay,
-      Receipts receipts,
-      KeyLines lines) {
+      Router router, Interests interests, EventStreams streams, Receipts receipts, KeyLines lines) {
     this.interests = interests;
     this.streams = streams;
-    this.relay = relay;
+    this.broadcaster = new Broadcaster(router, interests, streams);
+    this.relay = new RelaySender(router.shard(), streams);
     this.receipts = receipts;
     this.lines = lines;
+  }
+
+  Broadcaster broadcaster() {
+    return broadcaster;
   }
 
   /** Takes what some node wants of the content; null if that is nothing. */
@@ -44,7 +46,7 @@ final class Publisher {
     for (Update.Event event : content.events()) {
       ClusterEvent.Happened happened =
           new ClusterEvent.Happened(content.keys().get(event.key()), event.number());
-      if (interests.isWanted(event.number()) && streams.reserve(happened)) {
+      if (interests.isWanted(event.number()) && reserve(happened)) {
         events.add(happened);
       }
     }
@@ -52,6 +54,16 @@ final class Publisher {
     return events.isEmpty() && content.messages().isEmpty()
         ? null
         : new Held(events, content.messages());
+  }
+
+  /** Takes memory for an event. If there is none, the nodes that want it learn of the loss. */
+  private boolean reserve(ClusterEvent.Happened event) {
+    boolean hasRoom = streams.reserve(event);
+    if (!hasRoom) {
+      interests.inEvent(event.event(), node -> streams.to(node).onDropped(event));
+      relay.onEventDropped();
+    }
+    return hasRoom;
   }
 
   /** Puts a publication that this shard sends at the end of some of its lines. */
@@ -87,7 +99,10 @@ final class Publisher {
 
   private void sendEvent(ClusterEvent.Happened event, Countdown arrival) {
     interests.inEvent(event.event(), node -> streams.tell(node, event, arrival.add()));
-    if (relay.isNeeded() && interests.isWanted(event.event()) && streams.reserve(event)) {
+    if (!relay.isNeeded() || !interests.isWanted(event.event())) {
+      return;
+    }
+    if (streams.reserve(event)) {
       Runnable relayed = arrival.add();
       relay.send(
           event,
@@ -95,15 +110,17 @@ final class Publisher {
             streams.releaseBudget(event);
             relayed.run();
           });
+    } else {
+      relay.onEventDropped();
     }
   }
 
   /**
-   * @param done told how many clients the message has reached
+   * @param done told how many clients the message has reached, or {@link ClusterBus#UNCONFIRMED}
    */
   void publish(ClusterEvent.Published message, LongConsumer done) {
     if (!relay.isNeeded()) {
-      streams.tellAll(message, done);
+      broadcaster.sendToAll(message, done);
       return;
     }
     List<Long> counts = new ArrayList<>(2);
@@ -111,10 +128,10 @@ final class Publisher {
         reached -> {
           counts.add(reached);
           if (counts.size() == 2) {
-            done.accept(counts.get(0) + reached);
+            done.accept(EventStreams.sum(counts.get(0), reached));
           }
         };
-    streams.tellAll(message, sum);
+    broadcaster.sendToAll(message, sum);
     relay.send(message, sum::accept);
   }
 

@@ -5,6 +5,7 @@ import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.OrderMessages.AwaitDelivery;
 import io.cartwheel.cluster.message.OrderMessages.Delivery;
 import io.cartwheel.cluster.message.OrderMessages.Status;
+import io.cartwheel.cluster.request.ClusterBus;
 import io.cartwheel.cluster.request.Receipt;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.Shard;
@@ -44,6 +45,7 @@ final class Receipts {
   }
 
   private final Shard shard;
+  private final Router router;
 
   /** One for each command that waits. */
   private final Map<RequestId, Entry> open = new LinkedHashMap<>();
@@ -52,8 +54,9 @@ final class Receipts {
   private long closedBytes;
   private long tickets;
 
-  Receipts(Shard shard) {
-    this.shard = shard;
+  Receipts(Router router) {
+    this.shard = router.shard();
+    this.router = router;
   }
 
   /** A unique id by which messages find this shard. */
@@ -71,8 +74,9 @@ final class Receipts {
 
   void onPublished(Receipt receipt, List<Integer> receivers) {
     Entry entry = Objects.requireNonNull(open.get(receipt.ticket()));
-    entry.status = Status.PUBLISHED;
-    entry.receivers = receivers;
+    boolean isConfirmed = !receivers.contains(ClusterBus.UNCONFIRMED);
+    entry.status = isConfirmed ? Status.PUBLISHED : Status.UNKNOWN;
+    entry.receivers = isConfirmed ? receivers : List.of();
     if (entry.asker != null) {
       close(receipt.ticket(), entry);
     } else {
@@ -89,7 +93,7 @@ final class Receipts {
   void onAsked(NodeName from, AwaitDelivery asked) {
     Entry entry = open.getOrDefault(asked.ticket(), closed.get(asked.ticket()));
     if (entry == null) {
-      shard.send(from, new Delivery(asked.id(), Status.UNKNOWN, List.of()));
+      router.send(from, new Delivery(asked.id(), Status.UNKNOWN, List.of()));
       return;
     }
     boolean isRepeated = entry.asker != null;
@@ -104,7 +108,7 @@ final class Receipts {
 
   private void answer(Entry entry) {
     if (entry.asker != null) {
-      shard.send(entry.asker, new Delivery(entry.callId, entry.status, entry.receivers));
+      router.send(entry.asker, new Delivery(entry.callId, entry.status, entry.receivers));
     }
   }
 

@@ -2,6 +2,7 @@ package io.cartwheel.cluster.bus;
 
 import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.ClusterEvent;
+import io.cartwheel.cluster.request.ClusterBus;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.Shard;
 import java.util.ArrayDeque;
@@ -24,6 +25,8 @@ final class RelaySender {
   private final ArrayDeque<Pending> unconfirmed = new ArrayDeque<>();
   private @Nullable NodeName relay;
   private long number;
+  private long droppedEvents;
+  private boolean isReporting;
 
   /** Counts the changes of the relay, so that the answers of a former one can be ignored. */
   private long generation;
@@ -39,17 +42,40 @@ final class RelaySender {
   }
 
   /**
-   * @param done told how many clients of other gateways the notice has reached
+   * @param done told how many clients of other gateways the notice has reached, or {@link
+   *     ClusterBus#UNCONFIRMED}
    */
   void send(ClusterEvent.ForSubscribers notice, IntConsumer done) {
     Pending pending =
         new Pending(new ClusterEvent.Relayed(shard.incarnation(), ++number, notice), done);
     unconfirmed.add(pending);
-    if (relay == null) {
+    // A relay without a direct link still works, so it is replaced only when that repeats nothing.
+    if (relay == null || (unconfirmed.size() == 1 && !shard.health().isReachable(relay))) {
       changeRelay();
     } else {
       transmit(relay, pending);
     }
+  }
+
+  /** Tells the other gateways that they have missed an event. One report is under way at a time. */
+  void onEventDropped() {
+    droppedEvents++;
+    if (!isReporting && isNeeded() && shard.ring().isActive(Feature.BUS_ROUTES)) {
+      reportDroppedEvents();
+    }
+  }
+
+  private void reportDroppedEvents() {
+    long reported = droppedEvents;
+    isReporting = true;
+    send(
+        new ClusterEvent.Missed(List.of(), false, true, 0),
+        answer -> {
+          isReporting = false;
+          if (droppedEvents > reported) {
+            reportDroppedEvents();
+          }
+        });
   }
 
   private void transmit(NodeName member, Pending pending) {
@@ -76,7 +102,7 @@ final class RelaySender {
       relay = null;
       List<Pending> lost = List.copyOf(unconfirmed);
       unconfirmed.clear();
-      lost.forEach(pending -> pending.done.accept(0));
+      lost.forEach(pending -> pending.done.accept(ClusterBus.UNCONFIRMED));
     } else {
       NodeName next = others.get(Math.floorMod(shard.incarnation() + generation, others.size()));
       relay = next;

@@ -33,13 +33,15 @@ final class Reservations {
   record KeyShard(EventLoop loop, KeyLines lines, Expiries expiries) {}
 
   private final Shard shard;
+  private final Router router;
   private final LongFunction<KeyShard> shardOfPosition;
 
   /** Never iterated over. */
   private final Map<RequestId, Reservation> byTicket = new HashMap<>();
 
-  Reservations(Shard shard, LongFunction<KeyShard> shardOfPosition) {
-    this.shard = shard;
+  Reservations(Router router, LongFunction<KeyShard> shardOfPosition) {
+    this.shard = router.shard();
+    this.router = router;
     this.shardOfPosition = shardOfPosition;
   }
 
@@ -97,12 +99,12 @@ final class Reservations {
 
     private void report() {
       if (placedParts == parts.size() && byTicket.get(ticket) == this) {
-        shard.send(executor, new Placed(ticket, firstParts == parts.size()));
+        router.send(executor, new Placed(ticket, firstParts == parts.size()));
       }
     }
 
     private void onTimer() {
-      if (shard.health().mayBeServing(executor) && ++repeats < MAX_REPEATS) {
+      if (router.routes().reaches(executor) && ++repeats < MAX_REPEATS) {
         report();
         timer = shard.loop().schedule(REPEAT_MILLIS, this::onTimer);
       } else {

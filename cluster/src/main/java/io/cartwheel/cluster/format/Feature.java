@@ -157,6 +157,12 @@ public enum Feature {
 
   /** Questions about a gateway's state, settings and credentials, if its release supports them. */
   GATEWAY_REPORTS(6),
+
+  /**
+   * The bus routes around broken links, reports missed messages, and skips nodes without
+   * subscribers.
+   */
+  BUS_ROUTES(6),
   ;
 
   private final int version;

@@ -40,6 +40,7 @@ public final class Liveness {
   private final Leases leases;
   private final VersionAgreement versions;
   private final MemberContacts contacts = new MemberContacts();
+  private final MutualContacts mutualContacts;
   private final ControlLinks links;
   private final EventLoop loop;
   private final Clock clock;
@@ -67,6 +68,7 @@ public final class Liveness {
     this.keyspaces = parts.keyspaces;
     this.leases = parts.leases;
     this.versions = parts.versions;
+    this.mutualContacts = new MutualContacts(reachability.timeoutNanos());
     this.links = links;
     this.loop = loop;
     this.clock = clock;
@@ -91,12 +93,16 @@ public final class Liveness {
     members.onGone(peer);
     heartbeats.clocks().onDisconnected(peer);
     deafPeers.onDisconnected(peer);
+    mutualContacts.onDisconnected(peer);
     announce(reachability.onDisconnected(peer));
   }
 
   void onHeartbeat(NodeName from, Heartbeat heartbeat) {
     boolean wasDrained = heartbeats.isDrained(from);
-    if (heartbeats.onHeartbeat(heartbeat) && !leases.granted().isSeatless(from)) {
+    boolean hadUsDown = heartbeats.onHeartbeat(heartbeat);
+    mutualContacts.onHeartbeat(
+        from, hadUsDown, heartbeat.clock().answersNanos(), clock.monotonicNanos());
+    if (hadUsDown && !leases.granted().isSeatless(from)) {
       listener.onHadUsDown(heartbeat.from());
     }
     if (wasDrained != heartbeat.isDrained()) {
@@ -215,6 +221,11 @@ public final class Liveness {
   /** As {@link io.cartwheel.cluster.shard.PeerHealth#isDeaf}; from any thread. */
   boolean isDeaf(NodeName peer) {
     return deafPeers.isDeaf(peer);
+  }
+
+  /** As {@link io.cartwheel.cluster.shard.PeerHealth#isInMutualContact}; from any thread. */
+  boolean isInMutualContact(NodeName peer) {
+    return mutualContacts.includes(peer, clock.monotonicNanos());
   }
 
   /** A peer has answered a request, so it hears this node; from any thread. */

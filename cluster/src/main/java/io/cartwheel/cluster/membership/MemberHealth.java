@@ -70,6 +70,11 @@ final class MemberHealth implements PeerHealth {
   }
 
   @Override
+  public boolean isInMutualContact(NodeName peer) {
+    return membership.liveness().isInMutualContact(peer);
+  }
+
+  @Override
   public boolean isDeaf(NodeName peer) {
     return membership.liveness().isDeaf(peer);
   }

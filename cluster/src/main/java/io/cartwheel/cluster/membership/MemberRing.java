@@ -3,6 +3,7 @@ package io.cartwheel.cluster.membership;
 import io.cartwheel.cluster.collection.Completeness;
 import io.cartwheel.cluster.ring.KeyspaceChange;
 import io.cartwheel.cluster.ring.Keyspaces;
+import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Ownership;
@@ -11,6 +12,7 @@ import io.cartwheel.cluster.shard.LeaseStatus;
 import io.cartwheel.cluster.shard.LinkedSites;
 import io.cartwheel.cluster.shard.PeerHealth;
 import io.cartwheel.cluster.shard.Ring;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** What membership knows, in the form that the shards need. */
@@ -92,6 +94,16 @@ public final class MemberRing implements Ring {
       known = ownership;
     }
     return ownership;
+  }
+
+  @Override
+  public List<NodeName> members() {
+    return membership.view().members().stream().map(Member::name).toList();
+  }
+
+  @Override
+  public boolean isMember(NodeName node) {
+    return membership.view().hasMember(node);
   }
 
   @Override

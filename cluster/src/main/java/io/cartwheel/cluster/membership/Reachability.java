@@ -58,6 +58,10 @@ final class Reachability {
     this.pauseNanos = intervalNanos + (timeoutNanos - intervalNanos) / 4;
   }
 
+  long timeoutNanos() {
+    return timeoutNanos;
+  }
+
   StallWindow stalls() {
     return stalls;
   }

@@ -15,8 +15,11 @@ public sealed interface ClusterEvent {
     return OVERHEAD_BYTES;
   }
 
-  /** A notice that subscribers receive as a message. */
-  sealed interface ForSubscribers extends ClusterEvent {}
+  /** A notice for subscribers, either from its origin or relayed. */
+  sealed interface Broadcast extends ClusterEvent {}
+
+  /** A message or event for subscribers, or the report of its loss. */
+  sealed interface ForSubscribers extends Broadcast {}
 
   /** A client has published something; sharded channels have names of their own. */
   record Published(byte[] channel, byte[] payload, boolean sharded) implements ForSubscribers {
@@ -79,12 +82,36 @@ public sealed interface ClusterEvent {
    * @param origin the incarnation of the gateway's shard
    * @param number rises with each notice of that shard
    */
-  record Relayed(long origin, long number, ForSubscribers notice) implements ClusterEvent {
+  record Relayed(long origin, long number, ForSubscribers notice) implements Broadcast {
     @Override
     public long sizeBytes() {
       return notice.sizeBytes();
     }
   }
+
+  /**
+   * A notice for a node that had no subscribers when its sender last heard; from cluster version 6
+   * on. Nobody waits for it, so later messages can overtake it.
+   */
+  record Unawaited(Broadcast notice) implements ClusterEvent {
+    @Override
+    public long sizeBytes() {
+      return notice.sizeBytes();
+    }
+  }
+
+  /** Whether the sender has any subscribers; from cluster version 6 on. */
+  record Audience(boolean hasSubscribers) implements ClusterEvent {}
+
+  /**
+   * The sender has dropped messages for the receiver's subscribers; from cluster version 6 on.
+   *
+   * @param isAnyChannel whether the channels were too many to list
+   * @param hasEvents whether keyspace events were dropped
+   * @param ageNanos the time since the latest drop
+   */
+  record Missed(List<byte[]> channels, boolean isAnyChannel, boolean hasEvents, long ageNanos)
+      implements ForSubscribers {}
 
   /** The sender may have dropped notices for the receiver, and forgotten its interest. */
   record Gap() implements ClusterEvent {}

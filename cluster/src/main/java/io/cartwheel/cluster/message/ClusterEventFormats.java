@@ -1,12 +1,15 @@
 package io.cartwheel.cluster.message;
 
 import io.cartwheel.cluster.format.Feature;
+import io.cartwheel.cluster.format.StoredVersion;
 import io.cartwheel.cluster.message.EventMessages.Abandoned;
 import io.cartwheel.cluster.message.EventMessages.Admit;
 import io.cartwheel.cluster.message.EventMessages.Admitted;
 import io.cartwheel.cluster.message.EventMessages.FindAbandoned;
+import io.cartwheel.cluster.message.EventMessages.LinkState;
 import io.cartwheel.cluster.message.EventMessages.Notified;
 import io.cartwheel.cluster.message.EventMessages.Notify;
+import io.cartwheel.cluster.message.EventMessages.Routed;
 import io.cartwheel.cluster.message.EventMessages.Track;
 import io.cartwheel.cluster.message.EventMessages.Tracked;
 import io.cartwheel.cluster.version.ByteReader;
@@ -24,6 +27,12 @@ final class ClusterEventFormats {
   private static final int GAP = 4;
   private static final int CALLED = 5;
   private static final int RELAYED = 6;
+  private static final int AUDIENCE = 7;
+  private static final int MISSED = 8;
+  private static final int UNAWAITED = 9;
+
+  /** A routed message has the layout of this version. A later one needs a new envelope. */
+  private static final StoredVersion ROUTED_LAYOUT = StoredVersion.at(Feature.BUS_ROUTES.version());
 
   /** Tags never change; those of removed types are not used again. */
   static final List<Format<?>> ALL =
@@ -103,7 +112,31 @@ final class ClusterEventFormats {
                   Abandoned.class,
                   (out, m) -> out.writeLong(m.id()).writeList(m.entries(), Fields::entry),
                   in -> new Abandoned(in.readLong(), in.readList(Fields::entry)))
-              .since(Feature.TRACKING_SWEEP));
+              .since(Feature.TRACKING_SWEEP),
+          new Format<>(
+                  195,
+                  Routed.class,
+                  (out, m) -> {
+                    RingCodec.writeName(out, m.origin());
+                    RingCodec.writeName(out, m.target());
+                    MessageCodec.write(out, m.message(), ROUTED_LAYOUT);
+                  },
+                  in ->
+                      new Routed(
+                          RingCodec.readName(in),
+                          RingCodec.readName(in),
+                          MessageCodec.readRoutable(in)))
+              .since(Feature.BUS_ROUTES),
+          new Format<>(
+                  196,
+                  LinkState.class,
+                  (out, m) ->
+                      Fields.names(
+                          out.writeLong(m.id()).writeLong(m.process()).writeLong(m.number()),
+                          m.peers()),
+                  in ->
+                      new LinkState(in.readLong(), in.readLong(), in.readLong(), Fields.names(in)))
+              .since(Feature.BUS_ROUTES));
 
   private ClusterEventFormats() {}
 
@@ -130,6 +163,14 @@ final class ClusterEventFormats {
       write(
           out.writeByte(RELAYED).writeLong(relayed.origin()).writeLong(relayed.number()),
           relayed.notice());
+    } else if (clusterEvent instanceof ClusterEvent.Audience audience) {
+      out.writeByte(AUDIENCE).writeBoolean(audience.hasSubscribers());
+    } else if (clusterEvent instanceof ClusterEvent.Missed missed) {
+      out.writeByte(MISSED).writeList(missed.channels(), ByteWriter::writeBytes);
+      out.writeBoolean(missed.isAnyChannel()).writeBoolean(missed.hasEvents());
+      out.writeLong(missed.ageNanos());
+    } else if (clusterEvent instanceof ClusterEvent.Unawaited unawaited) {
+      write(out.writeByte(UNAWAITED), unawaited.notice());
     } else {
       out.writeByte(GAP);
     }
@@ -145,12 +186,19 @@ final class ClusterEventFormats {
               in.readBoolean() ? new RequestId(in.readLong(), in.readVarint()) : null);
       case INTEREST -> new ClusterEvent.Interest(in.readLong(), in.readList(ByteReader::readBytes));
       case CALLED -> new ClusterEvent.Called(in.readList(ByteReader::readLong));
+      case AUDIENCE -> new ClusterEvent.Audience(in.readBoolean());
+
       case GAP -> new ClusterEvent.Gap();
-      case RELAYED ->
-          new ClusterEvent.Relayed(
-              in.readLong(), in.readLong(), readForSubscribers(in.readByte(), in));
-      default -> readForSubscribers(kind, in);
+      case UNAWAITED -> new ClusterEvent.Unawaited(readBroadcast(in.readByte(), in));
+      default -> readBroadcast(kind, in);
     };
+  }
+
+  private static ClusterEvent.Broadcast readBroadcast(int kind, ByteReader in) {
+    return kind == RELAYED
+        ? new ClusterEvent.Relayed(
+            in.readLong(), in.readLong(), readForSubscribers(in.readByte(), in))
+        : readForSubscribers(kind, in);
   }
 
   private static ClusterEvent.ForSubscribers readForSubscribers(int kind, ByteReader in) {
@@ -159,6 +207,12 @@ final class ClusterEventFormats {
           new ClusterEvent.Published(in.readBytes(), in.readBytes(), in.readBoolean());
       case HAPPENED ->
           new ClusterEvent.Happened(Fields.entry(in), in.readVarint(Integer.MAX_VALUE));
+      case MISSED ->
+          new ClusterEvent.Missed(
+              in.readList(ByteReader::readBytes),
+              in.readBoolean(),
+              in.readBoolean(),
+              in.readLong());
       default -> throw new MalformedException("a notice of kind " + kind);
     };
   }

@@ -3,6 +3,7 @@ package io.cartwheel.cluster.message;
 import io.cartwheel.cluster.message.Message.Reply;
 import io.cartwheel.cluster.message.Message.Request;
 import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.NodeName;
 import java.util.List;
 
 /** The messages that deliver {@link ClusterEvent}s and subscribe to a key's changes. */
@@ -16,10 +17,10 @@ public final class EventMessages {
    * @param number greater with each batch of the stream
    */
   public record Notify(long id, long stream, long number, List<ClusterEvent> notices)
-      implements Message {}
+      implements Message.Routable {}
 
   /** How many clients each of the notices has reached. */
-  public record Notified(long id, List<Integer> receivers) implements Reply {}
+  public record Notified(long id, List<Integer> receivers) implements Reply, Message.Routable {}
 
   /**
    * Asks to be told once when an entry changes.
@@ -37,13 +38,27 @@ public final class EventMessages {
    * @param admittedMicros the latest arrival that is admitted; 0 admits nobody
    * @param count of the arrivals that the reply may list
    */
-  public record Admit(long id, long ticket, long admittedMicros, int count) implements Message {}
+  public record Admit(long id, long ticket, long admittedMicros, int count)
+      implements Message.Routable {}
 
   /**
    * The admitted clients have had their turn. Lists the arrivals of the oldest that still wait,
    * once for each element that the client would take.
    */
-  public record Admitted(long id, List<Long> arrivalsMicros) implements Reply {}
+  public record Admitted(long id, List<Long> arrivalsMicros) implements Reply, Message.Routable {}
+
+  /** A message between two nodes without a working link, on its way through one member. */
+  public record Routed(NodeName origin, NodeName target, Message.Routable message)
+      implements Message {}
+
+  /**
+   * The nodes to which a member can forward. It is sent again until a {@link Notified} answers it.
+   *
+   * @param process drawn by the member at its start
+   * @param number greater with each report of that process
+   */
+  public record LinkState(long id, long process, long number, List<NodeName> peers)
+      implements Message {}
 
   /** The sender will tell. */
   public record Tracked(long id) implements Reply {}

@@ -28,13 +28,13 @@ public sealed interface Message
         ScanMessages.RandomKey,
         AdminMessages.Checkpoint,
         AdminMessages.Inspect,
-        EventMessages.Notify,
-        EventMessages.Admit,
+        EventMessages.Routed,
+        EventMessages.LinkState,
         EventMessages.FindAbandoned,
         SystemMessages.SystemPull,
         SystemMessages.SystemPush,
         ExchangeMessages.CompareRoots,
-        Message.AboutPublication,
+        Message.Routable,
         Message.AboutAttempt {
   int SHARD_BITS = 10;
 
@@ -153,10 +153,10 @@ public sealed interface Message
   record NotServing(long id, int partition) implements Reply {}
 
   /** The request was not executed: the receiver's queues are full, or it came far too late. */
-  record Overloaded(long id) implements Reply {}
+  record Overloaded(long id) implements Reply, Routable {}
 
   /** The key has been locked for a while, and still is. The asker may ask again at once. */
-  record Locked(long id) implements Reply {
+  record Locked(long id) implements Reply, Routable {
     @Override
     public long batchedBytes() {
       return HEADER_BYTES;
@@ -199,8 +199,19 @@ public sealed interface Message
           TransactionMessages.Fetched,
           TransactionMessages.Verdict {}
 
+  /** A message of the bus, which a member may forward; see {@link EventMessages.Routed}. */
+  sealed interface Routable extends Message
+      permits Overloaded,
+          Locked,
+          AboutPublication,
+          OrderMessages.Delivery,
+          EventMessages.Notify,
+          EventMessages.Notified,
+          EventMessages.Admit,
+          EventMessages.Admitted {}
+
   /** One of the {@link OrderMessages}. Its ticket selects a shard as an attempt's id does. */
-  sealed interface AboutPublication extends Message
+  sealed interface AboutPublication extends Routable
       permits OrderMessages.Reserve,
           OrderMessages.Placed,
           OrderMessages.Release,

@@ -153,6 +153,14 @@ public final class MessageCodec {
     return format.read().apply(in);
   }
 
+  static Message.Routable readRoutable(ByteReader in) {
+    Format<?> format = format(in);
+    if (!Message.Routable.class.isAssignableFrom(format.type())) {
+      throw new MalformedException("a routed " + format.type().getSimpleName());
+    }
+    return (Message.Routable) format.read().apply(in);
+  }
+
   /** The type of the message that begins here; the reader moves past it. */
   static Class<? extends Message> readType(ByteReader in) {
     return in.skipIf(BATCH_TAG) ? Message.Batch.class : format(in).type();

@@ -50,14 +50,15 @@ public final class OrderMessages {
     PUBLISHED,
     /** The coordinator has not heard that a quorum has the write, and publishes nothing. */
     WITHHELD,
-    /** The node has restarted, or has forgotten the messages. */
+    /** The node has restarted, was cut off, or has forgotten the messages. */
     UNKNOWN
   }
 
   /**
    * @param receivers how many clients each message has reached, if they were published
    */
-  public record Delivery(long id, Status status, List<Integer> receivers) implements Message.Reply {
+  public record Delivery(long id, Status status, List<Integer> receivers)
+      implements Message.Reply, Message.Routable {
     @Override
     public long batchedBytes() {
       return HEADER_BYTES + (long) Integer.BYTES * receivers.size();

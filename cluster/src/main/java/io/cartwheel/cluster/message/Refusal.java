@@ -22,7 +22,9 @@ public record Refusal(Message.Reply answer, boolean isForSender) {
    */
   public static @Nullable Refusal of(ByteReader head) {
     Class<? extends Message> type = MessageCodec.readType(head);
-    if (Control.class.isAssignableFrom(type) || type == Message.Batch.class) {
+    if (Control.class.isAssignableFrom(type)
+        || type == Message.Batch.class
+        || type == EventMessages.Routed.class) {
       return null;
     }
     // Every message that has an id begins with it.
@@ -34,10 +36,11 @@ public record Refusal(Message.Reply answer, boolean isForSender) {
 
   /**
    * Whether this message is never refused, but waits until there is room: the answer to a write
-   * that may have been executed, because nobody can ask for it again.
+   * that may have been executed, because nobody can ask for it again, and a routed message, because
+   * a refusal would not find its origin.
    */
   public static boolean isNever(Message message) {
-    return message instanceof Forwarded;
+    return message instanceof Forwarded || message instanceof EventMessages.Routed;
   }
 
   /** The reply to send in place of this one. */

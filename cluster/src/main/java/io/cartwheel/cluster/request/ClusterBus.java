@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
  * How a front end tells the clients of all nodes something, and hears what happens to keys. Methods
  * may be called from any thread; whatever they call back runs on one of this node's loops.
  *
- * <p>Between two nodes that reach each other a notice arrives once, and in order. Nothing is kept
- * for a node that cannot be reached.
+ * <p>Between two nodes that reach each other, directly or through one member, a notice arrives
+ * once, and in order. Nothing is kept for a node that cannot be reached, but it learns later what
+ * it has missed.
  */
 public interface ClusterBus {
   /** The number of the event that a key has expired; the front end numbers all others. */
@@ -27,6 +28,12 @@ public interface ClusterBus {
   /** A cache has evicted a key. */
   int EVICTED = 64;
 
+  /** Replaces a count of clients if this node was cut off before the others had the message. */
+  int UNCONFIRMED = -1;
+
+  /** Replaces a count of clients if this node was already cut off, and has published nothing. */
+  int REFUSED = -2;
+
   /** Sets who hears what arrives; until then it reaches nobody. */
   void listen(Listener listener);
 
@@ -34,8 +41,8 @@ public interface ClusterBus {
    * Brings a message to all nodes that can be reached, this one too. Those of one thread keep their
    * order.
    *
-   * @param done told how many clients it has reached; the caller bounds what is under way until
-   *     then
+   * @param done told how many clients it has reached, {@link #UNCONFIRMED} or {@link #REFUSED}; the
+   *     caller bounds what is under way until then
    */
   void publish(byte[] channel, byte[] payload, boolean sharded, LongConsumer done);
 
@@ -48,6 +55,15 @@ public interface ClusterBus {
   default void awaitPublished(
       Receipt receipt, List<ChannelMessage> messages, Consumer<Result<List<Integer>>> done) {
     throw new IllegalStateException("this bus has issued no receipt");
+  }
+
+  /**
+   * Called after each new subscription, which {@link Listener#hasSubscribers} must already show.
+   *
+   * @param done run when all nodes that can be reached send their messages to this one
+   */
+  default void announceSubscriber(Runnable done) {
+    done.run();
   }
 
   /**
@@ -87,6 +103,21 @@ public interface ClusterBus {
     /** Whether there is memory for another message or event. If not, its sender waits. */
     default boolean admitsMessage() {
       return true;
+    }
+
+    /** Whether any client has subscribed to anything. If not, other nodes send no messages. */
+    default boolean hasSubscribers() {
+      return true;
+    }
+
+    /**
+     * Messages for this node were lost. Closes their subscribers, and returns how many those were.
+     *
+     * @param isAnyChannel whether other channels than the listed ones may have lost messages
+     * @param hasEvents whether keyspace events were lost
+     */
+    default int onMissed(List<byte[]> channels, boolean isAnyChannel, boolean hasEvents) {
+      return 0;
     }
 
     /** Returns how many clients the message goes to. */

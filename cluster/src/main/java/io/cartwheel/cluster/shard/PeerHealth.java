@@ -47,6 +47,14 @@ public interface PeerHealth {
   boolean isDeaf(NodeName peer);
 
   /**
+   * Whether a peer is sure to count this node as reachable now, and has done so for long enough to
+   * repeat what it could not send before.
+   */
+  default boolean isInMutualContact(NodeName peer) {
+    return false;
+  }
+
+  /**
    * Whether a member has been silent too briefly to rule out a stall of {@link
    * io.cartwheel.cluster.ring.Consistency#MAX_STALL_MILLIS}, although it may be unreachable.
    */

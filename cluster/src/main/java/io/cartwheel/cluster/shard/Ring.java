@@ -10,6 +10,7 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.ring.PartitionTable;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,6 +83,16 @@ public interface Ring {
 
   /** Who owns what by the current table and members, or null if this node has no table yet. */
   @Nullable Ownership ownership();
+
+  /** The names of all members, also of those that are leaving. */
+  default List<NodeName> members() {
+    return List.of();
+  }
+
+  /** Whether a node, perhaps this one, is among the {@link #members}. */
+  default boolean isMember(NodeName node) {
+    return members().contains(node);
+  }
 
   /** Whether this node has the table, but is no member: it is a gateway, or has left. */
   boolean isOutside();

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.transport;
 
 import io.cartwheel.cluster.message.Control;
+import io.cartwheel.cluster.message.EventMessages;
 import io.cartwheel.cluster.message.MergeAll;
 import io.cartwheel.cluster.message.MergeMessages;
 import io.cartwheel.cluster.message.Message;
@@ -49,6 +50,10 @@ public interface Transport {
     }
     if (message instanceof Message.AboutPublication about) {
       return Message.AboutAttempt.shardOf(about.ticket(), shards);
+    }
+    if (message instanceof EventMessages.Routed routed) {
+      // A reply names a shard of its target, which the forwarding member need not have.
+      return shardOf(routed.message(), shards) % shards;
     }
     return message instanceof Control ? Share.CONTROL : 0;
   }

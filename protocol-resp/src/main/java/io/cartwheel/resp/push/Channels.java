@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.cartwheel.resp.protocol.GlobPattern;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Who has subscribed to what at this node. Names have one char for each byte. Safe for use by all
@@ -104,6 +106,37 @@ public final class Channels {
   public int count(Kind kind, String name) {
     Audience audience = of(kind).get(name);
     return audience == null ? 0 : audience.receivers.size();
+  }
+
+  boolean isEmpty() {
+    return channels.isEmpty() && patterns.isEmpty() && shards.isEmpty();
+  }
+
+  /** The subscribers of a channel: by its name, sharded or not, or by a pattern. */
+  Stream<Receiver> subscribersOf(byte[] channel) {
+    String name = new String(channel, ISO_8859_1);
+    return Stream.concat(
+            Stream.of(channels, shards).flatMap(all -> Stream.ofNullable(all.get(name))),
+            patterns.values().stream().filter(audience -> audience.pattern.matches(channel)))
+        .flatMap(audience -> audience.receivers.stream());
+  }
+
+  /** The subscribers that may get messages of a channel with this prefix. */
+  Stream<Receiver> subscribersUnder(String prefix) {
+    return Stream.of(Kind.values())
+        .flatMap(
+            kind ->
+                of(kind).entrySet().stream()
+                    .filter(one -> mayBeginWith(kind, one.getKey(), prefix)))
+        .flatMap(one -> one.getValue().receivers.stream());
+  }
+
+  private static boolean mayBeginWith(Kind kind, String name, String prefix) {
+    int differsAt = Arrays.mismatch(name.toCharArray(), prefix.toCharArray());
+    return name.startsWith(prefix)
+        || (kind == Kind.PATTERN
+            && differsAt < name.length()
+            && "*?[\\".indexOf(name.charAt(differsAt)) >= 0);
   }
 
   /** Sends a message to such of the subscribers as are meant; returns how many times. */

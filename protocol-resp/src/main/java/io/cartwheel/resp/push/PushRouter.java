@@ -8,16 +8,25 @@ import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.RequestId;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Joins the connections of this node to what all nodes tell. Safe for use by all threads. */
 public final class PushRouter implements ClusterBus.Listener {
+  private static final Logger LOG = LoggerFactory.getLogger(PushRouter.class);
+
+  /** The channels of all keyspace notifications begin with this. */
+  private static final String EVENT_PREFIX = "__key";
+
   /** In place of the instant of a read that has yet to begin. */
   static final long NOW = Long.MAX_VALUE;
 
@@ -134,6 +143,26 @@ public final class PushRouter implements ClusterBus.Listener {
   @Override
   public boolean admitsMessage() {
     return messages.admits();
+  }
+
+  @Override
+  public boolean hasSubscribers() {
+    return !channels.isEmpty();
+  }
+
+  /** A closed connection is the only sign of a gap that the clients of Redis know. */
+  @Override
+  public int onMissed(List<byte[]> names, boolean isAnyChannel, boolean hasEvents) {
+    Set<Receiver> affected = new LinkedHashSet<>();
+    names.stream().flatMap(channels::subscribersOf).forEach(affected::add);
+    if (isAnyChannel || hasEvents) {
+      channels.subscribersUnder(isAnyChannel ? "" : EVENT_PREFIX).forEach(affected::add);
+    }
+    if (!affected.isEmpty()) {
+      LOG.warn("disconnecting {} subscribers that have missed messages", affected.size());
+    }
+    affected.forEach(Receiver::disconnect);
+    return affected.size();
   }
 
   @Override

@@ -18,6 +18,9 @@ public interface Receiver {
   /** Whether its user may be told the name of this key. */
   boolean mayKnowOf(byte[] key);
 
+  /** Closes the connection; no later message of the calling thread reaches it. */
+  void disconnect();
+
   /**
    * Sends something between two replies. Pushes of one thread keep their order. A client that
    * leaves too many untaken is disconnected.

@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 final class Connection {
   private static final Pattern BLOCKING = Pattern.compile("B[LRZ]M?(POP|MOVE).*|BLOCK");
 
+  private static final String CLOSED_SUBSCRIBERS = "notices.subscribers-closed";
+
   /** The cluster, and the database that the connection has selected. */
   final Simulation simulation;
 
@@ -42,6 +44,7 @@ final class Connection {
   private final Queue<Pending> pending = new ArrayDeque<>();
   private final ByteArrayOutputStream received = new ByteArrayOutputStream();
   private final long shedBefore;
+  private final long closedSubscribersBefore;
   private boolean open = true;
 
   /** Takes the keys of each message of CLIENT TRACKING; none stands for all. */
@@ -49,6 +52,9 @@ final class Connection {
 
   /** Takes the channel and the payload of each published message. */
   @Nullable BiConsumer<String, String> onMessage;
+
+  /** When the node has closed this subscriber because it had missed messages. */
+  @Nullable Long gapNanos;
 
   private record Pending(Call call, Runnable then) {}
 
@@ -87,6 +93,7 @@ final class Connection {
     this.time = simulation.time;
     this.node = node;
     this.shedBefore = node.total("connections.shed");
+    this.closedSubscribersBefore = node.total(CLOSED_SUBSCRIBERS);
     this.delayNanos = delayNanos;
     SimulatedNode.ServerProcess process = node.process();
 
@@ -179,6 +186,10 @@ final class Connection {
   }
 
   private void onClosedByServer() {
+    if (open && onMessage != null && node.total(CLOSED_SUBSCRIBERS) > closedSubscribersBefore) {
+      gapNanos = time.monotonicNanos();
+      onBroken();
+    }
     if (open && node.total("connections.shed") == shedBefore) {
       throw new AssertionError(node + " has closed a connection that waits for " + pending);
     }

@@ -42,6 +42,7 @@ enum Excuse {
   MESSAGE_ORDER(
       "using/pubsub.md",
       "This order holds within one site, while no node fails or is suspended and the key keeps its coordinator."),
+  UNREPORTED_GAP("using/pubsub.md", "If several failures overlap, a gap can go unreported."),
   POPPED_TWICE("concepts/guarantees.md", "An item can be popped once on each side."),
 
   STALE_WAITER(
@@ -73,6 +74,7 @@ enum Excuse {
       case SIBLINGS, CONCURRENT_DOCUMENTS, IN_DOUBT, PARTIAL_RESULT, STALE_WAITER ->
           setup.losesNodes();
       case MESSAGE_ORDER -> setup.losesNodes() || setup.hasAny(Fault.LOW_DISK);
+      case UNREPORTED_GAP -> setup.losesNodes();
       case SEVERAL_FAULTS -> exposure.hasSeveralFaults();
       // While two owners are well, they store every write and answer every read.
       case FALLBACKS, PUSH_ORDER ->
@@ -86,6 +88,7 @@ enum Excuse {
     return this == STALE_WAITER
         || this == POP_IN_DOUBT
         || this == MESSAGE_ORDER
+        || this == UNREPORTED_GAP
         || level == Consistency.EVENTUAL
         || (level == Consistency.TRANSACTIONAL && exposure.hasSeveralFaults());
   }

@@ -75,6 +75,20 @@ final class FaultTimeline {
     return window;
   }
 
+  /**
+   * The faults of nodes and links during an interval, or before the cluster has recovered from
+   * those.
+   */
+  List<Window> untilRecovery(long fromNanos, long toNanos) {
+    List<Window> ofCluster = windows.stream().filter(one -> one.fault != Fault.DISCONNECT).toList();
+    long endNanos =
+        ofCluster.stream()
+            .filter(one -> one.overlaps(fromNanos, toNanos))
+            .mapToLong(one -> one.recoveredNanos)
+            .reduce(toNanos, Math::max);
+    return ofCluster.stream().filter(one -> one.overlaps(fromNanos, endNanos)).toList();
+  }
+
   List<Window> between(long fromNanos, long toNanos) {
     return windows.stream().filter(window -> window.overlaps(fromNanos, toNanos)).toList();
   }

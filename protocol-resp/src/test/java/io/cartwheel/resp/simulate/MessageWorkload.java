@@ -28,7 +28,8 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Scripts and MULTIs increment counters and publish, as single steps, transactions and batches.
  * Their replies tell the order of each counter's changes. Every subscriber must get each message
- * once, in that order and in the order of its connection.
+ * once, in that order and in the order of its connection, or be closed. One broken link or the
+ * failure of another node closes none.
  *
  * <p>Other writes add and remove one member of a sorted set, so its notifications must alternate.
  */
@@ -113,8 +114,8 @@ final class MessageWorkload implements Workload {
             && batch.notices().stream()
                 .anyMatch(
                     notice ->
-                        notice instanceof ClusterEvent.ForSubscribers
-                            || notice instanceof ClusterEvent.Relayed);
+                        notice instanceof ClusterEvent.Broadcast
+                            || notice instanceof ClusterEvent.Unawaited);
     return isDelivery && random.nextInt(4) == 0 ? random.nextLong(MAX_LAG_NANOS) : 0;
   }
 
@@ -225,6 +226,9 @@ final class MessageWorkload implements Workload {
     subscribers.forEach(
         (connection, subscriber) -> {
           checkArrivals(subscriber, connection.isOpen());
+          if (connection.gapNanos != null) {
+            checkClosing(subscriber.subscribe, connection.gapNanos);
+          }
           checkConnectionOrder(subscriber.posts);
           COUNTERS.forEach(counter -> checkKeyOrder(subscriber.posts, counter));
           checkAlternation(subscriber.notifications);
@@ -243,11 +247,43 @@ final class MessageWorkload implements Workload {
       boolean isOwed =
           isStillOpen && subscriber.subscribe.precedes(post.call) && post.call.isAcknowledged();
       assertTrue(
-          !isOwed
-              || arrived.contains(post)
-              || hasFailure(post.call.beganNanos, post.call.endedNanos),
+          !isOwed || arrived.contains(post) || excusesGap(post.call),
           () -> subscriber.subscribe.node + " has no message of " + post.call);
     }
+  }
+
+  private boolean excusesGap(Call post) {
+    List<FaultTimeline.Window> windows =
+        simulation.timeline.untilRecovery(post.beganNanos, post.endedNanos);
+    boolean isExcused =
+        !simulation.partialFailure.covers(post)
+            && windows.stream().mapToInt(MessageWorkload::failuresOf).sum() > 1
+            && Excuse.UNREPORTED_GAP.appliesTo(exposureTo(windows));
+    simulation.count(Excuse.UNREPORTED_GAP.name(), isExcused ? 1 : 0);
+    return isExcused;
+  }
+
+  private static int failuresOf(FaultTimeline.Window window) {
+    return window.peers.isEmpty() ? window.nodes.size() : 1;
+  }
+
+  private void checkClosing(Call subscribe, long closedNanos) {
+    List<FaultTimeline.Window> windows =
+        simulation.timeline.untilRecovery(closedNanos - LATE_EVENT_NANOS, closedNanos);
+    assertTrue(
+        windows.size() > 1
+            || windows.stream().anyMatch(window -> mayCutOff(window, subscribe.node)),
+        () -> subscribe + " was closed although its node could be reached");
+    simulation.count("closed subscribers", 1);
+  }
+
+  private boolean mayCutOff(FaultTimeline.Window window, SimulatedNode node) {
+    if (window.fault == Fault.PARTIAL && !window.peers.isEmpty()) {
+      return window.nodes.contains(node) && window.peers.containsAll(simulation.nodes);
+    }
+    return window.peers.isEmpty()
+        ? window.nodes.contains(node) || window.nodes.size() > 1
+        : window.nodes.size() + window.peers.size() > 2;
   }
 
   private void checkConnectionOrder(List<Post> arrived) {
@@ -297,11 +333,15 @@ final class MessageWorkload implements Workload {
     return isExcused;
   }
 
-  /** Messages go to every node, so the faults of all nodes count, not only those of the owners. */
   private boolean hasFailure(long fromNanos, long toNanos) {
-    List<FaultTimeline.Window> windows = simulation.timeline.between(fromNanos, toNanos);
+    return Excuse.MESSAGE_ORDER.appliesTo(
+        exposureTo(simulation.timeline.between(fromNanos, toNanos)));
+  }
+
+  /** Messages go to every node, so the faults of all nodes count, not only those of the owners. */
+  private Exposure exposureTo(List<FaultTimeline.Window> windows) {
     Set<SimulatedNode> all = new HashSet<>(simulation.nodes);
     all.addAll(simulation.gateways.all);
-    return Excuse.MESSAGE_ORDER.appliesTo(Exposure.of(simulation.setup, windows, all, List.of()));
+    return Exposure.of(simulation.setup, windows, all, List.of());
   }
 }

@@ -38,7 +38,7 @@ public final class PubSubCommands {
               .arguments(several)
               .build(
                   "Listens for messages that are published at any node.",
-                  local(call -> call.client().subscriptions().subscribe(kind, names(call)))));
+                  call -> subscribe(call, kind)));
       all.add(
           subscription(kind, "unsubscribe", -1)
               .arguments("[" + several + "]")
@@ -124,6 +124,19 @@ public final class PubSubCommands {
         .since(since)
         .complexity("O(N), N the number of channels")
         .arguments(arguments);
+  }
+
+  /**
+   * Only the confirmation waits for the other nodes, because some clients publish without reading
+   * it.
+   */
+  private static Plan subscribe(Call call, Kind kind) {
+    ClusterBus notices = call.services().switchboard().notices();
+    return new Plan.Task(
+        done -> {
+          Reply confirmations = call.client().subscriptions().subscribe(kind, names(call));
+          notices.announceSubscriber(() -> done.accept(confirmations));
+        });
   }
 
   private static Plan publish(Call call, Kind kind) {

@@ -5,12 +5,15 @@ import io.cartwheel.cluster.request.ClusterBus;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.plan.Fanout;
 import io.cartwheel.resp.command.plan.Plan;
+import io.cartwheel.resp.command.plan.Publish;
 import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.command.update.UpdateResult.Evaluated;
 import io.cartwheel.resp.command.update.UpdateResult.Evaluated.Logged;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -64,7 +67,9 @@ final class Effects {
         done -> {
           write(script.lines());
           sendAll(
-              script.messages(), call.services().switchboard().notices(), () -> done.accept(reply));
+              script.messages(),
+              call.services().switchboard().notices(),
+              isConfirmed -> done.accept(isConfirmed ? reply : Publish.UNCONFIRMED));
         });
   }
 
@@ -80,20 +85,31 @@ final class Effects {
   }
 
   /** Batch after batch, since only what one thread publishes keeps its order. */
-  private static void sendAll(List<ChannelMessage> messages, ClusterBus notices, Runnable done) {
+  private static void sendAll(
+      List<ChannelMessage> messages, ClusterBus notices, Consumer<Boolean> done) {
+    AtomicBoolean isConfirmed = new AtomicBoolean(true);
     int most = Plan.Each.AT_ONCE;
     Fanout.Step batch =
         (number, batchDone) ->
             Fanout.run(
                 Math.min(most, messages.size() - number * most),
                 most,
-                (i, sent) -> send(messages.get(number * most + i), notices, sent),
+                (i, sent) -> send(messages.get(number * most + i), notices, isConfirmed, sent),
                 batchDone);
-    Fanout.run((messages.size() + most - 1) / most, 1, batch, done);
+    Fanout.run((messages.size() + most - 1) / most, 1, batch, () -> done.accept(isConfirmed.get()));
   }
 
-  private static void send(ChannelMessage message, ClusterBus notices, Runnable sent) {
+  private static void send(
+      ChannelMessage message, ClusterBus notices, AtomicBoolean isConfirmed, Runnable sent) {
     notices.publish(
-        message.channel(), message.payload(), message.isSharded(), reached -> sent.run());
+        message.channel(),
+        message.payload(),
+        message.isSharded(),
+        reached -> {
+          if (reached == ClusterBus.UNCONFIRMED || reached == ClusterBus.REFUSED) {
+            isConfirmed.set(false);
+          }
+          sent.run();
+        });
   }
 }

@@ -200,6 +200,15 @@ public final class ClientState implements Client, Receiver {
   }
 
   @Override
+  public void disconnect() {
+    run(
+        () -> {
+          subscriptions.end();
+          connection.disconnect();
+        });
+  }
+
+  @Override
   public void run(Runnable task) {
     if (connection.loop().inLoop()) {
       task.run();

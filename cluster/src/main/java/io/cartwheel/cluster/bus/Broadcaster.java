@@ -1,0 +1,109 @@
+package io.cartwheel.cluster.bus;
+
+import io.cartwheel.cluster.message.ClusterEvent;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.shard.Shard;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Sends one shard's published messages to many nodes, and waits for those that have subscribers. On
+ * the shard's loop only.
+ */
+@NullMarked
+final class Broadcaster {
+  private static final int LEARNING_POLL_MILLIS = 1;
+
+  /** So much may wait for a node without subscribers, which holds no publisher back. */
+  private static final int MAX_UNAWAITED_BYTES = 256 << 10;
+
+  private final Shard shard;
+  private final Routes routes;
+  private final Interests interests;
+  private final EventStreams streams;
+
+  /** The tasks that wait for the routes. Their callers wait too, which bounds them. */
+  private final ArrayDeque<Runnable> deferred = new ArrayDeque<>();
+
+  Broadcaster(Router router, Interests interests, EventStreams streams) {
+    this.shard = router.shard();
+    this.routes = router.routes();
+    this.interests = interests;
+    this.streams = streams;
+  }
+
+  /** Runs the task once this node knows which other nodes exist, after all earlier tasks. */
+  void whenRoutesAreKnown(Runnable task) {
+    deferred.add(task);
+    if (deferred.size() == 1) {
+      runDeferred();
+    }
+  }
+
+  private void runDeferred() {
+    if (routes.isLearning()) {
+      shard.loop().schedule(LEARNING_POLL_MILLIS, this::runDeferred);
+      return;
+    }
+    while (!deferred.isEmpty()) {
+      deferred.element().run();
+      deferred.remove();
+    }
+  }
+
+  /** Whether a new message is sure to end as {@link ClusterBus#UNCONFIRMED}. */
+  boolean isCutOffFromSubscribers() {
+    return routes.isRecentlyCutOff()
+        && (shard.ring().isOutside()
+            || routes.knownPeers().stream()
+                .anyMatch(peer -> interests.mayHaveSubscribers(peer) && !routes.reaches(peer)));
+  }
+
+  /**
+   * Sends a message to this node and its peers.
+   *
+   * @param done told how many clients it has reached, or {@link ClusterBus#UNCONFIRMED}
+   */
+  void sendToAll(ClusterEvent.Published message, LongConsumer done) {
+    Supplier<SortedSet<NodeName>> all =
+        () -> {
+          SortedSet<NodeName> nodes = routes.knownPeers();
+          nodes.add(shard.self());
+          return nodes;
+        };
+    send(all, message, done);
+  }
+
+  /** As {@link #sendToAll}, for these nodes. */
+  void send(Supplier<SortedSet<NodeName>> nodes, ClusterEvent.Broadcast notice, LongConsumer done) {
+    whenRoutesAreKnown(() -> sendNow(nodes.get(), notice, done));
+  }
+
+  private void sendNow(
+      SortedSet<NodeName> nodes, ClusterEvent.Broadcast notice, LongConsumer done) {
+    List<NodeName> awaited = new ArrayList<>(nodes.size());
+    for (NodeName node : nodes) {
+      if (interests.mayHaveSubscribers(node)) {
+        awaited.add(node);
+      } else if (!shard.health().isInMutualContact(node)) {
+        sendUnawaited(node, notice);
+      }
+    }
+    streams.tellEach(awaited, node -> notice, done);
+  }
+
+  /** The node may have taken this one for failed, and answered a SUBSCRIBE without telling it. */
+  private void sendUnawaited(NodeName node, ClusterEvent.Broadcast notice) {
+    EventStream stream = streams.to(node);
+    if (stream.waitingBytes() + notice.sizeBytes() <= MAX_UNAWAITED_BYTES) {
+      streams.tell(node, new ClusterEvent.Unawaited(notice));
+    } else {
+      stream.onDropped(notice);
+    }
+  }
+}

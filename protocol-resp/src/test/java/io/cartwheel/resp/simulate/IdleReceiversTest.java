@@ -1,0 +1,84 @@
+package io.cartwheel.resp.simulate;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cartwheel.cluster.kit.VirtualNetwork;
+import io.cartwheel.cluster.message.EventMessages;
+import io.cartwheel.cluster.ring.Consistency;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Publishers do not wait for a node without subscribers, and its first subscriber misses nothing.
+ */
+@NullMarked
+@Tag("slow")
+class IdleReceiversTest extends MessageFixture {
+  @BeforeEach
+  void startCluster() {
+    startWithGateways(3, Consistency.EVENTUAL);
+  }
+
+  @Test
+  void frozenGatewayWhoseSubscribersHaveLeft_holdsUpNoPublisher() {
+    subscribe(member(1), "c");
+    subscribe(gateway(0), "c").expect("UNSUBSCRIBE", "*3");
+    pass(7_000);
+
+    gateway(0).setPaused(true);
+
+    for (int round = 0; round < 20; round++) {
+      for (SimulatedNode node : List.of(member(0), gateway(1))) {
+        assertTrue(millisOf(() -> at(node).expect("PUBLISH c m", ":1")) < 20, "round " + round);
+      }
+      pass(100);
+    }
+  }
+
+  @Test
+  void nodesWithoutSubscribers_areSentNothing() {
+    subscribe(member(0), "c");
+    simulation.network.setWeather(
+        (from, to, message, nanos) -> {
+          assertFalse(message instanceof EventMessages.Notify, message::toString);
+          return new VirtualNetwork.Passage(List.of(nanos), false);
+        });
+
+    at(member(0)).expect("PUBLISH c m", ":1");
+    subscribe(member(0), "second");
+  }
+
+  @Test
+  void firstSubscriber_waitsUntilAllPublishersKnow() {
+    simulation.network.setWeather(
+        (from, to, message, nanos) ->
+            new VirtualNetwork.Passage(
+                List.of(message instanceof EventMessages.Notify ? 100_000_000 : nanos), true));
+
+    for (SimulatedNode node : allNodes()) {
+      subscribe(node, node.name);
+
+      List<InlineClient> publishers =
+          allNodes().stream().map(other -> at(other).send("PUBLISH " + node.name + " m")).toList();
+      publishers.forEach(publisher -> assertEquals(":1", publisher.reply()));
+    }
+  }
+
+  @Test
+  void memberThatHasSleptThroughASubscription_stillSendsItsMessages() {
+    InlineClient publisher = at(member(0)).expect("PING", "+PONG");
+    member(0).setPaused(true);
+    pass(DETECTION_MILLIS);
+    InlineClient subscriber = subscribe(gateway(0), "c");
+
+    publisher.send("PUBLISH c m");
+    member(0).setPaused(false);
+
+    assertEquals(List.of("m"), payloads(subscriber));
+  }
+}
