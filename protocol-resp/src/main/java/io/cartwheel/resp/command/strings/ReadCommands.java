@@ -61,8 +61,7 @@ final class ReadCommands {
   private static Plan get(Call call) throws ReplyException {
     Key key = call.key();
     if (call.argc() == 2) {
-      Services services = call.services();
-      return new Plan.Read(key, (same, reading) -> plainValue(services, same, reading));
+      return new Plan.Read(key, plainView(call));
     }
     boolean withToken = false;
     int r = 0;
@@ -81,10 +80,19 @@ final class ReadCommands {
   }
 
   private static Plan mget(Call call) {
-    Services services = call.services();
-    Plan.View view = (key, reading) -> orNull(plainValue(services, key, reading));
+    Plan.View plain = plainView(call);
+    Plan.View view = (key, reading) -> orNull(plain.of(key, reading));
     List<Plan.Read> reads = call.keys().stream().map(key -> new Plan.Read(key, view)).toList();
     return new Plan.Each(reads, Join.ARRAY, "read");
+  }
+
+  /** A script may run far from its client's node, and gets an error in place of siblings. */
+  private static Plan.View plainView(Call call) {
+    if (call.isInScript()) {
+      return StringViews::valueOrSiblings;
+    }
+    Services services = call.services();
+    return (key, reading) -> plainValue(services, key, reading);
   }
 
   /** The reply to a client that has not asked for siblings, and probably cannot read them. */
