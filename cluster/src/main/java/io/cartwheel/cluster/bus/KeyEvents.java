@@ -1,27 +1,27 @@
 package io.cartwheel.cluster.bus;
 
 import io.cartwheel.cluster.collection.BlockingQueues;
+import io.cartwheel.cluster.request.ClusterBus;
 import io.cartwheel.cluster.request.Publication;
 import io.cartwheel.cluster.request.Receipt;
 import io.cartwheel.cluster.request.RequestEvents;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Position;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Hands what one shard's requests do to the parts of the bus. On the shard's loop only.
  *
- * @param invalidate has this node's clients drop what they have read of a key
+ * @param frontEnd serves this node's clients, and accounts for their memory
  */
 record KeyEvents(
     Interests interests,
     Publications publications,
     Expiries expiries,
     BlockingQueues lines,
-    Consumer<EntryId> invalidate)
+    Supplier<ClusterBus.Listener> frontEnd)
     implements RequestEvents {
   @Override
   public boolean areWanted() {
@@ -35,7 +35,7 @@ record KeyEvents(
 
   @Override
   public Publication onStamped(Publication.Content content, List<? extends EntryId> changed) {
-    Publisher.Held held = publications.publisher().hold(content);
+    Publisher.Held held = hold(content);
     if (held == null) {
       return Publication.NONE;
     }
@@ -46,8 +46,21 @@ record KeyEvents(
   @Override
   public Publication onRun(
       Publication.Content content, Supplier<List<Publication.ChangedKey>> changed) {
-    Publisher.Held held = publications.publisher().hold(content);
+    Publisher.Held held = hold(content);
     return held == null ? Publication.NONE : publications.ofAttempt(held, changed.get());
+  }
+
+  private Publisher.@Nullable Held hold(Publication.Content content) {
+    Publisher.Held held = publications.publisher().hold(content);
+    if (held != null && !content.messages().isEmpty()) {
+      held.countMessagesIn(frontEnd.get()::onBacklog);
+    }
+    return held;
+  }
+
+  @Override
+  public boolean isBacklogFull() {
+    return frontEnd.get().isBacklogFull();
   }
 
   @Override
@@ -57,6 +70,6 @@ record KeyEvents(
 
   @Override
   public void onReadWithoutOwners(EntryId entry) {
-    invalidate.accept(entry);
+    frontEnd.get().onChanged(entry, null);
   }
 }

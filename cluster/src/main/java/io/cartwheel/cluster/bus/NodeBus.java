@@ -255,8 +255,7 @@ public final class NodeBus implements ClusterBus {
       this.expiries =
           new Expiries(router, interests, publications.publisher(), rows.lookup(), budgetBytes / 4);
       this.keyShard = new Reservations.KeyShard(shard.loop(), publications.lines(), expiries);
-      this.events =
-          new KeyEvents(interests, publications, expiries, lines, NodeBus.this::invalidate);
+      this.events = new KeyEvents(interests, publications, expiries, lines, () -> inbox.listener());
       this.tracked =
           new TrackedKeys(
               shard,

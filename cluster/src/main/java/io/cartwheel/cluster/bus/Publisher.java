@@ -163,10 +163,21 @@ final class Publisher {
     private List<ClusterEvent.Happened> events;
     private List<Publication.Messages> messages;
     private boolean isDecided;
+    private LongConsumer backlog = changeBytes -> {};
 
     private Held(List<ClusterEvent.Happened> events, List<Publication.Messages> messages) {
       this.events = events;
       this.messages = messages;
+    }
+
+    /** Counts the messages from now until they have arrived or are withheld. */
+    void countMessagesIn(LongConsumer nodeBacklog) {
+      backlog = nodeBacklog;
+      messages.forEach(ofResult -> backlog.accept(ChannelMessage.sizeOf(ofResult.all())));
+    }
+
+    private void release(Publication.Messages ofResult) {
+      backlog.accept(-ChannelMessage.sizeOf(ofResult.all()));
     }
 
     boolean hasEvents() {
@@ -185,6 +196,7 @@ final class Publisher {
       isDecided = true;
       if (outcome != Publication.Outcome.STORED) {
         messages.forEach(withheld -> receipts.onWithheld(withheld.receipt()));
+        messages.forEach(this::release);
         messages = List.of();
       }
       if (outcome == Publication.Outcome.ABANDONED) {
@@ -206,6 +218,7 @@ final class Publisher {
         publishAll(
             ofResult.all(),
             receivers -> {
+              release(ofResult);
               receipts.onPublished(ofResult.receipt(), receivers);
               arrived.run();
             });

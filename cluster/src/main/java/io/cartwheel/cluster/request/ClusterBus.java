@@ -170,6 +170,14 @@ public interface ClusterBus {
       return true;
     }
 
+    /** This node keeps so many more bytes of messages that it has to publish; fewer if negative. */
+    default void onBacklog(long changeBytes) {}
+
+    /** Whether those messages take so much memory that no further ones should be made here. */
+    default boolean isBacklogFull() {
+      return false;
+    }
+
     /** Changes and calls may have gone untold: whatever was read may be out of date. */
     default void onLost() {}
   }

@@ -22,6 +22,11 @@ public interface RequestEvents {
    */
   @Nullable Receipt newReceipt();
 
+  /** As {@link ClusterBus.Listener#isBacklogFull}. */
+  default boolean isBacklogFull() {
+    return false;
+  }
+
   /** A write has changed these keys, as one step at this shard. */
   Publication onStamped(Publication.Content content, List<? extends EntryId> changed);
 

@@ -1,10 +1,11 @@
 package io.cartwheel.resp.command;
 
-import io.cartwheel.cluster.request.ClusterBus;
+import io.cartwheel.cluster.request.ChannelMessage;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.update.UpdateResult;
+import io.cartwheel.resp.push.PushRouter;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
@@ -29,12 +30,18 @@ public final class OrderedMessages {
       call.client().run(() -> done.accept(outcome));
       return;
     }
-    ClusterBus bus = call.services().switchboard().notices();
-    bus.awaitPublished(
-        receipted.receipt(),
-        receipted.result().messages(),
-        receivers ->
-            call.client().run(() -> done.accept(outcomeOf(receipted.result(), receivers))));
+    PushRouter router = call.services().switchboard();
+    List<ChannelMessage> messages = receipted.result().messages();
+    // The bus counts the messages that this node publishes itself.
+    boolean isCopy = !receipted.receipt().publisher().equals(call.services().ring().self());
+    Consumer<Result<List<Integer>>> onPublished =
+        receivers -> call.client().run(() -> done.accept(outcomeOf(receipted.result(), receivers)));
+    router
+        .notices()
+        .awaitPublished(
+            receipted.receipt(),
+            messages,
+            isCopy ? router.messages().backlog().countUntil(messages, onPublished) : onPublished);
   }
 
   private static UpdateResult outcomeOf(

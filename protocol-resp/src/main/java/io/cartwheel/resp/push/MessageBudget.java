@@ -30,12 +30,19 @@ public final class MessageBudget {
   }
 
   private final Parent clients;
+  private final MessageBacklog backlog;
   private final AtomicLong transitBytes = new AtomicLong();
   private final AtomicLong unreadBytes = new AtomicLong();
   private final AtomicLong refusals = new AtomicLong();
 
   public MessageBudget(Parent clients) {
     this.clients = clients;
+    this.backlog = new MessageBacklog(clients);
+  }
+
+  /** The messages that have yet to leave this node. */
+  public MessageBacklog backlog() {
+    return backlog;
   }
 
   /** Whether another message may be delivered now. */

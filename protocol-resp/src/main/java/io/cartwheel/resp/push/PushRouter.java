@@ -141,6 +141,16 @@ public final class PushRouter implements ClusterBus.Listener {
   }
 
   @Override
+  public void onBacklog(long changeBytes) {
+    messages.backlog().count(changeBytes);
+  }
+
+  @Override
+  public boolean isBacklogFull() {
+    return messages.backlog().isFull();
+  }
+
+  @Override
   public boolean admitsMessage() {
     return messages.admits();
   }

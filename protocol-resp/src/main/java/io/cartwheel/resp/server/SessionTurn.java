@@ -84,7 +84,7 @@ final class SessionTurn {
       if (verdict == SessionShedding.Verdict.SKIP) {
         commands.skip(next);
         continue;
-      } else if (verdict == SessionShedding.Verdict.WAIT) {
+      } else if (verdict == SessionShedding.Verdict.WAIT || commands.awaitsBacklog(next)) {
         replies.send();
         scheduler.watch(session);
         return false;

@@ -14,11 +14,13 @@ import io.cartwheel.cluster.node.NodeProbe;
 import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.Key;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
@@ -130,6 +132,46 @@ class MessageOrderTest extends GatewayFixture {
 
     assertEquals(List.of(":2", ":3"), List.of(step.reply(), transaction.reply()));
     assertEquals(List.of("1", "2", "3"), payloads(subscriber));
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"EVENTUAL", "TRANSACTIONAL"})
+  void waitingMessages_countAsClientMemory_holdNewScriptsBack_andFailNone(Consistency level) {
+    start(3, level);
+    long maxBytes = 2 << 20;
+    List<SimulatedNode> nodes = List.of(coordinator(), other(0), startGateway(), startGateway());
+    nodes.forEach(node -> node.config.clientsMaxMemoryBytes = maxBytes);
+    InlineClient subscriber = subscribe();
+    lose(message -> message instanceof OrderMessages.Release);
+    at(other(0)).expect(TRANSACTION, ":1");
+    String script =
+        STEP.replace("return", "redis.call('PUBLISH', 'files', string.rep('x', 100000)) return");
+    List<InlineClient> publishers = new ArrayList<>();
+    for (int i = 0; i < 45; i++) {
+      publishers.add(at(nodes.get(1 + i % 3)).send(script));
+      pass(50);
+    }
+
+    for (SimulatedNode node : nodes) {
+      boolean keepsMessages = level == Consistency.EVENTUAL || node != coordinator();
+      assertEquals(
+          keepsMessages, clientBytes(node) > maxBytes / 4, node + ": " + clientBytes(node));
+      assertTrue(clientBytes(node) < maxBytes / 3, node + ": " + clientBytes(node));
+      // Six messages fill the backlog of each publishing node.
+      at(node).expect("GET key", "$2 19").expect("SET plain 1", "+OK");
+    }
+    pass(15_000);
+    lose(message -> false);
+
+    publishers.forEach(publisher -> assertTrue(publisher.reply().startsWith(":")));
+    assertEquals(
+        IntStream.rangeClosed(1, 46).mapToObj(String::valueOf).toList(), payloads(subscriber));
+    simulation.await(
+        "release", () -> nodes.stream().allMatch(node -> clientBytes(node) < 64 << 10));
+  }
+
+  private static long clientBytes(SimulatedNode node) {
+    return node.process().frontEnd().services().clients().memoryBytes();
   }
 
   @Test

@@ -59,6 +59,10 @@ public abstract class Requester<R> {
     return result != null;
   }
 
+  public final boolean hasMessages() {
+    return !Publishing.messagesOf(result).isEmpty();
+  }
+
   /** Puts a receipt into a result that has messages; returns null if it stays as it is. */
   public final Publication.@Nullable Messages takeMessages(RequestEvents events) {
     List<ChannelMessage> messages = Publishing.messagesOf(result);

@@ -161,6 +161,15 @@ public final class PendingWrite extends PendingRequest {
     return hasRows;
   }
 
+  /**
+   * Whether this node lacks the memory for the messages of the write's result. The write is then
+   * refused as too large, so that its client's node runs it as a transaction and keeps the
+   * messages. A retry is never refused, because an earlier attempt may have taken effect.
+   */
+  public boolean exceedsBacklog(RequestEvents listeners) {
+    return !write.retry() && listeners.isBacklogFull() && requester().hasMessages();
+  }
+
   /** As {@link Requester#reserveReply}, with a receipt for the messages of its result. */
   public boolean reserveReply(RequestEvents listeners) {
     messages = requester().takeMessages(listeners);

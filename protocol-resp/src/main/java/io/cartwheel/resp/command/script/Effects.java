@@ -64,7 +64,13 @@ final class Effects {
             ? new Reply.Encoded(bulk.bytes(), bulk.bytes())
             : script.reply();
     return new Plan.Task(
-        done -> {
+        client -> {
+          var done =
+              call.services()
+                  .switchboard()
+                  .messages()
+                  .backlog()
+                  .countUntil(script.messages(), client);
           write(script.lines());
           sendAll(
               script.messages(),

@@ -1,6 +1,5 @@
 package io.cartwheel.resp.command.script;
 
-import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.TransactionRequest;
@@ -99,9 +98,16 @@ final class ScriptTransaction implements Plan.ScriptRun {
             thread,
             innerSteps == null,
             resources.threads::start);
-    Coordinator cluster = call.services().coordinator();
-    thread.acquire(() -> cluster.transact(request, result -> onResult(result, done)));
+    thread.acquire(() -> transact(request, done));
     return this;
+  }
+
+  /** The backlog of messages may have filled while this transaction waited for a thread. */
+  private void transact(TransactionRequest<UpdateResult> request, Consumer<UpdateResult> done) {
+    Runnable retry = () -> call.client().blocking().execute(() -> transact(request, done));
+    if (!call.services().switchboard().messages().backlog().defers(retry)) {
+      call.services().coordinator().transact(request, result -> onResult(result, done));
+    }
   }
 
   @Override

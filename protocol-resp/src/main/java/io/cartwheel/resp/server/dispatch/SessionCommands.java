@@ -117,6 +117,13 @@ public final class SessionCommands {
         && mayLeadBatch(next);
   }
 
+  /** Whether this script or transaction, which may publish, has to wait for earlier messages. */
+  public boolean awaitsBacklog(PendingCall next) {
+    return next.order() == Order.SCRIPT
+        && (next.isExec() || next.isScript())
+        && connection.services().switchboard().isBacklogFull();
+  }
+
   /** Whether this command may begin only if the loop's concurrency limit has room. */
   public boolean needsAdmission(PendingCall next) {
     return next.travels() || (order.hasWaiting() && mayLeadBatch(next));

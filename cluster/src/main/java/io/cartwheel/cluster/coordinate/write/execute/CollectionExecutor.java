@@ -153,7 +153,7 @@ final class CollectionExecutor extends CollectionOperation<PendingWrite> {
         takesSpace |= one.after().row().hasValueBeside(one.before().row());
       }
     }
-    if (bytes > maxBytes()) {
+    if (bytes > maxBytes() || write.exceedsBacklog(shard.events())) {
       return AttemptResult.TOO_LARGE;
     }
     AttemptResult tooFew = bytes > 0 ? operation.unconfirmable(write) : null;

@@ -179,6 +179,9 @@ final class WriteVersioner {
     if (found && !pending.requester().recallEarlierResult()) {
       return onResultLost(write);
     }
+    if (!found && pending.exceedsBacklog(ports.events)) {
+      return AttemptResult.TOO_LARGE;
+    }
     if (!pending.reserveReply(ports.events)) {
       return AttemptResult.BUSY;
     }
