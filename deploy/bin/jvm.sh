@@ -172,6 +172,9 @@ launch() { # path of the launcher, directory for the class archive, default dire
   elif [[ ${1:-} = import || ${1:-} = export || ${1:-} = salvage ]]; then
     # They run long, hold whole values, and may start a temporary node.
     user_sets '-Xms' || java_flags+=(-Xmx1g)
+  elif [[ ${1:-} = backup || ${1:-} = restore ]]; then
+    # They pass over all data, which repays the optimizing compiler.
+    user_sets '-Xms' || java_flags+=(-Xmx128m)
   else
     java_flags+=(-XX:TieredStopAtLevel=1)
     user_sets '-Xms' || java_flags+=(-Xmx128m)

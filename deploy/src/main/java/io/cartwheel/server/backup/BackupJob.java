@@ -11,6 +11,7 @@ import io.cartwheel.server.client.Retries;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.migration.report.FailureText;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashSet;
@@ -27,7 +28,7 @@ public final class BackupJob {
 
   private static final long RETRY_MILLIS = 500;
 
-  /** So often it starts over after losing a node whose snapshot it was reading. */
+  /** So often it starts over after losing a node whose snapshot it cannot do without. */
   private static final int MAX_RESTARTS = 3;
 
   private final Repository repository;
@@ -81,11 +82,14 @@ public final class BackupJob {
         ClusterSnapshot snapshot = new ClusterSnapshot(nodes)) {
       seeds.addAll(nodes.urls());
       nodes.requireCoverage();
+      // Coverage depends on the owners at the snapshot, so it cannot be asked after a loss.
+      Set<String> dispensable = nodes.dispensable();
       take(snapshot);
       // Owners may have changed since the first check, whose purpose is to spare clients a pause.
       nodes.requireCoverage();
+      dispensable.retainAll(nodes.dispensable());
       isReading = true;
-      return store(nodes, snapshot);
+      return store(nodes, snapshot, dispensable);
     }
   }
 
@@ -102,7 +106,8 @@ public final class BackupJob {
     }
   }
 
-  private Manifest store(Participants nodes, ClusterSnapshot snapshot) throws IOException {
+  private Manifest store(Participants nodes, ClusterSnapshot snapshot, Set<String> dispensable)
+      throws IOException {
     Definitions definitions = nodes.first().exchange(Definitions::of);
     RingInfo ring = nodes.first().exchange(RingInfo::of);
     Instant time = Instant.ofEpochMilli(snapshot.timeMillis());
@@ -120,18 +125,18 @@ public final class BackupJob {
                       .toList()),
               snapshot.timeMillis(),
               new Segmenter(format, encoder::add));
-      snapshot
-          .rows()
-          .forEach(
-              (entry, row) -> {
-                keys.add(entry, row);
-                // Keys are spread evenly over the positions.
-                listener.onProgress("copying", (entry.position() >>> 1) / 0x1p63, keys.keys());
-              });
+      snapshot.read(
+          dispensable,
+          listener::note,
+          (entry, row) -> {
+            keys.add(entry, row);
+            // Keys are spread evenly over the positions.
+            listener.onProgress("copying", (entry.position() >>> 1) / 0x1p63, keys.keys());
+          });
       SortedMap<Integer, Long> counts = keys.finish();
       encoder.finish();
       byte[] encoded = definitions.encode();
-      Chunk stored = chunks.put(format, ChunkStore.compress(encoded, encoded.length));
+      Chunk stored = chunks.put(format, chunks.compressor().fileOf(encoded, encoded.length));
       manifest.finish(
           ring.clusterId(),
           new Manifest.Facts(
@@ -174,7 +179,7 @@ public final class BackupJob {
         if (earlier.clusterId().equals(ring.clusterId())) {
           return earlier.format() == format ? earlier.openSegments() : null;
         }
-      } catch (Store.UnavailableException e) {
+      } catch (Store.UnavailableException | InterruptedIOException e) {
         throw e;
       } catch (IOException e) {
         listener.note("warning: " + FailureText.of(e));

@@ -2,7 +2,6 @@ package io.cartwheel.server.backup;
 
 import io.cartwheel.server.backup.store.Store;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.NoSuchFileException;
@@ -11,8 +10,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
-import java.util.zip.Deflater;
-import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ChunkStore {
   private final Store store;
+  private final Compressor compressor = new Compressor();
   private final AtomicLong addedBytes = new AtomicLong();
 
   ChunkStore(Store store) {
@@ -36,7 +34,7 @@ final class ChunkStore {
   /**
    * Stores a file unless an intact copy is there; so it also repairs earlier backups.
    *
-   * @param file from {@link #compress}
+   * @param file from {@link Compressor#fileOf}
    */
   Chunk put(int format, byte[] file) throws IOException {
     Chunk chunk = Chunk.of(format, file);
@@ -47,15 +45,8 @@ final class ChunkStore {
     return chunk;
   }
 
-  static byte[] compress(byte[] content, int length) throws IOException {
-    ByteArrayOutputStream file = new ByteArrayOutputStream();
-    Deflater deflater = new Deflater(Deflater.BEST_SPEED);
-    try (DeflaterOutputStream out = new DeflaterOutputStream(file, deflater, 1 << 16)) {
-      out.write(content, 0, length);
-    } finally {
-      deflater.end();
-    }
-    return file.toByteArray();
+  Compressor compressor() {
+    return compressor;
   }
 
   /** Null if it is missing. One byte more shows that a file is too long. */

@@ -1,12 +1,15 @@
 package io.cartwheel.server.backup;
 
 import io.cartwheel.server.backup.NodeLink.Status;
-import io.cartwheel.server.client.Replies;
+import io.cartwheel.server.client.Retries;
 import java.io.Closeable;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * A snapshot on each node, such that together they have every acknowledged write and no half of
@@ -18,9 +21,9 @@ final class ClusterSnapshot implements Closeable {
 
   private final Participants nodes;
   private final String id = UUID.randomUUID().toString();
+  private final List<NodePages> sources = new ArrayList<>();
   private long timeMillis;
   private long pauseMillis;
-  private long keptNanos;
 
   ClusterSnapshot(Participants nodes) {
     this.nodes = nodes;
@@ -36,8 +39,8 @@ final class ClusterSnapshot implements Closeable {
     timeMillis = nodes.broadcast("SNAPSHOT", "TAKE", id).get(0).nowMillis();
     List<Status> after = nodes.broadcast("SNAPSHOT", "SETTLE", id);
     nodes.broadcast("SNAPSHOT", "RELEASE", id);
-    keptNanos = System.nanoTime();
-    pauseMillis = TimeUnit.NANOSECONDS.toMillis(keptNanos - begunNanos) + 1;
+
+    pauseMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begunNanos) + 1;
 
     nodes.requireNoOutsider(before);
     nodes.requireNoOutsider(after);
@@ -57,19 +60,46 @@ final class ClusterSnapshot implements Closeable {
     return pauseMillis;
   }
 
-  /** The rows of all nodes; to be called once. */
-  MergedRows rows() throws IOException {
-    return new MergedRows(
-        nodes.links().stream().<MergedRows.Pages>map(link -> () -> nextPage(link)).toList());
+  /**
+   * Visits the merged rows of all nodes; to be called once.
+   *
+   * @param dispensable the nodes of which any one may be lost
+   */
+  void read(Set<String> dispensable, Consumer<String> notes, MergedRows.Visitor visitor)
+      throws IOException {
+    List<String> names = nodes.names();
+    List<MergedRows.Pages> pages = new ArrayList<>();
+    for (NodeLink link : nodes.links()) {
+      NodePages source = new NodePages(link, id);
+      sources.add(source);
+      source.prefetch();
+      pages.add(() -> nextPage(source));
+    }
+    MergedRows.LossPolicy policy =
+        (index, cause) -> {
+          String name = names.get(index);
+          if (!dispensable.contains(name)) {
+            return false;
+          }
+          notes.accept("going on without node " + name + ": " + cause.getMessage());
+          nodes.drop(name);
+          return true;
+        };
+    try {
+      new MergedRows(pages, policy).forEach(visitor);
+    } finally {
+      sources.forEach(NodePages::awaitReply);
+    }
   }
 
-  private byte[] nextPage(NodeLink link) throws IOException {
-    if (System.nanoTime() - keptNanos > KEEP_NANOS) {
-      // A node may have no rows for a long stretch, and would not be asked meanwhile.
-      nodes.broadcast("SNAPSHOT", "KEEP", id);
-      keptNanos = System.nanoTime();
+  private byte[] nextPage(NodePages source) throws IOException {
+    Retries.checkCancelled();
+
+    // A node may have no rows for a long stretch, and would not be asked meanwhile.
+    for (NodePages each : sources) {
+      each.keepIfSilentFor(KEEP_NANOS);
     }
-    return Replies.bytes(link.call("SNAPSHOT", "READ", id));
+    return source.next();
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.cartwheel.server.backup.store.Store;
 import io.cartwheel.server.migration.report.FailureText;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.AccessDeniedException;
 
 /** Tells a damaged backup from one that cannot be examined, which is no reason to give it up. */
@@ -19,6 +20,7 @@ final class Damage {
     if (failure instanceof Manifest.LaterReleaseException
         || failure instanceof AccessDeniedException
         || failure instanceof InterruptedIOException
+        || failure instanceof ClosedByInterruptException
         || failure instanceof Store.UnavailableException) {
       throw failure;
     }

@@ -1,19 +1,25 @@
 package io.cartwheel.server.backup;
 
 import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.Position;
 import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.MalformedException;
 import io.cartwheel.cluster.version.Row;
-import io.cartwheel.cluster.version.RowCodec;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.PriorityQueue;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Merges the snapshots of several nodes into one ascending sequence, with one page of each in
  * memory.
+ *
+ * <p>It can go on without one node. A failed write within a hash slot may be on that node alone, so
+ * the slot in which the node is lost must owe nothing to it; else half of that write would be
+ * merged.
  */
 final class MergedRows {
   /** The pages of one node's {@code RowSnapshot}. */
@@ -22,12 +28,20 @@ final class MergedRows {
     byte[] next() throws IOException;
   }
 
+  /** Decides whether the other nodes have all acknowledged writes. */
+  @FunctionalInterface
+  interface LossPolicy {
+    boolean goesOnWithout(int node, RetryException cause) throws IOException;
+  }
+
   private static final class Cursor {
+    private final int node;
     private final Pages pages;
     private ByteReader page = new ByteReader(new byte[0]);
     private byte[] key = {};
 
-    Cursor(Pages pages) {
+    Cursor(int node, Pages pages) {
+      this.node = node;
       this.pages = pages;
     }
 
@@ -43,12 +57,14 @@ final class MergedRows {
       return true;
     }
 
-    Row readRow() {
+    void readRow(RowCopies copies) {
       int length = page.readCount(1);
       page.skip(length);
-      return RowCodec.decode(page.array(), page.position() - length, length).row();
+      copies.add(node, page.array(), page.position() - length, length);
     }
   }
+
+  private record Loss(int node, RetryException cause) {}
 
   @FunctionalInterface
   interface Visitor {
@@ -58,33 +74,73 @@ final class MergedRows {
   private final PriorityQueue<Cursor> cursors =
       new PriorityQueue<>((a, b) -> Arrays.compareUnsigned(a.key, b.key));
 
-  MergedRows(List<Pages> nodes) throws IOException {
-    for (Pages node : nodes) {
-      enqueue(new Cursor(node));
-    }
+  private final List<Pages> nodes;
+  private final LossPolicy policy;
+  private final RowCopies copies = new RowCopies();
+
+  /** The nodes that alone have supplied something in the current hash slot. */
+  private final BitSet neededInSlot = new BitSet();
+
+  private int slot;
+  private @Nullable Loss loss;
+  private boolean isLossAccepted;
+
+  MergedRows(List<Pages> nodes, LossPolicy policy) {
+    this.nodes = nodes;
+    this.policy = policy;
+  }
+
+  long decodedRows() {
+    return copies.decoded();
   }
 
   private void enqueue(Cursor cursor) throws IOException {
-    if (cursor.advance()) {
-      cursors.add(cursor);
+    try {
+      if (cursor.advance()) {
+        cursors.add(cursor);
+      }
+    } catch (RetryException e) {
+      if (loss != null) {
+        throw e;
+      }
+      loss = new Loss(cursor.node, e);
     }
   }
 
-  /** Visits each entry once, with what all nodes together know of it. */
+  /** Runs between two rows, once the other copies of the lost node's last row are known. */
+  private void judgeLoss() throws IOException {
+    if (loss != null && !isLossAccepted) {
+      isLossAccepted = !neededInSlot.get(loss.node) && policy.goesOnWithout(loss.node, loss.cause);
+      if (!isLossAccepted) {
+        throw loss.cause;
+      }
+    }
+  }
+
+  /** Visits each entry once, with what all nodes together know of it. To be called once. */
   void forEach(Visitor visitor) throws IOException {
+    for (int node = 0; node < nodes.size(); node++) {
+      enqueue(new Cursor(node, nodes.get(node)));
+    }
+    judgeLoss();
     while (!cursors.isEmpty()) {
       byte[] key = cursors.element().key;
-      Row merged = Row.EMPTY;
+
       while (!cursors.isEmpty() && Arrays.equals(cursors.element().key, key)) {
         Cursor cursor = cursors.remove();
-        merged = merged.merge(cursor.readRow());
+        cursor.readRow(copies);
         enqueue(cursor);
       }
       EntryId id = StorageKey.entryAt(key);
       if (id == null) {
         throw new MalformedException("a row's key of " + key.length + " bytes");
       }
-      visitor.visit(id, merged);
+      if (Position.slot(id.position()) != slot) {
+        slot = Position.slot(id.position());
+        neededInSlot.clear();
+      }
+      visitor.visit(id, copies.take(neededInSlot));
+      judgeLoss();
     }
   }
 }

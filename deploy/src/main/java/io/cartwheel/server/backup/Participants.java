@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -109,6 +110,17 @@ final class Participants implements Closeable {
     return links.values();
   }
 
+  /** The nodes' names, in the order of {@link #links}. */
+  List<String> names() {
+    return List.copyOf(links.keySet());
+  }
+
+  /** Counts a lost node as absent. */
+  void drop(String name) throws IOException {
+    statuses.remove(name);
+    Objects.requireNonNull(links.remove(name)).close();
+  }
+
   Collection<ServerUrl> urls() {
     return links.keySet().stream().map(name -> Objects.requireNonNull(urls.get(name))).toList();
   }
@@ -164,6 +176,22 @@ final class Participants implements Closeable {
           "%s partitions cannot be covered, because %s: %s"
               .formatted(partitions.size(), String.join(" and ", reasons), ranges(partitions)));
     }
+  }
+
+  /** The nodes without any one of which the others still have every acknowledged write. */
+  Set<String> dispensable() throws IOException {
+    return dispensable(statuses.values(), this::askUncovered);
+  }
+
+  static Set<String> dispensable(Collection<Status> nodes, Coverage coverage) throws IOException {
+    Set<String> names = new HashSet<>();
+    for (Status node : nodes) {
+      if (uncovered(nodes.stream().filter(other -> !other.equals(node)).toList(), coverage)
+          .isEmpty()) {
+        names.add(node.name());
+      }
+    }
+    return names;
   }
 
   private List<Long> askUncovered(List<String> nodes) throws IOException {

@@ -89,8 +89,7 @@ final class Pipeline<T> implements AutoCloseable {
     try {
       sink.accept(oldest.result.get());
     } catch (InterruptedException e) {
-      oldest.result.cancel(true);
-      Thread.currentThread().interrupt();
+      running.add(oldest); // Closing must wait for it too.
       throw new InterruptedIOException("cancelled");
     } catch (ExecutionException e) {
       if (e.getCause() instanceof IOException failure) {
@@ -105,16 +104,20 @@ final class Pipeline<T> implements AutoCloseable {
   /** Waits for undelivered tasks, so that none writes or deletes after the store is unlocked. */
   @Override
   public void close() {
-    for (Running<T> task : running) {
+    boolean isInterrupted = false;
+    while (!running.isEmpty()) {
       try {
-        task.result.get();
+        running.element().result.get();
       } catch (InterruptedException e) {
-        task.result.cancel(true);
-        Thread.currentThread().interrupt();
+        isInterrupted = true;
+        continue;
       } catch (ExecutionException unwanted) {
         // The caller has stopped for a reason of its own.
       }
+      running.remove();
     }
-    running.clear();
+    if (isInterrupted) {
+      Thread.currentThread().interrupt();
+    }
   }
 }

@@ -19,7 +19,7 @@ final class SegmentEncoder implements Closeable {
   /** The most files that a restore reads for one segment: the base and three deltas. */
   private static final int MAX_CHUNKS = 4;
 
-  /** The most bytes that it reads, relative to a segment that is stored whole. */
+  /** The most bytes that it reads, relative to the estimate for a segment that is stored whole. */
   private static final double MAX_READ_AMPLIFICATION = 1.5;
 
   /**
@@ -97,16 +97,18 @@ final class SegmentEncoder implements Closeable {
       chain = withoutNewestDeltas(chain);
       source = readIfIntact(chain, warnings);
     }
-    byte[] whole = ChunkStore.compress(content, length);
+
     if (source != null) {
       byte[] delta = compressedDelta(source, content, length);
-      if (delta.length < whole.length
-          && Segment.bytesOf(chain) + delta.length <= MAX_READ_AMPLIFICATION * whole.length) {
+      long wholeBytes = chunks.compressor().estimateFileBytes(content, length);
+      if (delta.length < wholeBytes
+          && Segment.bytesOf(chain) + delta.length <= MAX_READ_AMPLIFICATION * wholeBytes) {
         List<Chunk> longer = new ArrayList<>(chain);
         longer.add(chunks.put(format, delta));
         return new Segment(start, length, longer);
       }
     }
+    byte[] whole = chunks.compressor().fileOf(content, length);
     return new Segment(start, length, List.of(chunks.put(format, whole)));
   }
 
@@ -151,13 +153,12 @@ final class SegmentEncoder implements Closeable {
   }
 
   /** Checks the round trip, because a wrong delta would show only in restored data. */
-  private static byte[] compressedDelta(byte[] source, byte[] content, int length)
-      throws IOException {
+  private byte[] compressedDelta(byte[] source, byte[] content, int length) throws IOException {
     byte[] delta = Delta.encode(source, content, length);
     if (!Arrays.equals(Delta.apply(source, delta), 0, length, content, 0, length)) {
       throw new IllegalStateException("a delta does not reproduce its segment");
     }
-    return ChunkStore.compress(delta, delta.length);
+    return chunks.compressor().fileOf(delta, delta.length);
   }
 
   @Override

@@ -44,6 +44,9 @@ import picocli.CommandLine.Spec;
 final class BackupCommand implements Callable<Integer> {
   private static final String ACTIONS = "create, list, verify, prune";
 
+  /** The time for releasing the lock after SIGTERM. Kubernetes kills a pod after 30 seconds. */
+  private static final int STOP_SECONDS = 25;
+
   @Parameters(
       index = "0",
       arity = "0..1",
@@ -146,6 +149,10 @@ final class BackupCommand implements Callable<Integer> {
     String checked =
         checkedPlace(Stream.concat(NodeOptions.NAMES.stream(), Stream.of("--wait")).toList());
     node.requireAnswer();
+    return new StopSignal(output::note, STOP_SECONDS).run(() -> createIn(checked), () -> true);
+  }
+
+  private int createIn(String checked) throws IOException {
     try (Repository repository = store.open(checked, Store.Use.ADD, output)) {
       Manifest made =
           new BackupJob(repository, node.url(node.address()), output)

@@ -1,11 +1,8 @@
 package io.cartwheel.server.cli;
 
-import io.cartwheel.server.migration.report.FailureText;
 import io.cartwheel.server.migration.report.Report;
 import io.cartwheel.server.migration.report.Status;
-import io.cartwheel.server.support.UserError;
 import java.io.IOException;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -19,29 +16,21 @@ import java.util.function.UnaryOperator;
 final class Foreground {
   private static final long POLL_MILLIS = 250;
 
-  /** Returns the exit code. */
-  @FunctionalInterface
-  interface Work {
-    int run() throws IOException;
-  }
-
   private final MigrationOutput output;
   private final Report report;
-  private final Thread worker = Thread.currentThread();
-  private final CompletableFuture<Integer> exitCode = new CompletableFuture<>();
-  private volatile boolean isSignalled;
-  private volatile boolean isCancelled;
+  private final StopSignal signal;
   private volatile BooleanSupplier endsByItself = () -> false;
   private volatile UnaryOperator<Status.Line> details = UnaryOperator.identity();
 
   Foreground(MigrationOutput output, Report report) {
     this.output = output;
     this.report = report;
+    this.signal = new StopSignal(output::note, Integer.MAX_VALUE);
   }
 
   /** Whether the user has asked the process to end. */
   boolean isSignalled() {
-    return isSignalled;
+    return signal.isReceived();
   }
 
   /** While the condition holds, a signal does not interrupt the work, but waits for it. */
@@ -54,47 +43,31 @@ final class Foreground {
     details = fields;
   }
 
-  int run(Work work) {
-    Thread hook = new Thread(this::onSignal, "stop");
-    Runtime.getRuntime().addShutdownHook(hook);
+  int run(StopSignal.Work work) {
+    return signal.run(() -> showingProgress(work), this::cancelsOnSignal);
+  }
+
+  private int showingProgress(StopSignal.Work work) throws IOException {
     ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     timer.scheduleWithFixedDelay(
         () -> output.onProgress(details.apply(report.progress().describe(new Status.Line()))),
         POLL_MILLIS,
         POLL_MILLIS,
         TimeUnit.MILLISECONDS);
-    int code = UserError.OTHER;
     try {
-      code = work.run();
-    } catch (IOException e) {
-      output.note("cartwheel: " + (isCancelled ? "stopped before the end" : FailureText.of(e)));
+      return work.run();
     } finally {
       timer.shutdownNow();
       output.clearProgress();
-      exitCode.complete(code);
-      removeUnlessRunning(hook);
     }
-    return code;
   }
 
-  private void onSignal() {
-    isSignalled = true;
+  private boolean cancelsOnSignal() {
     if (!endsByItself.getAsBoolean()) {
-      isCancelled = true;
-      worker.interrupt();
-    } else {
-      output.note(
-          "Copying the last changes; kill -9 " + ProcessHandle.current().pid() + " gives that up.");
+      return true;
     }
-    // Otherwise the exit code would be the signal's, also after a complete export.
-    Runtime.getRuntime().halt(exitCode.join());
-  }
-
-  private static void removeUnlessRunning(Thread hook) {
-    try {
-      Runtime.getRuntime().removeShutdownHook(hook);
-    } catch (IllegalStateException shuttingDown) {
-      // The hook ends the process.
-    }
+    output.note(
+        "Copying the last changes; kill -9 " + ProcessHandle.current().pid() + " gives that up.");
+    return false;
   }
 }

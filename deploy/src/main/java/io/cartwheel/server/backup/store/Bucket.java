@@ -240,6 +240,7 @@ final class Bucket implements Closeable {
       } catch (NoSuchKeyException e) {
         throw new NoSuchFileException(describe(name));
       } catch (SdkException | UncheckedIOException e) {
+        Retries.checkCancelled();
         String problem = describe(name) + ": " + reason(e);
         if (e instanceof S3Exception refusal && refusal.statusCode() == HTTP_FORBIDDEN) {
           throw new AccessDeniedException(problem);

@@ -9,8 +9,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -36,6 +38,10 @@ final class Lease {
   private final Duration duration;
   private final String ownPrefix;
   private @Nullable String current;
+
+  /** The objects that may exist. A failed or interrupted renewal leaves one beside the current. */
+  private final Set<String> written = new LinkedHashSet<>();
+
   private long attempts;
   private long renewedNanos;
   private boolean isOver;
@@ -95,6 +101,7 @@ final class Lease {
     String previous = current;
     // Never the name of a failed renewal, whose object a contender may be about to delete.
     String next = ownPrefix + attempts++;
+    written.add(next);
     bucket.put(next, new byte[0]);
     List<Entry> all = new ArrayList<>();
     bucket.list(FOLDER, all::add);
@@ -103,6 +110,7 @@ final class Lease {
       isOver = all.stream().noneMatch(lock -> lock.name().equals(previous));
       requireNotOver();
       bucket.delete(previous, Guard.NONE);
+      written.remove(previous);
     }
     renewedNanos = begunNanos;
     return all;
@@ -124,12 +132,18 @@ final class Lease {
 
   synchronized void release() {
     isOver = true;
+    // The SDK sends nothing from an interrupted thread, and a cancelled command must unlock too.
+    boolean isInterrupted = Thread.interrupted();
     try {
-      if (current != null) {
-        bucket.delete(current, Guard.NONE);
+      for (String object : written) {
+        bucket.delete(object, Guard.NONE);
       }
     } catch (IOException expiresByItself) {
       // The next command waits for that.
+    } finally {
+      if (isInterrupted) {
+        Thread.currentThread().interrupt();
+      }
     }
   }
 }
