@@ -23,7 +23,7 @@ import java.util.Set;
 
 /** Answers peers that compare their rows with ours. On the shard's loop only. */
 final class Comparer {
-  /** How many walks run for peers at the same time; more would only wait for each other. */
+  /** How many walks for peers may be queued or running; more would wait too long. */
   static final int MAX_WALKS = 8;
 
   private final RepairPorts ports;

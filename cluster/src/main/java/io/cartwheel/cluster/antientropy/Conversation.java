@@ -3,9 +3,11 @@ package io.cartwheel.cluster.antientropy;
 import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.Message.StaleEpoch;
+import io.cartwheel.cluster.replica.RowRanges;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.shard.CallGroup;
 import io.cartwheel.cluster.shard.Question;
 import io.cartwheel.cluster.stream.Cursor;
@@ -39,7 +41,16 @@ final class Conversation {
   private long progressNanos;
   private long patienceMillis;
   private final BitSet filling = new BitSet();
-  private int streams;
+
+  /**
+   * The streams and the walks of our own rows that are under way; neither is the peer's silence.
+   */
+  private int ownSteps;
+
+  /** How many questions wait for a walk at the peer. */
+  private int peerWalks;
+
+  private long walkPatienceMillis;
   private long taken;
   private long given;
 
@@ -85,8 +96,46 @@ final class Conversation {
    * Whether there has been no progress for too long, allowing extra time for large rows under way.
    */
   boolean isSilent(long nowNanos) {
-    return streams == 0
-        && nowNanos - progressNanos > (settings.silenceMillis() + patienceMillis) * NANOS_PER_MILLI;
+    long allowedMillis =
+        settings.silenceMillis() + patienceMillis + (awaitsPeerWalk() ? walkPatienceMillis : 0);
+    return ownSteps == 0 && nowNanos - progressNanos > allowedMillis * NANOS_PER_MILLI;
+  }
+
+  boolean awaitsPeerWalk() {
+    return peerWalks > 0;
+  }
+
+  /** Allows so much more silence while the peer walks its rows. */
+  void setWalkPatience(long millis) {
+    walkPatienceMillis = millis;
+  }
+
+  /** Reads a page of our own versions, however long the walk has to wait for its turn. */
+  void readVersions(StorageKey from, StorageKey to, int copies, Consumer<RowRanges.Page> then) {
+    ownSteps++;
+    ports
+        .replica()
+        .ranges(ports.index())
+        .versions(
+            from,
+            to,
+            ports.keptIn(copies),
+            page -> {
+              ownSteps--;
+              onProgress();
+              then.accept(page);
+            });
+  }
+
+  /** As {@link #ask}, for a question that the peer answers by a walk. */
+  void askForWalk(LongFunction<Message> question, Consumer<Message.Reply> answer) {
+    peerWalks++;
+    ask(
+        question,
+        reply -> {
+          peerWalks--;
+          answer.accept(reply);
+        });
   }
 
   /** Allows more time for a large row under way; negative once it has arrived or been given up. */
@@ -200,7 +249,7 @@ final class Conversation {
    * Fetches all the peer's rows of a partition; the stream notices by itself if it falls silent.
    */
   void stream(SharedRows rows, Cursor cursor, Consumer<PageStream.End> onEnded) {
-    streams++;
+    ownSteps++;
     ports
         .streams()
         .add(
@@ -221,7 +270,7 @@ final class Conversation {
 
               @Override
               public void onEnded(PageStream.End end) {
-                streams--;
+                ownSteps--;
                 onProgress();
                 if (!isEnded()) {
                   onEnded.accept(end);

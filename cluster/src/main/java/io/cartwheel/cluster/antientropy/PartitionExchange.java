@@ -129,10 +129,7 @@ final class PartitionExchange {
     LeafRanges.Range range = ranges.peek();
     StorageKey from = until;
     StorageKey to = StorageKey.endOf(range.to());
-    ports
-        .replica()
-        .ranges(ports.index())
-        .versions(from, to, ports.keptIn(shared.copies()), page -> onOwnVersions(from, page));
+    conversation.readVersions(from, to, shared.copies(), page -> onOwnVersions(from, page));
   }
 
   private void onOwnVersions(StorageKey from, RowRanges.Page page) {
@@ -146,7 +143,7 @@ final class PartitionExchange {
       return;
     }
     List<KeyedRow> rows = page.rows().stream().filter(row -> pageEnd.isAfter(row.entry())).toList();
-    conversation.ask(
+    conversation.askForWalk(
         id ->
             new CompareRows(
                 id, shared.partition(), shared.epoch(), from, pageEnd, rows, shared.full()),

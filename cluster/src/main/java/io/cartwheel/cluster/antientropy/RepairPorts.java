@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param freshness of the node's replicas
  * @param streams of the same shard
- * @param random decides on jitter, and where exchanges begin
+ * @param random decides on jitter, and on the order of partitions
  */
 public record RepairPorts(
     Shard shard,

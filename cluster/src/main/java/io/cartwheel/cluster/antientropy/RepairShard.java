@@ -10,6 +10,7 @@ import io.cartwheel.cluster.shard.ShardService;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,10 @@ public final class RepairShard implements ShardService {
   private static final int SCANNING_GAP_MILLIS = 1_000;
 
   private static final int MAX_BACKOFF_MILLIS = 5_000;
+
+  /** A peer's walk can wait behind a full queue, so it gets up to so many further silences. */
+  private static final int MAX_SLOW_WALKS = Comparer.MAX_WALKS;
+
   private static final long NANOS_PER_MILLI = 1_000_000;
 
   private static final class Peer {
@@ -59,6 +64,9 @@ public final class RepairShard implements ShardService {
 
     final Backoff backoff = new Backoff(LEAST_GAP_MILLIS, MAX_BACKOFF_MILLIS);
     PeerSync sync = PeerSync.NONE;
+
+    /** How many exchanges have given up on the peer's walks since the last complete one. */
+    int slowWalks;
 
     Peer(HintsFirst hints) {
       this.hints = hints;
@@ -233,15 +241,16 @@ public final class RepairShard implements ShardService {
         partitions.add(p);
       }
     }
-    // So that two peers of a node that misses much do not both bring it the same partitions first.
+    // Exchanges in the same order catch up with each other, and then all compare the same rows.
     if (!partitions.isEmpty()) {
-      Collections.rotate(partitions, ports.random().nextInt(partitions.size()));
+      Collections.shuffle(partitions, new Random(ports.random().nextLong()));
     }
     return partitions;
   }
 
   private void begin(NodeName name, Peer peer, List<Integer> partitions) {
     Conversation conversation = new Conversation(ports, settings, metrics, name);
+    conversation.setWalkPatience((long) peer.slowWalks * settings.silenceMillis());
     peer.running =
         new Exchange(
             conversation,
@@ -250,6 +259,9 @@ public final class RepairShard implements ShardService {
             peer.hints::putsOff,
             end -> {
               peer.running = null;
+              if (conversation.awaitsPeerWalk() && conversation.isSilent(now())) {
+                peer.slowWalks = Math.min(MAX_SLOW_WALKS, peer.slowWalks + 1);
+              }
               peer.sync = peer.sync.withRows(conversation.taken(), conversation.given());
               onEnded(name, peer, end);
             });
@@ -263,6 +275,7 @@ public final class RepairShard implements ShardService {
     peer.sync = peer.sync.withRunning(false);
     if (complete) {
       metrics.exchanges.inc();
+      peer.slowWalks = 0;
       peer.backoff.reset();
       peer.notWhileScanningNanos = now() + SCANNING_GAP_MILLIS * NANOS_PER_MILLI;
       if (peer.isInRound && !peer.hints.isAnyPutOff()) {

@@ -17,7 +17,8 @@ import java.util.function.Predicate;
 
 /**
  * The entries of one shard as ranges, to be compared with a peer's. A range is read on an I/O
- * thread, after what is staged has been committed. On the shard's loop only.
+ * thread, after what is staged has been committed, and {@linkplain WalkQueue one at a time}. On the
+ * shard's loop only.
  */
 public final class RowRanges {
   /** The most entries on one page of versions; the rest of the range is another page. */
@@ -28,11 +29,13 @@ public final class RowRanges {
   private final RowStore rows;
   private final Disk disk;
   private final EventLoop loop;
+  private final WalkQueue walks;
 
   RowRanges(RowStore rows, Disk disk, EventLoop loop) {
     this.rows = rows;
     this.disk = disk;
     this.loop = loop;
+    this.walks = new WalkQueue(rows::atBoundary);
   }
 
   /**
@@ -50,7 +53,7 @@ public final class RowRanges {
    */
   public void versions(
       StorageKey from, StorageKey to, Predicate<EntryId> counts, Consumer<Page> then) {
-    rows.atBoundary(
+    walks.addOwn(
         () -> disk.walk(from, to, range -> page(range, to, counts), loop, onceCommitted(then)));
   }
 
@@ -61,7 +64,7 @@ public final class RowRanges {
    */
   public void compare(
       CompareRows asked, Predicate<EntryId> counts, long nowMillis, Consumer<RowComparison> then) {
-    rows.atBoundary(
+    walks.addForPeer(
         () ->
             disk.walk(
                 asked.from(),
@@ -78,7 +81,7 @@ public final class RowRanges {
    */
   public void page(
       FetchPage asked, int maxBytes, Predicate<EntryId> counts, Consumer<StreamPage> then) {
-    rows.atBoundary(
+    walks.addForPeer(
         () ->
             disk.walk(
                 asked.from(),
@@ -102,10 +105,11 @@ public final class RowRanges {
     WatchedRange watched = new WatchedRange(rows, from, to);
     Consumer<WatchedRange.Listing> onListed =
         listing -> {
+          walks.onWalked();
           watched.onListed(listing);
           then.accept(watched);
         };
-    rows.atBoundary(
+    walks.addOwn(
         () -> {
           watched.watch();
           disk.walk(
@@ -115,7 +119,10 @@ public final class RowRanges {
 
   /** A peer must not rely on what a crash could still undo. */
   private <T> Consumer<T> onceCommitted(Consumer<T> then) {
-    return found -> rows.whenAllCommitted(() -> then.accept(found));
+    return found -> {
+      walks.onWalked();
+      rows.whenAllCommitted(() -> then.accept(found));
+    };
   }
 
   private static Page page(StorageIterator range, StorageKey to, Predicate<EntryId> counts) {

@@ -168,6 +168,12 @@ final class SimulatedCluster implements AutoCloseable {
     SharedSettings shared = SharedSettings.UNSPECIFIED;
 
     Consumer<Throwable> onBroken = SimulatedCluster::broken;
+
+    /** Added to each task of the I/O threads that follows the opening of an iterator. */
+    long walkMillis;
+
+    private int seenWalks;
+
     private long processes;
 
     /** On its disk, from the next start on. */
@@ -236,7 +242,7 @@ final class SimulatedCluster implements AutoCloseable {
       metrics = new MetricRegistry();
       Executor threads = time.newExecutor(1, 3);
       long process = ++processes;
-      Executor io = task -> threads.execute(() -> runIo(process, task));
+      Executor io = task -> afterWalkDelay(() -> threads.execute(() -> runIo(process, task)));
       node =
           new Node(
               new NodeSettings(
@@ -272,6 +278,16 @@ final class SimulatedCluster implements AutoCloseable {
               metrics,
               onBroken);
       node.start();
+    }
+
+    private void afterWalkDelay(Runnable task) {
+      boolean isWalk = disk.walks.get() != seenWalks;
+      seenWalks = disk.walks.get();
+      if (isWalk && walkMillis > 0) {
+        time.afterMillis(walkMillis, task);
+      } else {
+        task.run();
+      }
     }
 
     /** What a process has asked of its disk ends with it. */

@@ -32,6 +32,9 @@ final class StallingEngine implements StorageEngine {
   /** How many walks have begun. */
   final AtomicInteger walks = new AtomicInteger();
 
+  /** How many iterators over rows are open. */
+  final AtomicInteger openWalks = new AtomicInteger();
+
   /** How many steps the walks over rows have made. */
   final AtomicInteger rowSteps = new AtomicInteger();
 
@@ -86,6 +89,8 @@ final class StallingEngine implements StorageEngine {
   @Override
   public StorageIterator iterate(Table table, byte[] from, byte[] to) {
     walks.incrementAndGet();
+    int rowWalks = table.equals(NodeStore.ROWS) ? 1 : 0;
+    openWalks.addAndGet(rowWalks);
     StorageIterator entries = engine.iterate(table, from, to);
     return new StorageIterator() {
       @Override
@@ -115,6 +120,7 @@ final class StallingEngine implements StorageEngine {
 
       @Override
       public void close() {
+        openWalks.addAndGet(-rowWalks);
         entries.close();
       }
     };
