@@ -95,7 +95,8 @@ record BenchOptions(
           "production",
           "tls",
           "peers",
-          "large");
+          "large",
+          "maintenance");
 
   /**
    * The others compare with clusters whose links could not be delayed, or start nodes themselves.
@@ -121,7 +122,7 @@ record BenchOptions(
         --only PART[,...]    of throughput, latency, coordination, fsync, versions, moves,
                              footprint (these), engines, commands, collections, transactions,
                              applications, queues, consistency, failover, cache, hitrates, json,
-                             production, tls, peers, large
+                             production, tls, peers, large, maintenance
         --against COMMIT     builds that commit, runs commands (or --only applications, queues) on it and
                              on the checkout in turns, and prints the ratios of rate and CPU time
         --delay MS           of messages between nodes, in each direction; for commands, collections,
@@ -147,7 +148,7 @@ record BenchOptions(
         --warm-up S          for each node, at most; most parts go on once the JIT compilers rest (ten
                              times --seconds)
         --rates R[,...]      commands per second of the open loops (a quarter and a half of what the
-                             cluster can do; 3000 in production)
+                             cluster can do; 3000 in production, 100 in maintenance)
         --memory-mb M        limits the node of the part large by a control group, where one may be
                              made; its heap has 512 MB (no limit, but direct reads)
         --out DIR            folder of the report, empty or new (.cartwheel/bench/DATE-TIME); the
@@ -183,6 +184,8 @@ record BenchOptions(
       peers         throughput of three nodes beside three of Infinispan, which Maven fetches for it
       large         one node with --keys rows, meant for --keys 20000000 --memory-mb 1024: cold reads
                     beside the disk alone, and writes beside those of a node with few rows
+      maintenance   rates of a backup, a restart after a kill, a refill, a join and a restore under load,
+                    and the sizes that they allow; meant for --keys 1000000 --value-bytes 1000 or more
       """;
 
   /** More than that is more than a quick disk takes in seconds. */

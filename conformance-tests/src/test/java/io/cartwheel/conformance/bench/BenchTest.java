@@ -120,6 +120,14 @@ class BenchTest {
   }
 
   @Test
+  void maintenance_timesEachProcedure_withoutErrorsAtClients() throws Exception {
+    Ended ended = run("--only maintenance --keys 2000 --rates 20" + briefly());
+
+    assertHasRows(ended, "backup", "restart after a kill", "refill", "join", "restore");
+    assertTrue(ended.output.contains("**Estimate:**"), ended.output);
+  }
+
+  @Test
   void transactions_meetNoErrorsOnAHotQueue() throws Exception {
     Ended ended =
         run("--only transactions --seconds 0.2 --rounds 1 --out " + directory.resolve("out"));

@@ -90,6 +90,8 @@ public final class OpenLoop {
   private final List<List<OpenConnection>> connections = new ArrayList<>();
 
   private long begunNanos;
+  private boolean endsWithEvent;
+  private long seed = 1;
 
   private OpenLoop(Workload workload, Rate rate) {
     this.workload = workload;
@@ -110,18 +112,31 @@ public final class OpenLoop {
   public static Result run(
       List<Integer> ports, Workload workload, Rate rate, Route route, Event event)
       throws IOException {
+    return new OpenLoop(workload, rate).connectAndRun(ports, route, event);
+  }
+
+  /** As {@link #run}, but only until the action has ended; the rate's duration is a limit. */
+  public static Result during(List<Integer> ports, Workload workload, Rate rate, Runnable action)
+      throws IOException {
     OpenLoop loop = new OpenLoop(workload, rate);
+    loop.endsWithEvent = true;
+    // Several runs on one cluster must not read the keys that the previous one has cached.
+    loop.seed = System.nanoTime();
+    return loop.connectAndRun(ports, toAny(ports.size()), new Event(0, action));
+  }
+
+  private Result connectAndRun(List<Integer> ports, Route route, Event event) throws IOException {
     try (Selector selector = Selector.open()) {
-      loop.connect(ports, selector);
-      loop.run(selector, route, event);
+      connect(ports, selector);
+      run(selector, route, event);
     } finally {
-      for (List<OpenConnection> ofServer : loop.connections) {
+      for (List<OpenConnection> ofServer : connections) {
         for (OpenConnection connection : ofServer) {
           connection.close();
         }
       }
     }
-    return new Result(loop.latencies, loop.errors, loop.lateMicros);
+    return new Result(latencies, errors, lateMicros);
   }
 
   private void connect(List<Integer> ports, Selector selector) throws IOException {
@@ -153,7 +168,7 @@ public final class OpenLoop {
   }
 
   private void send(Route route, Event event) {
-    SplittableRandom random = new SplittableRandom(1);
+    SplittableRandom random = new SplittableRandom(seed);
     long eventNanos = TimeUnit.MILLISECONDS.toNanos(event.atMillis);
     CompletableFuture<Void> happened = null;
     for (long number = 0; number < rate.commands() && awaitDue(number); number++) {
@@ -161,6 +176,8 @@ public final class OpenLoop {
       lateMicros.recordValue((System.nanoTime() - begunNanos - dueNanos) / 1_000);
       if (happened == null && dueNanos >= eventNanos) {
         happened = CompletableFuture.runAsync(event.action);
+      } else if (endsWithEvent && happened != null && happened.isDone()) {
+        break;
       }
       int key = random.nextInt(workload.keys());
       List<OpenConnection> ofServer = connections.get(route.server(number, key));

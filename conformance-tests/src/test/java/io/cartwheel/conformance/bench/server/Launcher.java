@@ -78,6 +78,13 @@ public final class Launcher {
     return ProductionCluster.start(command, startup, sandbox.newDirectory(), nodes);
   }
 
+  /** Returns once three nodes are in sync. */
+  public OperatedCluster startOperated() throws IOException {
+    progress.accept("3 nodes start");
+    build();
+    return OperatedCluster.start(command, startup, sandbox.newDirectory());
+  }
+
   /** As {@link #start}, with {@code --tls}; the certificates are in {@code cluster/tls}. */
   public Servers startWithTls(Deployment deployment) throws IOException {
     progress.accept(deployment.name() + " starts with TLS");
