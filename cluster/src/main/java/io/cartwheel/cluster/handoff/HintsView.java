@@ -32,7 +32,7 @@ public interface HintsView {
   /**
    * What is kept for one node.
    *
-   * @param bytes about how much it takes, rows included
+   * @param bytes about how much it takes, foreign rows included
    * @param ageMillis how long ago the oldest hint was made
    */
   record Held(long count, long bytes, long ageMillis) {

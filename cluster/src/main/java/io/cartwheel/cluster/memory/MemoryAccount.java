@@ -3,8 +3,8 @@ package io.cartwheel.cluster.memory;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The bytes of a table that keeps to its ceiling by evicting. They count in the node's total, so
- * the caches make room for them, but they are never refused. Safe for use by all threads.
+ * The bytes of a table that keeps to a ceiling of its own. They count in the node's total, so the
+ * caches make room for them, but they are never refused. Safe for use by all threads.
  */
 public final class MemoryAccount {
   private static final int RECLAIM_EVERY_BYTES = 256 << 10;

@@ -6,6 +6,8 @@ public enum MemoryUse {
   CLIENTS(Stage.ADMISSION),
   /** The keys that are tracked for clients' caches, at their nodes and at the owners. */
   TRACKING(Stage.ADMISSION),
+  /** The index of the rows that other nodes have missed. */
+  HINTS(Stage.ADMISSION),
   /** The rows, results and Lua values of the transactions that this node executes. */
   TRANSACTIONS(Stage.ADMISSION),
   /** The locks of all nodes' transactions. */

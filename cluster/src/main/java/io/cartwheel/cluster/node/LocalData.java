@@ -57,7 +57,8 @@ final class LocalData {
     this.budgets = NodeBudgets.of(settings.limits(), ports.memory());
     MemoryMetrics.register(ports.memory(), metrics);
     this.common = new Shard.Node(ports.clock(), control.clock, control.ring, outbox::send);
-    this.hints = new HintBudget(settings.repair().hintsMaxBytes(), ports.clock(), metrics);
+    this.hints =
+        new HintBudget(settings.repair().hintsMaxBytes(), ports.memory(), ports.clock(), metrics);
     this.disk =
         new Disk(
             ports.engine(),

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.kit.FakeRing;
 import io.cartwheel.cluster.kit.OneShard;
+import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.cluster.message.MergeMessages.Merge;
 import io.cartwheel.cluster.message.MergeMessages.Merged;
 import io.cartwheel.cluster.message.Message;
@@ -35,7 +36,8 @@ class HintDispatcherTest {
       new FakeRing(SELF, FakeRing.table(1, List.of(SELF, B)), OneShard.KEYSPACES);
   private final Map<Merge, NodeName> sent = new LinkedHashMap<>();
   private final Shard part = shard.in(ring, this::send);
-  private final HintBudget budget = new HintBudget(1L << 30, shard.time, new MetricRegistry());
+  private final HintBudget budget =
+      new HintBudget(1L << 30, NodeMemory.unlimited(), shard.time, new MetricRegistry());
   private final Hints hints = ReplicaPieces.hints(shard, part, budget);
   private final HandoffShard handoff =
       new HandoffShard(new HandoffPorts(part, shard.rows, shard.walker, hints, budget), 60_000);

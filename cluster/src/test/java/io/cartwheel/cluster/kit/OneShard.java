@@ -2,6 +2,7 @@ package io.cartwheel.cluster.kit;
 
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.environment.ReadLimiter;
+import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.cluster.replica.ReplicaService;
 import io.cartwheel.cluster.replica.hints.HintBudget;
 import io.cartwheel.cluster.replica.rows.PeerUpdates;
@@ -136,7 +137,7 @@ public final class OneShard {
         disk,
         List.of(shard),
         inSync,
-        new HintBudget(1 << 20, time, metrics),
+        new HintBudget(1 << 20, NodeMemory.unlimited(), time, metrics),
         time.newRandom());
   }
 

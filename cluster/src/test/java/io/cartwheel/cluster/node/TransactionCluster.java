@@ -10,6 +10,7 @@ import io.cartwheel.cluster.kit.TestLists.Step;
 import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.kit.VirtualNetwork;
+import io.cartwheel.cluster.memory.MemoryUse;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.node.SimulatedCluster.Machine;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
@@ -268,7 +269,8 @@ abstract class TransactionCluster {
                     machine ->
                         machine.node.inFlight() == 0
                             && !hasRecord(machine)
-                            && machine.memory.usedBytes() == 0),
+                            && machine.memory.usedBytes()
+                                == machine.memory.usedBytes(MemoryUse.HINTS)),
         "quiet");
   }
 }

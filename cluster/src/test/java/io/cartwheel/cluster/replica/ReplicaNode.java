@@ -10,6 +10,7 @@ import io.cartwheel.cluster.kit.FakeFreshness;
 import io.cartwheel.cluster.kit.FakeRing;
 import io.cartwheel.cluster.kit.OneShard;
 import io.cartwheel.cluster.kit.SimulatedTime;
+import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.cluster.message.MergeMessages.Merge;
 import io.cartwheel.cluster.message.MergeMessages.Merged;
 import io.cartwheel.cluster.message.Message;
@@ -102,7 +103,7 @@ final class ReplicaNode {
             disk,
             shards(),
             new FakeFreshness(),
-            new HintBudget(1 << 20, time, metrics),
+            new HintBudget(1 << 20, NodeMemory.unlimited(), time, metrics),
             time.newRandom());
   }
 

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.replica;
 
 import io.cartwheel.cluster.kit.OneShard;
+import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.cluster.replica.count.LiveCounts;
 import io.cartwheel.cluster.replica.hashtree.DatabaseLeaves;
 import io.cartwheel.cluster.replica.hashtree.HashRoots;
@@ -32,7 +33,8 @@ public final class ReplicaPieces {
   /** The same on a given shard. */
   public static ReplicaShard replica(
       OneShard on, Shard shard, InSyncState inSync, long oldestMergeMillis) {
-    Hints hints = hints(on, shard, new HintBudget(1 << 20, on.time, on.metrics));
+    Hints hints =
+        hints(on, shard, new HintBudget(1 << 20, NodeMemory.unlimited(), on.time, on.metrics));
     int partitions = shard.ring().table().partitions();
     LiveCounts unsurveyed =
         new LiveCounts(shard.share(), partitions, on.loop, shard.ring().keyspaces(), () -> 0);

@@ -3,6 +3,11 @@ package io.cartwheel.cluster.replica.hints;
 import com.codahale.metrics.Counter;
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.environment.Clock;
+import io.cartwheel.cluster.memory.MemoryAccount;
+import io.cartwheel.cluster.memory.MemoryUse;
+import io.cartwheel.cluster.memory.NodeMemory;
+import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.StorageKey;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
@@ -18,7 +23,15 @@ public final class HintBudget {
   private static final Logger log = LoggerFactory.getLogger(HintBudget.class);
   private static final long WARNING_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+  /** The index may take this fraction of the node's memory total, at the expense of the caches. */
+  private static final int HEAP_DIVISOR = 4;
+
+  /** What an entry of a {@link StorageKeyMap} takes beside its key, in a half-full page. */
+  private static final int ENTRY_HEAP_BYTES = 72;
+
   private final long maxBytes;
+  private final long maxHeapBytes;
+  private final MemoryAccount heap;
   private final Clock clock;
   private final Counter pending;
   private final Counter bytes;
@@ -33,8 +46,10 @@ public final class HintBudget {
   /**
    * @param maxBytes above this no hint is made, unless this node holds the row only for others
    */
-  public HintBudget(long maxBytes, Clock clock, MetricRegistry registry) {
+  public HintBudget(long maxBytes, NodeMemory memory, Clock clock, MetricRegistry registry) {
     this.maxBytes = maxBytes;
+    this.maxHeapBytes = memory.totalBytes() / HEAP_DIVISOR;
+    this.heap = memory.newAccount(MemoryUse.HINTS);
     this.clock = clock;
     this.pending = registry.counter("hints.pending");
     this.bytes = registry.counter("hints.bytes");
@@ -44,10 +59,20 @@ public final class HintBudget {
   }
 
   boolean hasCapacity(long more) {
-    return bytes.getCount() + more <= maxBytes;
+    return bytes.getCount() + more <= maxBytes && hasHeap();
   }
 
-  void onAdded(long size) {
+  private boolean hasHeap() {
+    return heap.bytes() < maxHeapBytes;
+  }
+
+  /** A page of the index leaves room for half as many bytes again. */
+  private static long heapBytesOf(EntryId id) {
+    return ENTRY_HEAP_BYTES + StorageKey.bytesOf(id).length * 3L / 2;
+  }
+
+  void onAdded(EntryId id, long size) {
+    heap.add(heapBytesOf(id));
     pending.inc();
     bytes.inc(size);
   }
@@ -56,7 +81,8 @@ public final class HintBudget {
     bytes.inc(byBytes);
   }
 
-  void onRemoved(long size) {
+  void onRemoved(EntryId id, long size) {
+    heap.add(-heapBytesOf(id));
     pending.dec();
     bytes.dec(size);
   }
@@ -67,7 +93,7 @@ public final class HintBudget {
   }
 
   void onRefused() {
-    drop("hints.max-bytes is reached", 1);
+    drop(hasHeap() ? "hints.max-bytes is reached" : "hints fill their share of the heap", 1);
   }
 
   /** Hints have been given up; the log mentions it now and then. */

@@ -53,7 +53,7 @@ final class HintIndex {
     this.missed = new AtomicIntegerArray(share.size(partitions));
   }
 
-  /** About how many bytes all take, rows included. */
+  /** About how many bytes all take, foreign rows included. */
   long bytes() {
     return bytes;
   }

@@ -19,7 +19,7 @@ public final class HintKey {
    * A hint.
    *
    * @param createdMillis when it was made, by the cluster's clock
-   * @param bytes about how many it takes, its row included
+   * @param bytes about how many it takes, with its row if that is foreign
    */
   public record Hint(long createdMillis, int bytes) {}
 

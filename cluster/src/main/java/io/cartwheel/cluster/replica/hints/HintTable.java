@@ -8,6 +8,7 @@ import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.Share;
+import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.version.Row;
 import java.util.ArrayList;
@@ -105,7 +106,7 @@ public final class HintTable {
     HintIndex index = targets.get(target);
     HintKey.Hint hint = index == null ? null : index.remove(id);
     if (hint != null) {
-      budget.onRemoved(hint.bytes());
+      budget.onRemoved(id, hint.bytes());
       stage(target, id, null);
     }
   }
@@ -222,7 +223,7 @@ public final class HintTable {
     return index == null ? 0 : index.size();
   }
 
-  /** About how much is kept for a node, rows included. */
+  /** About how much is kept for a node, foreign rows included. */
   public long bytes(NodeName target) {
     HintIndex index = targets.get(target);
     return index == null ? 0 : index.bytes();
@@ -298,7 +299,7 @@ public final class HintTable {
     additions++;
     index.put(id, before, new HintIndex.Kept(hint, additions, false));
     if (before == null) {
-      budget.onAdded(hint.bytes());
+      budget.onAdded(id, hint.bytes());
     } else {
       budget.onResized(hint.bytes() - before.hint().bytes());
     }
@@ -309,8 +310,13 @@ public final class HintTable {
     rows.onIndexChanged();
   }
 
-  /** What a hint counts for in the budget. */
-  static int sizeOf(EntryId id, Row row) {
+  /**
+   * What a hint counts for in the budget. An owner stores the row anyway, so only its key counts.
+   */
+  int sizeOf(EntryId id, Row row) {
+    if (!shard.ring().isForeign(id)) {
+      return ENTRY_BYTES + StorageKey.bytesOf(id).length;
+    }
     // A write that was sent as a patch may have let go of its value.
     long omitted = row.isWhole() ? 0 : row.sibling(0).storedBytes();
     return (int) Math.min(Integer.MAX_VALUE, ENTRY_BYTES + KeyedRow.sizeOf(id, row) + omitted);

@@ -155,7 +155,7 @@ public final class Hints implements RowListener {
       addForOwners(id, row, null);
       return true;
     }
-    if (!budget.hasCapacity(HintTable.sizeOf(id, row))
+    if (!budget.hasCapacity(table.sizeOf(id, row))
         && !shard.ring().isForeign(id)
         && !table.contains(target, id)) {
       budget.onRefused();

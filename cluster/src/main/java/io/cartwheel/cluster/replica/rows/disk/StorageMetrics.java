@@ -101,12 +101,14 @@ public final class StorageMetrics {
               "storage.context.cut.young",
               "entries cut from contexts although they were younger than tombstone.grace"),
           gauge("hints.pending", "rows kept for nodes that missed them"),
-          gauge("hints.bytes", "about how much the rows take that are kept for other nodes")
+          gauge(
+                  "hints.bytes",
+                  "about how much the hints take, with the rows that are kept only for other nodes")
               .in(BYTES),
           counter("hints.delivered", "hints that are done with: their nodes have the row on disk"),
           counter(
               "hints.dropped",
-              "hints given up because of hints.max-bytes, hints.max-age, or RING HINTS DROP"));
+              "hints given up because of hints.max-bytes, the heap, hints.max-age, or RING HINTS DROP"));
 
   public final Histogram readMicros;
   public final Histogram coldReadMicros;
