@@ -172,6 +172,9 @@ final class Session implements SessionTurn.Host {
     metrics.inputBytes.inc(bytes.readableBytes());
     metrics.reads.inc();
     if (!closing) {
+      if (input.isParsed()) {
+        replies.onBurst();
+      }
       input.add(bytes);
       if (input.queryBytes() + input.wordBytes() > services.config().queryBufferLimitBytes()) {
         metrics.connectionsClosedQuery.inc();

@@ -3,10 +3,14 @@ package io.cartwheel.resp.simulate;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.node.NodeProbe;
 import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.ring.Consistency;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.fake.FakeConfig;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -37,6 +41,33 @@ abstract class GatewayFixture {
     prepare(members);
     simulation.startAt(level);
     pass(1_000);
+  }
+
+  /**
+   * Starts transactional members and a gateway, whose messages all take {@link
+   * CostMeter#DELAY_NANOS}.
+   */
+  SimulatedNode startSteadyWithGateway(int members) {
+    prepare(members);
+    simulation.startSteadyAt(Consistency.TRANSACTIONAL);
+    SimulatedNode gateway = startGateway();
+    pass(1_000);
+    return gateway;
+  }
+
+  /** The key's owners, its usual coordinator first. */
+  List<SimulatedNode> ownersOf(String key) {
+    return NodeProbe.ownersOf(
+            member(0).process().node(), new Key(key.getBytes(StandardCharsets.UTF_8)))
+        .committed()
+        .stream()
+        .flatMap(name -> simulation.nodes.stream().filter(node -> node.name.equals(name.value())))
+        .toList();
+  }
+
+  /** The round trips between nodes that an action takes on a steady network. */
+  long roundTripsOf(Runnable action) {
+    return TimeUnit.MILLISECONDS.toNanos(millisOf(action)) / (2 * CostMeter.DELAY_NANOS);
   }
 
   SimulatedNode member(int index) {

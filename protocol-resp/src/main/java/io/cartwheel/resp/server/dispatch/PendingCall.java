@@ -112,6 +112,9 @@ public final class PendingCall extends ParsedCommand implements Recipient, Clien
   /** The call's place among those of its session, from 1. */
   long number;
 
+  /** Equal for commands that have arrived together. */
+  long burst;
+
   /** The reply's version of RESP. A later HELLO changes the client's as soon as it is read. */
   int protocolVersion;
 

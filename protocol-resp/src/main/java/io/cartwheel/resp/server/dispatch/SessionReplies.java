@@ -34,6 +34,10 @@ public final class SessionReplies {
 
   private final ArrayDeque<Between> between = new ArrayDeque<>(1);
   private long entered;
+  private long bursts;
+
+  /** The burst of the oldest reply that has not left. */
+  private long unsentBurst;
 
   /** Nothing is sent between replies before that of this number. */
   private long holding;
@@ -49,9 +53,15 @@ public final class SessionReplies {
     this.output = output;
   }
 
+  /** Bytes have arrived after all earlier ones were parsed. */
+  public void onBurst() {
+    bursts++;
+  }
+
   /** Gives the next command its place. */
   void enter(PendingCall call) {
     call.number = ++entered;
+    call.burst = bursts;
     call.silent = off || skipNext;
     skipNext = false;
     pending.add(call);
@@ -67,6 +77,7 @@ public final class SessionReplies {
       owner.items().begin(output, owner.protocolVersion);
     }
     PendingCall item = owner.nextItem();
+    item.burst = owner.burst;
     items.add(item);
     wordBytes += item.bytes;
     return item;
@@ -99,6 +110,7 @@ public final class SessionReplies {
     PendingCall first = first();
     for (; first != null && first.reply != null; first = first()) {
       (first.isItem() ? items : pending).poll();
+      unsentBurst = output.waitingBytes() == 0 ? first.burst : unsentBurst;
       wordBytes -= first.bytes;
       replyBytes -= first.replyBytes;
       if (first.item != null && !first.silent) {
@@ -110,7 +122,11 @@ public final class SessionReplies {
       first.reply = null;
       sendBetween();
     }
-    output.onMoreToCome(first != null && first.state().isRunning());
+    // A later burst may come from another user of a shared connection, so no reply waits for it.
+    output.onMoreToCome(
+        first != null
+            && first.state().isRunning()
+            && (first.isItem() || first.burst == unsentBurst));
   }
 
   /** What is pushed from now on leaves after the reply to this command. */
