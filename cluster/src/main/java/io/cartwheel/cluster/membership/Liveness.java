@@ -26,6 +26,7 @@ public final class Liveness {
       Heartbeats heartbeats,
       Reachability reachability,
       DeafPeers deafPeers,
+      SlowPeers slowPeers,
       Views views,
       KeyspaceAgreement keyspaces,
       Leases leases,
@@ -35,6 +36,7 @@ public final class Liveness {
   private final Heartbeats heartbeats;
   private final Reachability reachability;
   private final DeafPeers deafPeers;
+  private final SlowPeers slowPeers;
   private final Views views;
   private final KeyspaceAgreement keyspaces;
   private final Leases leases;
@@ -64,6 +66,7 @@ public final class Liveness {
     this.heartbeats = parts.heartbeats;
     this.reachability = parts.reachability;
     this.deafPeers = parts.deafPeers;
+    this.slowPeers = parts.slowPeers;
     this.views = parts.views;
     this.keyspaces = parts.keyspaces;
     this.leases = parts.leases;
@@ -94,6 +97,7 @@ public final class Liveness {
     heartbeats.clocks().onDisconnected(peer);
     deafPeers.onDisconnected(peer);
     mutualContacts.onDisconnected(peer);
+    slowPeers.onDisconnected(peer);
     announce(reachability.onDisconnected(peer));
   }
 
@@ -110,6 +114,7 @@ public final class Liveness {
       sendHeartbeats(new TreeSet<>(Set.of(from)));
     }
     checkEcho(from, heartbeat.clock());
+    slowPeers.onHeartbeat(from, heartbeat.clock(), clock.monotonicNanos());
     contacts.onHeartbeat(from);
     boolean isAvoided =
         contacts.isAvoided(from, views.current()) || heartbeats.clocks().isOutOfStep(from);
@@ -168,6 +173,7 @@ public final class Liveness {
       }
     }
     announce(reachability.onTick(now));
+    slowPeers.judge(views.current().reachable());
     for (NodeName peer : reachability.toReconnect(now)) {
       links.opened().disconnect(peer, "silent");
     }
@@ -226,6 +232,16 @@ public final class Liveness {
   /** As {@link io.cartwheel.cluster.shard.PeerHealth#isInMutualContact}; from any thread. */
   boolean isInMutualContact(NodeName peer) {
     return mutualContacts.includes(peer, clock.monotonicNanos());
+  }
+
+  /** As {@link io.cartwheel.cluster.shard.PeerHealth#isSlow}; from any thread. */
+  boolean isSlow(NodeName peer) {
+    return slowPeers.isSlow(peer);
+  }
+
+  /** As {@link io.cartwheel.cluster.shard.PeerHealth#isOverdue}; from any thread. */
+  boolean isOverdue(NodeName peer) {
+    return slowPeers.isOverdue(silentNanos(peer));
   }
 
   /** A peer has answered a request, so it hears this node; from any thread. */

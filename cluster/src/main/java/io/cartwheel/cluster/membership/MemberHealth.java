@@ -75,6 +75,16 @@ final class MemberHealth implements PeerHealth {
   }
 
   @Override
+  public boolean isSlow(NodeName member) {
+    return membership.liveness().isSlow(member);
+  }
+
+  @Override
+  public boolean isOverdue(NodeName node) {
+    return !node.equals(self) && membership.liveness().isOverdue(node);
+  }
+
+  @Override
   public boolean isDeaf(NodeName peer) {
     return membership.liveness().isDeaf(peer);
   }

@@ -165,7 +165,15 @@ final class MembershipParts {
     this.liveness =
         new Liveness(
             new Liveness.Parts(
-                members, heartbeats, reachability, deafPeers, views, keyspaces, leases, versions),
+                members,
+                heartbeats,
+                reachability,
+                deafPeers,
+                new SlowPeers(intervalNanos),
+                views,
+                keyspaces,
+                leases,
+                versions),
             links,
             loop,
             clock,

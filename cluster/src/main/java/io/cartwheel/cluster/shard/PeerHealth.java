@@ -43,6 +43,20 @@ public interface PeerHealth {
    */
   long silentNanos(NodeName peer);
 
+  /** Whether a member keeps answering much later than the others. This node never does. */
+  boolean isSlow(NodeName member);
+
+  /** Whether a peer has missed a heartbeat, although it may still count as reachable. */
+  boolean isOverdue(NodeName node);
+
+  /**
+   * Whether a node is better avoided where there is a choice. It has not failed, so no fallback may
+   * replace it.
+   */
+  default boolean isLagging(NodeName node) {
+    return isSlow(node) || isOverdue(node);
+  }
+
   /** Whether a peer's heartbeats show that it receives nothing from this node. */
   boolean isDeaf(NodeName peer);
 

@@ -176,6 +176,16 @@ public class FakeRing implements Ring, PeerHealth, LeaseStatus {
   }
 
   @Override
+  public boolean isSlow(NodeName member) {
+    return false;
+  }
+
+  @Override
+  public boolean isOverdue(NodeName node) {
+    return false;
+  }
+
+  @Override
   public long silentNanos(NodeName peer) {
     return Long.MAX_VALUE;
   }

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -20,7 +21,7 @@ public enum LastingFault {
   ONE_WAY_LINK,
   /** The node reaches its own site, but no node of another one. */
   NO_ROUTE_TO_SITE,
-  /** The process is suspended again and again, as by a garbage collector. */
+  /** The process is suspended again and again, as by a garbage collector or a CPU quota. */
   SHORT_PAUSES;
 
   /** Around the timeouts of a replica, an attempt and a heartbeat. */
@@ -28,6 +29,9 @@ public enum LastingFault {
 
   private static final int MIN_AWAKE_MILLIS = 50;
   private static final int MAX_AWAKE_MILLIS = 1_000;
+
+  /** Longer pauses would make a starved node count as failed. */
+  private static final int MAX_STARVED_MILLIS = 250;
 
   /** A simulated machine with a running node. */
   public interface Host {
@@ -89,12 +93,22 @@ public enum LastingFault {
         target.remote.forEach(node -> network.cut(victim.siteAddress(), node.siteAddress()));
         yield network::restoreLinks;
       }
-      case SHORT_PAUSES -> {
-        Pauses pauses = new Pauses(victim, network.time, random.split());
-        pauses.pause();
-        yield pauses::end;
-      }
+      case SHORT_PAUSES -> pauseRepeatedly(victim, network.time, random.split());
     };
+  }
+
+  /** Lets a node run for only a fifth of the time; returns what ends that. */
+  public static Runnable starve(Host victim, SimulatedTime time, int pauseMillis) {
+    return new Pauses(victim, time, pauseMillis, () -> pauseMillis / 4).begin();
+  }
+
+  private static Runnable pauseRepeatedly(
+      Host victim, SimulatedTime time, SplittableRandom random) {
+    int millis = PAUSE_MILLIS.get(random.nextInt(PAUSE_MILLIS.size()));
+    return millis <= MAX_STARVED_MILLIS && random.nextBoolean()
+        ? starve(victim, time, millis)
+        : new Pauses(victim, time, millis, () -> random.nextInt(MIN_AWAKE_MILLIS, MAX_AWAKE_MILLIS))
+            .begin();
   }
 
   public String label() {
@@ -123,15 +137,20 @@ public enum LastingFault {
   private static final class Pauses {
     private final Host victim;
     private final SimulatedTime time;
-    private final SplittableRandom random;
+    private final LongSupplier awakeMillis;
     private final int pauseMillis;
     private boolean hasEnded;
 
-    Pauses(Host victim, SimulatedTime time, SplittableRandom random) {
+    Pauses(Host victim, SimulatedTime time, int pauseMillis, LongSupplier awakeMillis) {
       this.victim = victim;
       this.time = time;
-      this.random = random;
-      this.pauseMillis = PAUSE_MILLIS.get(random.nextInt(PAUSE_MILLIS.size()));
+      this.pauseMillis = pauseMillis;
+      this.awakeMillis = awakeMillis;
+    }
+
+    Runnable begin() {
+      pause();
+      return this::end;
     }
 
     void pause() {
@@ -144,7 +163,7 @@ public enum LastingFault {
     private void resume() {
       if (!hasEnded) {
         victim.setPaused(false);
-        time.afterMillis(random.nextInt(MIN_AWAKE_MILLIS, MAX_AWAKE_MILLIS), this::pause);
+        time.afterMillis(awakeMillis.getAsLong(), this::pause);
       }
     }
 

@@ -181,7 +181,7 @@ class CommandSimulationTest {
   @Tag("long")
   @Tag("safety")
   void partialFailures_leaveNoNewCommandInDoubt() throws IOException {
-    Seeds seeds = Seeds.chosenOr(Tier.size(12, 100, 500));
+    Seeds seeds = Seeds.chosenOr(Tier.size(18, 100, 500));
     seeds.run(
         "CommandSimulationTest#partial*",
         PartialFailureRun::of,

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Counts the work per operation in a healthy cluster, and holds it against {@link CostBudgets}. */
 @Tag("slow")
@@ -65,6 +66,16 @@ class CostBudgetTest {
           "gateway-" + name, CostRows.at(EVENTUAL).get(name).compose(CostBudgetTest::withGateway));
     }
     check(3, 1, EVENTUAL, rows);
+  }
+
+  @ParameterizedTest(name = "{0} members")
+  @ValueSource(ints = {3, 5})
+  void transactionalWritesAtAGateway_stayWithinTheirBudgets(int members) throws IOException {
+    Map<String, Function<Simulation, CostLoad>> rows = new LinkedHashMap<>();
+    CostRows.unpipelined()
+        .forEach(
+            (name, load) -> rows.put("gateway-" + name, load.compose(CostBudgetTest::withGateway)));
+    check(members, 1, Consistency.TRANSACTIONAL, rows);
   }
 
   @Test

@@ -44,6 +44,15 @@ final class CostRows {
     return rows;
   }
 
+  /** The loads of clients that wait for each reply, by name. */
+  static Map<String, Function<Simulation, CostLoad>> unpipelined() {
+    Map<String, Function<Simulation, CostLoad>> rows = new LinkedHashMap<>();
+    rows.put("set", cluster -> new PipelinedLoad(cluster, 1, 1, CostRows::set));
+    rows.put("incr", cluster -> new PipelinedLoad(cluster, 1, 1, CostRows::incr));
+    rows.put("hset", cluster -> new PipelinedLoad(cluster, 1, 1, CostRows::hset));
+    return rows;
+  }
+
   /** Runs a whole load of writes before the measured one. */
   private static CostLoad after(
       Simulation cluster, IntFunction<Operation> write, IntFunction<Operation> measured) {

@@ -1,5 +1,6 @@
 package io.cartwheel.resp.simulate;
 
+import io.cartwheel.cluster.kit.LastingFault;
 import io.cartwheel.cluster.kit.Stalls;
 import java.util.HashSet;
 import java.util.List;
@@ -23,7 +24,11 @@ final class PartialFailure {
     /** The members and the gateway of one zone die or freeze. */
     LOST_ZONE,
     /** One node freezes, and another stalls for up to two seconds as that begins. */
-    FREEZE_AND_STALL;
+    FREEZE_AND_STALL,
+    /** A member runs for only a fifth of the time. No command may fail, even at first. */
+    SLOW_MEMBER,
+    /** The same for a gateway. */
+    SLOW_GATEWAY;
 
     static Kind of(long seed) {
       return List.of(values()).get((int) (seed % values().length));
@@ -36,6 +41,7 @@ final class PartialFailure {
   private final Simulation simulation;
   private final Set<SimulatedNode> stopped = new HashSet<>();
   private final Set<SimulatedNode> withoutQuorum = new HashSet<>();
+  private Runnable endStarvation = () -> {};
   private long detectedNanos = Long.MAX_VALUE;
   private long endedNanos = Long.MAX_VALUE;
 
@@ -55,11 +61,21 @@ final class PartialFailure {
         breakLink(anyNodeBut(member), member, window);
       }
       case GATEWAY_LINKS -> breakLinksOf(simulation.any(simulation.gateways.all), window);
+      case SLOW_MEMBER -> starve(simulation.any(simulation.nodes), window);
+      case SLOW_GATEWAY -> starve(simulation.any(simulation.gateways.all), window);
       case LOST_ZONE -> loseZone(simulation.any(simulation.nodes).rack);
       case FREEZE_AND_STALL -> freezeAndStall(simulation.any(allNodes().toList()), window);
     }
     window.hit(stopped);
     return this::end;
+  }
+
+  private void starve(SimulatedNode node, FaultTimeline.Window window) {
+    int pauseMillis = simulation.any(List.of(60, 120, 200));
+    simulation.log(() -> node + " keeps pausing for " + pauseMillis + " ms");
+    window.hit(List.of(node));
+    detectedNanos = 0;
+    endStarvation = LastingFault.starve(node, simulation.time, pauseMillis);
   }
 
   private void breakLinksOf(SimulatedNode gateway, FaultTimeline.Window window) {
@@ -119,6 +135,7 @@ final class PartialFailure {
 
   private void end() {
     endedNanos = simulation.time.monotonicNanos();
+    endStarvation.run();
     simulation.network.restoreLinks();
     allNodes()
         .filter(stopped::contains)

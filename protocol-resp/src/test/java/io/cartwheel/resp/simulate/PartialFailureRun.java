@@ -9,8 +9,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * A {@link WorkloadRun} at two gateways, under one {@link PartialFailure}. Twelve consecutive seeds
- * have each kind of failure at each level.
+ * A {@link WorkloadRun} at two gateways, under one {@link PartialFailure}. Eighteen consecutive
+ * seeds have each kind of failure at each level.
  */
 @NullMarked
 record PartialFailureRun(Setup setup, Consistency level, PartialFailure.Kind kind) {
@@ -28,7 +28,7 @@ record PartialFailureRun(Setup setup, Consistency level, PartialFailure.Kind kin
             random.nextInt(1, 3),
             Set.of(Fault.PARTIAL),
             random.nextBoolean()),
-        List.of(Consistency.values()).get((int) (seed % 3)),
+        List.of(Consistency.values()).get((int) (seed / PartialFailure.Kind.values().length % 3)),
         PartialFailure.Kind.of(seed));
   }
 

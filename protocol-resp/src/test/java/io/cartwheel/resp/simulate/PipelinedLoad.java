@@ -33,6 +33,7 @@ final class PipelinedLoad implements CostLoad {
   private final Simulation simulation;
   private final List<Connection> connections;
   private final IntFunction<Operation> operations;
+  private final int depth;
   private int sent;
   private int checked;
 
@@ -40,9 +41,14 @@ final class PipelinedLoad implements CostLoad {
    * @param operations by number; the first {@link #OPERATIONS} are the warm-up
    */
   PipelinedLoad(Simulation simulation, IntFunction<Operation> operations) {
+    this(simulation, CLIENTS, DEPTH, operations);
+  }
+
+  PipelinedLoad(Simulation simulation, int clients, int depth, IntFunction<Operation> operations) {
+    this.depth = depth;
     this.simulation = simulation;
     this.connections =
-        IntStream.range(0, CLIENTS)
+        IntStream.range(0, clients)
             .mapToObj(client -> CostLoad.connect(simulation, client))
             .toList();
     this.operations = operations;
@@ -66,13 +72,13 @@ final class PipelinedLoad implements CostLoad {
   }
 
   private void sendPipeline(Connection connection, int end) {
-    List<Operation> pipeline = IntStream.range(sent, sent + DEPTH).mapToObj(operations).toList();
-    sent += DEPTH;
+    List<Operation> pipeline = IntStream.range(sent, sent + depth).mapToObj(operations).toList();
+    sent += depth;
     connection.send(
         pipeline.stream().flatMap(operation -> operation.calls.stream()).toList(),
         () -> {
           pipeline.forEach(Operation::check);
-          checked += DEPTH;
+          checked += depth;
           if (checked == sent && sent < end) {
             sendUpTo(end);
           }
@@ -81,6 +87,6 @@ final class PipelinedLoad implements CostLoad {
 
   @Override
   public int independentOperations() {
-    return CLIENTS * DEPTH;
+    return connections.size() * depth;
   }
 }

@@ -238,6 +238,9 @@ public abstract class CoordinatorCall extends Operation implements Calls.TimedAn
     return attempts.isResendable() && isTargetBusy() && deadline.isExtensible();
   }
 
+  /** The timer has run before an answer or the next attempt is due. */
+  protected void onStillWaiting() {}
+
   /** An attempt has been given up unanswered, and another may follow. */
   protected void onSilence() {
     attemptAfter(target);
@@ -252,6 +255,7 @@ public abstract class CoordinatorCall extends Operation implements Calls.TimedAn
       giveUp(lastRefusal());
     } else if (now < dueNanos) {
       setTimer(now, Math.min(dueNanos, now + deadline.leftNanos()) - now);
+      onStillWaiting();
     } else if (attempts.state() == Attempts.State.READY) {
       attemptAfter(passedOver);
     } else if (awaitsSilentTarget()) {

@@ -31,7 +31,11 @@ public final class ReplicaReports {
     }
     BitSet partitions = current.get(node);
     // A stalled node answers no scan, and so would never take back what it has said.
-    return partitions != null && partitions.get(partition) && !shard.health().isStalled(node);
+    // A slow one is asked only together with the other owners, whose answers then suffice.
+    return partitions != null
+        && partitions.get(partition)
+        && !shard.health().isStalled(node)
+        && !shard.health().isSlow(node);
   }
 
   /** The node has said whether its replica is current. */

@@ -3,6 +3,7 @@ package io.cartwheel.cluster.coordinate.read;
 import io.cartwheel.cluster.collection.tree.CacheMiss;
 import io.cartwheel.cluster.coordinate.operation.FallbackRule;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
+import io.cartwheel.cluster.coordinate.operation.OwnerChoice;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.ReadMessages;
@@ -60,7 +61,9 @@ public final class CollectionReadRepair extends QuorumRead {
     super(
         shard,
         replicas.owners(),
-        locker == null ? replicas.owners().selfFirst() : lockable(shard, replicas.owners()),
+        locker == null
+            ? OwnerChoice.askingOrder(replicas.owners(), shard.health()::isLagging)
+            : lockable(shard, replicas.owners()),
         plan,
         new FallbackRule(shard, replicas.keyspace().consistency(), locker != null));
     this.locker = locker;
@@ -70,7 +73,9 @@ public final class CollectionReadRepair extends QuorumRead {
 
   /** The nodes that the executor is going to unlock. Any other would be left to lock recovery. */
   private static List<NodeName> lockable(RequestShard shard, Owners owners) {
-    List<NodeName> nodes = new ArrayList<>(owners.selfFirst().subList(0, owners.copies()));
+    List<NodeName> nodes =
+        new ArrayList<>(
+            OwnerChoice.askingOrder(owners, shard.health()::isLagging).subList(0, owners.copies()));
     nodes.addAll(owners.fallbacksInUse(shard.health()::isReachable));
     return nodes;
   }

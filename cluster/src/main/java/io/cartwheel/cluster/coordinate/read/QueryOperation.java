@@ -3,6 +3,7 @@ package io.cartwheel.cluster.coordinate.read;
 import com.codahale.metrics.Histogram;
 import io.cartwheel.cluster.coordinate.operation.AttemptResult;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
+import io.cartwheel.cluster.coordinate.operation.OwnerChoice;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.operation.UpdateCall;
 import io.cartwheel.cluster.coordinate.read.Queries.Route;
@@ -99,7 +100,12 @@ public final class QueryOperation<R> extends UpdateCall<R> {
       return shard.self();
     }
     if (!readsSnapshots()) {
-      return super.coordinatorAfter(last);
+      NodeName usual = super.coordinatorAfter(last);
+      boolean hasChoice =
+          last == null && request.place() == QueryRequest.ANY_OWNER && request.keys().size() == 1;
+      return usual != null && hasChoice
+          ? OwnerChoice.coordinator(shard.ring(), route, usual, shard.coordinators(route.owners()))
+          : usual;
     }
     List<NodeName> nodes = route.owners().preferenceList();
     return request.place() < nodes.size() ? nodes.get(request.place()) : null;

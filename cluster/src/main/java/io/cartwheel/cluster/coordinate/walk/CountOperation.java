@@ -95,9 +95,14 @@ public final class CountOperation extends Operation implements Calls.TimedAnswer
     return best;
   }
 
-  /** A silent owner is a worse choice than one that misses writes. */
+  /**
+   * A silent owner is a worse choice than one that misses writes, and that is worse than one that
+   * lags.
+   */
   private int penaltyOf(NodeName owner) {
-    return (silent.contains(owner) ? 2 : 0) + (shard.ring().health().isImpaired(owner) ? 1 : 0);
+    return (silent.contains(owner) ? 4 : 0)
+        + (shard.ring().health().isImpaired(owner) ? 2 : 0)
+        + (shard.health().isLagging(owner) ? 1 : 0);
   }
 
   /**

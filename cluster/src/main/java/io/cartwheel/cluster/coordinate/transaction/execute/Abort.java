@@ -29,7 +29,7 @@ record Abort(
     STALE,
     /** See {@link AttemptClock}: it runs again at once, and first locks all that it has read. */
     LATE,
-    /** Its reads could not be validated: it runs again at once, and locks first. */
+    /** An owner has not confirmed its reads or locks: it runs again at once, and locks first. */
     UNCONFIRMED,
     /** A node has failed or refused: it runs again for a while. */
     FAULT,

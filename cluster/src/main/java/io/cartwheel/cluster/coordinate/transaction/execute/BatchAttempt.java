@@ -94,7 +94,7 @@ final class BatchAttempt implements Run.Host {
     this.members = plan.members;
     this.memory = memory;
     this.listener = listener;
-    List<NodeName> peers = WitnessChoice.of(shard.ring());
+    List<NodeName> peers = WitnessChoice.of(shard.ring(), members.get(0).request().keys());
     this.attempt =
         executor
             .strict()

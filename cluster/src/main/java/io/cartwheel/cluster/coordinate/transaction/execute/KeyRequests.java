@@ -4,6 +4,7 @@ import io.cartwheel.cluster.coordinate.operation.AttemptResult;
 import io.cartwheel.cluster.coordinate.operation.CoordinatorCall;
 import io.cartwheel.cluster.coordinate.operation.Deadline;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
+import io.cartwheel.cluster.coordinate.operation.OwnerChoice;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.ForwardMessages.Forwarded.Outcome;
@@ -19,6 +20,7 @@ import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.Quorum;
+import io.cartwheel.cluster.version.HybridClock;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -31,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeyRequests {
   private static final int AT_ONCE = 128;
+
+  /** A silent coordinator's heartbeats are checked so often in each replica timeout. */
+  private static final int CHECKS_PER_TIMEOUT = 3;
 
   private final LockScope scope;
   private final Workspace workspace;
@@ -136,8 +141,37 @@ final class KeyRequests {
       }
       if (shard.health().isReachable(target)) {
         send(this::question, shard.settings().resendNanos(0, 1 + timesResent));
+        watchTarget();
       } else {
         failOver();
+      }
+    }
+
+    /**
+     * An older batch waits for its coordinator, so that a series of pauses cannot keep undoing a
+     * long run.
+     */
+    private boolean mayBypassTarget() {
+      long ageMillis = shard.hybrid().nowMillis() - HybridClock.millisOf(scope.attempt().age());
+      return OwnerChoice.isAnyQuorumEnough(shard.ring(), route)
+          && ageMillis < shard.settings().requestTimeoutMillis();
+    }
+
+    private void watchTarget() {
+      if (mayBypassTarget()) {
+        setTimer(shard.settings().replicaTimeoutNanos() / CHECKS_PER_TIMEOUT);
+      }
+    }
+
+    @Override
+    protected void onStillWaiting() {
+      if (mayBypassTarget()
+          && shard.health().isOverdue(target)
+          && !target.equals(scope.sources().promptCoordinatorOf(route))) {
+        workspace.abort(Abort.of(Abort.Cause.UNCONFIRMED));
+        advance();
+      } else {
+        watchTarget();
       }
     }
 
@@ -254,7 +288,7 @@ final class KeyRequests {
       if (locksQuorum()
           && (!isRouted || entry.replicas().owners().epoch() != route.owners().epoch())) {
         isRouted = true;
-        entry.reroute(route, scope.sources().coordinatorOf(route.owners()));
+        entry.reroute(route, scope.sources().promptCoordinatorOf(route));
       }
       scope.onAsking(entry);
       return scope.sources().holderOf(entry);

@@ -5,6 +5,7 @@ import io.cartwheel.cluster.collection.PackBase;
 import io.cartwheel.cluster.collection.PackRecord;
 import io.cartwheel.cluster.collection.SharedSnapshot;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
+import io.cartwheel.cluster.coordinate.operation.OwnerChoice;
 import io.cartwheel.cluster.coordinate.transaction.execute.WorkspaceKey.Source;
 import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.Attempt;
@@ -35,7 +36,7 @@ record KeySources(
    */
   WorkspaceKey route(Key key, boolean isLarge) {
     KeyReplicas replicas = KeyReplicas.of(executor.shard().ring(), key);
-    NodeName coordinator = coordinatorOf(replicas.owners());
+    NodeName coordinator = promptCoordinatorOf(replicas);
     return new WorkspaceKey(replicas, coordinator, sourceOf(replicas, coordinator, isLarge));
   }
 
@@ -72,6 +73,25 @@ record KeySources(
             node -> owners.include(node) && mayCoordinate.test(node) && !suspects.contains(node));
     NodeName any = trusted != null ? trusted : owners.coordinatorAfter(null, mayCoordinate);
     return any != null ? any : owners.first();
+  }
+
+  /** As {@link #coordinatorOf}, but another owner in place of one that lags, where that is safe. */
+  NodeName promptCoordinatorOf(KeyReplicas key) {
+    Ring ring = executor.shard().ring();
+    return OwnerChoice.coordinator(
+        ring,
+        key,
+        coordinatorOf(key.owners()),
+        node -> !suspects.contains(node) && !ring.health().isStopping(node));
+  }
+
+  /**
+   * The node that orders the key's messages. Executors must agree on it, whichever owner they find
+   * to lag.
+   */
+  NodeName sequencerOf(WorkspaceKey key) {
+    boolean mayBeBypassed = key.replicas().keyspace().consistency().isTransactional();
+    return mayBeBypassed ? coordinatorOf(key.replicas().owners()) : key.coordinator();
   }
 
   /** A reachable owner, and no suspect, to coordinate in place of a blocked one; or null. */

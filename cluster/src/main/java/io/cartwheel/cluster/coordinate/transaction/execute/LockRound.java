@@ -67,13 +67,19 @@ final class LockRound extends Operation {
   }
 
   void start(List<Item> items) {
+    startBesideFetch(items);
+    if (peers.size() > (peers.containsKey(shard.self()) ? 1 : 0)) {
+      shard.metrics().transactions.rounds.inc();
+    }
+  }
+
+  /** Starts within a round trip that {@link KeyRequests} has already counted. */
+  void startBesideFetch(List<Item> items) {
     graceNanos = items.size() > Turns.KEYS ? items.size() * FALLBACK_NANOS_PER_KEY : 0;
     for (Item item : items) {
       peers.computeIfAbsent(item.node, Peer::new).waiting.add(item);
     }
-    if (peers.size() > (peers.containsKey(shard.self()) ? 1 : 0)) {
-      shard.metrics().transactions.rounds.inc();
-    }
+
     setTimer(shard.settings().replicaTimeoutNanos());
     advance();
   }
@@ -225,7 +231,7 @@ final class LockRound extends Operation {
     }
 
     private void onDigest(Item item, long digest) {
-      if (!item.key.isLoaded()) {
+      if (!item.key.hasDigest()) {
         item.key.expectDigest(digest);
       } else if (digest != item.key.digest()) {
         onDifferent(item);

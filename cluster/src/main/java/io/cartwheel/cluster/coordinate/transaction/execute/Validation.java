@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.coordinate.transaction.execute;
 
+import io.cartwheel.cluster.coordinate.operation.OwnerChoice;
 import io.cartwheel.cluster.coordinate.transaction.execute.LockRound.Item;
 import io.cartwheel.cluster.message.BulkMessages.Role;
 import io.cartwheel.cluster.ring.NodeName;
@@ -49,8 +50,9 @@ final class Validation {
     if (!isCoordinator) {
       (missing > 0 ? last : peers).add(new Item(coordinator, key, Role.VALIDATING_COORDINATOR));
     }
-    List<NodeName> owners = key.replicas().owners().committed();
-    for (int i = 0; i < owners.size() && missing > 0; i++) {
+    List<NodeName> owners =
+        OwnerChoice.askingOrder(key.replicas().owners(), ring.health()::isLagging);
+    for (int i = 0; i < key.replicas().owners().copies() && missing > 0; i++) {
       NodeName owner = owners.get(i);
       if (!owner.equals(coordinator)
           && !owner.equals(ring.self())

@@ -1,5 +1,7 @@
 package io.cartwheel.cluster.coordinate.transaction.execute;
 
+import io.cartwheel.cluster.ring.Consistency;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.shard.Ring;
@@ -15,10 +17,11 @@ final class WitnessChoice {
   static final int WITNESSES = 2;
 
   // What counts against a candidate. Each penalty outweighs all smaller ones together.
-  private static final int UNREACHABLE = 8;
-  private static final int IN_EXECUTORS_RACK = 4;
-  private static final int IN_WITNESS_RACK = 2;
-  private static final int ABOUT_TO_GO = 1;
+  private static final int UNREACHABLE = 16;
+  private static final int IN_EXECUTORS_RACK = 8;
+  private static final int IN_WITNESS_RACK = 4;
+  private static final int ABOUT_TO_GO = 2;
+  private static final int LAGGING = 1;
 
   private WitnessChoice() {}
 
@@ -32,6 +35,24 @@ final class WitnessChoice {
         ring.isOutside()
             ? Math.floorMod(ring.self().hashCode(), all.size())
             : all.indexOf(ring.self());
+    return following(ring, all, own);
+  }
+
+  /**
+   * The same, but the owners of a transactional first key come first: they merge their rows from
+   * the record.
+   */
+  static List<NodeName> of(Ring ring, List<Key> keys) {
+    if (keys.isEmpty()
+        || ring.keyspaces().of(keys.get(0)).consistency() != Consistency.TRANSACTIONAL) {
+      return of(ring);
+    }
+    List<NodeName> all = ring.ownersOf(keys.get(0)).preferenceList();
+    // The list leaves out future owners, which may be the only peers that can be reached.
+    return ring.ownersOf(keys.get(0)).isSettled() ? following(ring, all, all.size() - 1) : of(ring);
+  }
+
+  private static List<NodeName> following(Ring ring, List<NodeName> all, int own) {
     List<NodeName> chosen = new ArrayList<>(WITNESSES);
     while (chosen.size() < WITNESSES) {
       NodeName best = null;
@@ -71,6 +92,7 @@ final class WitnessChoice {
     return (ownership.isInRack(node, ring.rack()) ? IN_EXECUTORS_RACK : 0)
         + (!chosen.isEmpty() && ownership.shareRack(node, chosen.get(0)) ? IN_WITNESS_RACK : 0)
         + (ring.health().isReachable(node) ? 0 : UNREACHABLE)
+        + (ring.health().isLagging(node) ? LAGGING : 0)
         + (isFit ? 0 : ABOUT_TO_GO);
   }
 }

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -164,6 +165,16 @@ final class Workspace {
     recount(key);
   }
 
+  List<WorkspaceKey> keysToLoad(Predicate<WorkspaceKey> which) {
+    return toLoad.isEmpty() ? List.of() : toLoad.stream().filter(which).toList();
+  }
+
+  /** The key's instant is that of its last lock, which can be later than its snapshot. */
+  void onLockedEverywhere(WorkspaceKey key) {
+    key.onLockedEverywhere();
+    time.onLoaded(key);
+  }
+
   List<WorkspaceKey> takeKeysToLoad() {
     return drain(toLoad);
   }
@@ -282,7 +293,7 @@ final class Workspace {
         () ->
             keys.values().stream()
                 .filter(WorkspaceKey::isChanged)
-                .map(WorkspaceKey::asChanged)
+                .map(key -> key.asChanged(sources.sequencerOf(key)))
                 .toList());
   }
 }

@@ -38,7 +38,7 @@ final class WorkspaceKey {
     OWN_REPLICA,
     /** The coordinator's replica, with its actor; to be validated. */
     COORDINATOR,
-    /** The same after a read-check that has locked a quorum. */
+    /** The same once a read-check or {@link ParallelLocks} have locked a quorum. */
     QUORUM
   }
 
@@ -59,7 +59,9 @@ final class WorkspaceKey {
   /** The record that its writes replace as a swap; null if they travel as rows. */
   private @Nullable PackBase base;
 
-  /** Of what was loaded, or else of what the coordinator holds if {@link #isDigestKnown}. */
+  /**
+   * The digest of what was loaded, or else of what a locked owner holds if {@link #isDigestKnown}.
+   */
   private long digest;
 
   private boolean isDigestKnown;
@@ -143,12 +145,19 @@ final class WorkspaceKey {
     return mayBeLocked;
   }
 
-  /**
-   * The coordinator has locked the key, so a copy with another digest would fail its validation.
-   */
-  void expectDigest(long ofCoordinator) {
-    digest = ofCoordinator;
+  /** An owner has locked the key, so a copy with another digest would fail its validation. */
+  void expectDigest(long ofOwner) {
+    digest = ofOwner;
     isDigestKnown = true;
+  }
+
+  boolean hasDigest() {
+    return isDigestKnown || isLoaded();
+  }
+
+  /** All owners have locked the key and hold what was loaded, so it needs no validation. */
+  void onLockedEverywhere() {
+    source = Source.QUORUM;
   }
 
   long digest() {
@@ -324,8 +333,8 @@ final class WorkspaceKey {
     return countedBytes - beforeBytes;
   }
 
-  Publication.ChangedKey asChanged() {
-    return new Publication.ChangedKey(key(), coordinator, originalExpiryMillis);
+  Publication.ChangedKey asChanged(NodeName sequencer) {
+    return new Publication.ChangedKey(key(), sequencer, originalExpiryMillis);
   }
 
   /** As {@link RemoteKey#hasNewValue}. */

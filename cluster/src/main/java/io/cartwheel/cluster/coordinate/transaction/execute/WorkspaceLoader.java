@@ -5,6 +5,7 @@ import io.cartwheel.cluster.coordinate.transaction.execute.WorkspaceKey.Source;
 import io.cartwheel.cluster.message.BulkMessages.Role;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Owners;
+import io.cartwheel.cluster.shard.PeerHealth;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -39,7 +40,12 @@ final class WorkspaceLoader {
   void begin(Set<Key> declared, boolean isContended, Runnable then) {
 
     if (declared.size() <= FEW_KEYS && areSpread(declared)) {
-      declared.forEach(key -> workspace.entryOf(key).lockFirst());
+      for (Key key : declared) {
+        WorkspaceKey entry = workspace.entryOf(key);
+        if ((isContended || !isLockedInParallel(entry)) && !missesLinkToOwner(entry)) {
+          entry.lockFirst();
+        }
+      }
     }
     List<Item> owned = new ArrayList<>(declared.size());
     for (Key key : declared) {
@@ -62,7 +68,9 @@ final class WorkspaceLoader {
     if (isContended && !owned.isEmpty()) {
       Runnable afterBoth = onSecondCall(loadOwned);
       lock(owned, afterBoth);
-      fetch(afterBoth);
+      request(afterBoth);
+    } else if (isContended) {
+      request(then);
     } else {
       loadOwned.run();
     }
@@ -87,6 +95,21 @@ final class WorkspaceLoader {
     return false;
   }
 
+  private boolean isLockedInParallel(WorkspaceKey key) {
+    return ParallelLocks.applyTo(scope.shard().ring(), key);
+  }
+
+  /**
+   * The coordinator could lock such an owner, which this node cannot unlock. A validation chooses
+   * its own replicas.
+   */
+  private boolean missesLinkToOwner(WorkspaceKey key) {
+    PeerHealth health = scope.shard().health();
+    return !health.isWhole()
+        && key.replicas().owners().committed().stream()
+            .anyMatch(owner -> !health.isReachable(owner) && health.isReachedByMembers(owner));
+  }
+
   private Runnable onSecondCall(Runnable task) {
     AtomicBoolean isCalled = new AtomicBoolean();
     return () -> {
@@ -100,6 +123,26 @@ final class WorkspaceLoader {
 
   /** Gets what the workspace misses; the task runs in a later turn. */
   void fetch(Runnable then) {
+    List<WorkspaceKey> keys = workspace.keysToLoad(this::isLockedInParallel);
+    List<Item> claims = ParallelLocks.claimsFor(keys.size() > Turns.KEYS ? List.of() : keys);
+    if (claims.isEmpty()) {
+      request(then);
+      return;
+    }
+    Runnable afterBoth =
+        onSecondCall(
+            () -> {
+              if (workspace.aborted() == null) {
+                keys.forEach(workspace::onLockedEverywhere);
+              }
+              then.run();
+            });
+    request(afterBoth);
+    round = new LockRound(scope, afterBoth);
+    round.startBesideFetch(claims);
+  }
+
+  private void request(Runnable then) {
     requests = new KeyRequests(scope, then);
     requests.start();
   }
