@@ -21,6 +21,7 @@ import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.TransactionRequest;
 import io.cartwheel.cluster.request.TransactionRun;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.shard.Promise;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.storage.StorageIterator;
@@ -256,8 +257,24 @@ abstract class TransactionCluster {
 
   static boolean hasRecord(Machine machine) {
     try (StorageIterator chunks = machine.disk.iterate(NodeStore.RECORDS, null, null)) {
-      return chunks.next();
+      while (chunks.next()) {
+        if (!isPermanentFence(chunks.value())) {
+          return true;
+        }
+      }
+      return false;
     }
+  }
+
+  /**
+   * A witness keeps such a fence once it has told an executor that its attempt has not committed.
+   */
+  private static boolean isPermanentFence(byte[] value) {
+    if (!Promise.isOne(value)) {
+      return false;
+    }
+    Promise promise = Promise.decode(value);
+    return promise.kind() == Promise.Kind.FENCE && promise.details().length == Long.BYTES;
   }
 
   /** Until no lock, record, request or reservation is left. */
