@@ -147,6 +147,9 @@ public enum Feature {
   /** An executor in doubt asks the witnesses what has become of its commit record. */
   OUTCOME_INQUIRY(6),
 
+  /** Claims that hardly wait for a lock, so that unrelated transactions can share a batch. */
+  TRY_LOCK(6),
+
   /** Members tell their gateways the logins and settings that those inherit. */
   GATEWAY_INHERITANCE(6),
   /** A census that lists the clients of all nodes, or closes one. */

@@ -10,6 +10,7 @@ import io.cartwheel.cluster.message.BulkMessages.LockedAll;
 import io.cartwheel.cluster.message.BulkMessages.Part;
 import io.cartwheel.cluster.message.BulkMessages.Role;
 import io.cartwheel.cluster.message.BulkMessages.Status;
+import io.cartwheel.cluster.message.BulkMessages.TryLockAll;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.Dot;
@@ -25,18 +26,14 @@ final class BulkFormats {
 
   static final List<Format<?>> ALL =
       List.of(
-          new Format<>(
-                  43,
-                  LockAll.class,
-                  (out, m) ->
-                      TransactionFormats.writeAttempt(out.writeLong(m.id()), m.attempt())
-                          .writeList(m.claims(), BulkFormats::writeClaim),
-                  in ->
-                      new LockAll(
-                          in.readLong(),
-                          TransactionFormats.readAttempt(in),
-                          in.readList(BulkFormats::readClaim)))
+          new Format<>(43, LockAll.class, BulkFormats::writeLockAll, BulkFormats::readLockAll)
               .since(Feature.BULK_MESSAGES),
+          new Format<>(
+                  180,
+                  TryLockAll.class,
+                  (out, m) -> writeLockAll(out, m.all()),
+                  in -> new TryLockAll(readLockAll(in)))
+              .since(Feature.TRY_LOCK),
           new Format<>(
                   44,
                   LockedAll.class,
@@ -68,6 +65,16 @@ final class BulkFormats {
               .since(Feature.BULK_MESSAGES));
 
   private BulkFormats() {}
+
+  private static void writeLockAll(ByteWriter out, LockAll all) {
+    TransactionFormats.writeAttempt(out.writeLong(all.id()), all.attempt())
+        .writeList(all.claims(), BulkFormats::writeClaim);
+  }
+
+  private static LockAll readLockAll(ByteReader in) {
+    return new LockAll(
+        in.readLong(), TransactionFormats.readAttempt(in), in.readList(BulkFormats::readClaim));
+  }
 
   private static void writeClaim(ByteWriter out, Claim claim) {
     Dot dot = claim.dot();

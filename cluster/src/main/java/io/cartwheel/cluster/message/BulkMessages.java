@@ -63,6 +63,19 @@ public final class BulkMessages {
    */
   public record ClaimResult(Status status, long digest) {}
 
+  /** A {@link LockAll} whose claims wait for other attempts' locks only for a moment. */
+  public record TryLockAll(LockAll all) implements AboutAttempt {
+    @Override
+    public RequestId attemptId() {
+      return all.attemptId();
+    }
+
+    @Override
+    public long batchedBytes() {
+      return all.batchedBytes();
+    }
+  }
+
   public record LockAll(long id, Attempt attempt, List<Claim> claims) implements AboutAttempt {
     @Override
     public RequestId attemptId() {

@@ -228,6 +228,7 @@ public sealed interface Message
   sealed interface AboutAttempt extends Message
       permits TransactionMessages.Wound,
           BulkMessages.LockAll,
+          BulkMessages.TryLockAll,
           BulkMessages.ApplyAll,
           TransactionMessages.Inquire,
           TransactionMessages.StoreRecord,

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.cartwheel.cluster.eviction.EvictionMetrics;
 import io.cartwheel.cluster.reap.ReapMetrics;
+import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.NodeName;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -153,6 +154,9 @@ final class CombinedRun {
     for (int database : databases) {
       boolean evicts = combination.has(Feature.CACHES) && database == cachedDatabase;
       workloads.add(new InDatabase(database, site -> new SessionWorkload(site, expires, evicts)));
+    }
+    if (first.level() == Consistency.TRANSACTIONAL) {
+      workloads.add(new InDatabase(cachedDatabase, SharingWorkload::new));
     }
     if (first.isLinearizable()) {
       workloads.add(

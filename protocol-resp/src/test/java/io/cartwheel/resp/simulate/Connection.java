@@ -114,6 +114,14 @@ final class Connection {
     }
   }
 
+  /**
+   * Another connection whose commands arrive in the same turns; this one if the node takes no more.
+   */
+  Connection neighbour() {
+    int index = node.takesClients() ? node.process().loops().indexOf(loop) : -1;
+    return index < 0 ? this : new Connection(simulation, node, database, delayNanos, index, false);
+  }
+
   boolean isOpen() {
     return open;
   }

@@ -50,6 +50,7 @@ final class CostRows {
     rows.put("set", cluster -> new PipelinedLoad(cluster, 1, 1, CostRows::set));
     rows.put("incr", cluster -> new PipelinedLoad(cluster, 1, 1, CostRows::incr));
     rows.put("hset", cluster -> new PipelinedLoad(cluster, 1, 1, CostRows::hset));
+    rows.put("48-sets", cluster -> new PipelinedLoad(cluster, 48, 1, CostRows::set));
     return rows;
   }
 

@@ -2,6 +2,7 @@ package io.cartwheel.resp.simulate;
 
 import io.cartwheel.cluster.ring.Consistency;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -41,7 +42,11 @@ record PartialFailureRun(Setup setup, Consistency level, PartialFailure.Kind kin
       simulation.nodes.forEach(SimulatedNode::useTinyBlocks);
       simulation.startAt(level);
       simulation.gateways.startTwo();
-      WorkloadRun.runPhases(simulation, workloadsOf(simulation), FAULTY_MILLIS);
+      List<Workload> workloads = new ArrayList<>(workloadsOf(simulation));
+      if (level == Consistency.TRANSACTIONAL) {
+        workloads.add(new SharingWorkload(simulation));
+      }
+      WorkloadRun.runPhases(simulation, workloads, FAULTY_MILLIS);
       simulation.gateways.checkEmpty();
       return simulation.report();
     } finally {

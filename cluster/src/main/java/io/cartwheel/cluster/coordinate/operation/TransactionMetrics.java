@@ -21,6 +21,12 @@ public final class TransactionMetrics {
               .in(MICROSECONDS),
           histogram("transaction.batch-size", "transactions that committed together"),
           counter(
+              "transaction.shared-batches",
+              "batches in which transactions on unrelated keys committed together"),
+          counter(
+              "transaction.split-batches",
+              "shared batches whose transactions ran again apart, so that none delays another"),
+          counter(
               "transaction.fetches",
               "round trips for parts of a collection that did not come with its lock"),
           counter(
@@ -47,6 +53,8 @@ public final class TransactionMetrics {
 
   public final Histogram micros;
   public final Histogram batchSize;
+  public final Counter sharedBatches;
+  public final Counter splitBatches;
   public final Counter fetches;
   public final Counter rounds;
   public final Counter staleReads;
@@ -60,6 +68,8 @@ public final class TransactionMetrics {
   TransactionMetrics(MetricRegistry registry) {
     micros = registry.histogram("transaction.time");
     batchSize = registry.histogram("transaction.batch-size");
+    sharedBatches = registry.counter("transaction.shared-batches");
+    splitBatches = registry.counter("transaction.split-batches");
     fetches = registry.counter("transaction.fetches");
     rounds = registry.counter("transaction.rounds");
     staleReads = registry.counter("transaction.stale-reads");

@@ -11,6 +11,7 @@ import io.cartwheel.cluster.message.BulkMessages.ClaimResult;
 import io.cartwheel.cluster.message.BulkMessages.LockAll;
 import io.cartwheel.cluster.message.BulkMessages.LockedAll;
 import io.cartwheel.cluster.message.BulkMessages.Part;
+import io.cartwheel.cluster.message.BulkMessages.TryLockAll;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.TransactionMessages.StoreRecord;
 import io.cartwheel.cluster.ring.NodeName;
@@ -35,6 +36,9 @@ import java.util.function.ToIntFunction;
  */
 record BulkRequests(RequestShard home, Witness witness, List<TransactionShard> shards)
     implements ShardService {
+  /** Long enough for a holder whose rows have arrived to store them. */
+  private static final long TRY_LOCK_MILLIS = 2;
+
   private interface PartHandler<P, R> {
     void handle(LockManager locks, P part, Consumer<R> done);
   }
@@ -42,11 +46,9 @@ record BulkRequests(RequestShard home, Witness witness, List<TransactionShard> s
   @Override
   public boolean onMessage(NodeName from, Message message) {
     if (message instanceof LockAll all) {
-      this.<Claim, ClaimResult>scatter(
-          all.claims(),
-          Claim::partition,
-          (locks, claim, done) -> locks.onClaim(from, all, claim, done),
-          results -> home.send(from, new LockedAll(all.id(), results)));
+      lock(from, all, home.settings().lockPollMillis());
+    } else if (message instanceof TryLockAll tried) {
+      lock(from, tried.all(), TRY_LOCK_MILLIS);
     } else if (message instanceof ApplyAll all) {
       apply(from, all);
     } else if (message instanceof StoreRecord asked) {
@@ -55,6 +57,14 @@ record BulkRequests(RequestShard home, Witness witness, List<TransactionShard> s
       return false;
     }
     return true;
+  }
+
+  private void lock(NodeName from, LockAll all, long waitMillis) {
+    this.<Claim, ClaimResult>scatter(
+        all.claims(),
+        Claim::partition,
+        (locks, claim, done) -> locks.onClaim(from, all, claim, waitMillis, done),
+        results -> home.send(from, new LockedAll(all.id(), results)));
   }
 
   private void apply(NodeName from, ApplyAll all) {

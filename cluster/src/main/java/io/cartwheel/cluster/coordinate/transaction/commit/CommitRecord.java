@@ -206,7 +206,7 @@ public final class CommitRecord {
   }
 
   /** Whether {@link #readParts} can read it. */
-  boolean isSmall() {
+  public boolean isSmall() {
     return chunks.size() == 1 && chunks.get(0).size() == shares.size();
   }
 

@@ -89,13 +89,14 @@ final class Batch extends Operation implements BatchAttempt.Listener {
     lateAttempts = contended.isEmpty() ? 0 : lateAttempts;
     new BatchAttempt(
             executor,
-            new BatchAttempt.Plan(
+            new AttemptPlan(
                 List.copyOf(members),
                 age,
                 new TreeSet<>(suspects),
                 optimisticAttempts > 0,
                 contended,
-                lateAttempts),
+                lateAttempts,
+                /* isShared= */ false),
             memory,
             this)
         .start();

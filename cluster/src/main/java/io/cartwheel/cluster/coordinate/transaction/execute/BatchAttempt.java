@@ -59,7 +59,7 @@ final class BatchAttempt implements Run.Host {
   private final Workspace workspace;
   private final CommandRunner runner;
   private final WorkspaceLoader loader;
-  private final Plan plan;
+  private final AttemptPlan plan;
   private final WitnessMerges merges;
 
   /** All keys whose locks have been asked for; without rows. */
@@ -72,26 +72,11 @@ final class BatchAttempt implements Run.Host {
   private boolean isRecordSent;
   private Publication publication = Publication.NONE;
 
-  /**
-   * @param age as {@link Attempt#age}
-   * @param suspects coordinators that have failed earlier attempts
-   * @param isOptimistic whether keys may be read before they are locked at a quorum
-   * @param contended the keys that earlier attempts have read in vain
-   * @param lateAttempts how many of them were late, see {@link AttemptClock}
-   */
-  record Plan(
-      List<Member<?>> members,
-      long age,
-      Set<NodeName> suspects,
-      boolean isOptimistic,
-      Set<Key> contended,
-      int lateAttempts) {}
-
   BatchAttempt(
-      ExecutorShard executor, Plan plan, ExecutorMemory.Account memory, Listener listener) {
+      ExecutorShard executor, AttemptPlan plan, ExecutorMemory.Account memory, Listener listener) {
     this.executor = executor;
     this.shard = executor.shard();
-    this.members = plan.members;
+    this.members = plan.members();
     this.memory = memory;
     this.listener = listener;
     List<NodeName> peers = WitnessChoice.of(shard.ring(), members.get(0).request().keys());
@@ -103,38 +88,39 @@ final class BatchAttempt implements Run.Host {
                 new Attempt(
                     executor.ids().get(),
                     shard.self(),
-                    plan.age,
+                    plan.age(),
                     peers.isEmpty() ? List.of(shard.self()) : peers));
     this.plan = plan;
     this.merges = new WitnessMerges(shard);
-    this.sources = new KeySources(executor, attempt, plan.isOptimistic, plan.suspects);
+    this.sources = new KeySources(executor, attempt, plan.isOptimistic(), plan.suspects());
     this.workspace =
-        new Workspace(sources, memory, new AttemptClock(shard.hybrid(), plan.lateAttempts));
+        new Workspace(sources, memory, new AttemptClock(shard.hybrid(), plan.lateAttempts()));
     this.runner = new CommandRunner(executor, workspace);
-    this.loader = new WorkspaceLoader(new LockScope(sources, workspace, asked));
+    this.loader = new WorkspaceLoader(new LockScope(sources, workspace, asked, plan.isShared()));
   }
 
   void start() {
     executor.active().put(attempt.id(), this::onWound);
-    int count = plan.contended.size();
+    int count = plan.contended().size();
     for (Member<?> member : members) {
       count += member.request().keys().size();
     }
     Set<Key> declared = new LinkedHashSet<>();
-    Turns.forKeys(
-        executor,
-        count,
-        () -> declare(declared),
-        () ->
-            loader.begin(
-                declared,
-                executor.contention().isAnyContended(declared, shard.time().machineNanos()),
-                this::runMembers));
+    Turns.forKeys(executor, count, () -> declare(declared), () -> load(declared));
+  }
+
+  private void load(Set<Key> declared) {
+    if (plan.isShared()) {
+      loader.beginShared(declared, this::runMembers);
+    } else {
+      long now = shard.time().machineNanos();
+      loader.begin(declared, executor.contention().isAnyContended(declared, now), this::runMembers);
+    }
   }
 
   private void declare(Set<Key> declared) {
-    declared.addAll(plan.contended);
-    workspace.declare(plan.contended, ValueNeed.UNKNOWN);
+    declared.addAll(plan.contended());
+    workspace.declare(plan.contended(), ValueNeed.UNKNOWN);
     for (Member<?> member : members) {
       declared.addAll(member.request().keys());
       workspace.declare(member.request().keys(), member.request().values());
@@ -152,6 +138,7 @@ final class BatchAttempt implements Run.Host {
 
   @Override
   public void fetch(Runnable then) {
+    splitIfShared();
     if (runner.isTurnOver()) {
       Turns.next(shard.loop(), () -> loader.fetch(() -> resume(then)));
     } else {
@@ -162,6 +149,14 @@ final class BatchAttempt implements Run.Host {
   @Override
   public void validate(Runnable then) {
     loader.validate(() -> resume(then));
+  }
+
+  /** One member is about to hold the others up; returns whether that has aborted the attempt. */
+  private boolean splitIfShared() {
+    if (plan.isShared()) {
+      workspace.abort(Abort.of(Abort.Cause.RERUN));
+    }
+    return plan.isShared();
   }
 
   private void resume(Runnable member) {
@@ -199,6 +194,9 @@ final class BatchAttempt implements Run.Host {
     if (workspace.aborted() == null) {
       // What the members publish gets its place during the validation's round trip.
       publication = workspace.beginPublication(shard.events(), members);
+      if (publication != Publication.NONE) {
+        splitIfShared();
+      }
       loader.validate(this::onValidated);
     } else {
       finish();
@@ -300,6 +298,9 @@ final class BatchAttempt implements Run.Host {
       return;
     }
     CommitRecord record = builder.build();
+    if (record.hasRows() && !record.isSmall() && splitIfShared()) {
+      return;
+    }
     isRecordSent = true;
     boolean toDisk = KeyReplicas.durability(replicas) == Durability.SYNCED;
     merges.plan(attempt, record);

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * threads.
  */
 public final class BatchScheduler {
-  private static final int MAX_MEMBERS = 64;
+  static final int MAX_MEMBERS = 64;
 
   /** A batch takes no more members once it has so many declared keys. */
   private static final int MAX_KEYS = 1_024;
@@ -59,6 +60,9 @@ public final class BatchScheduler {
   /** Looked up by key only, never iterated over. */
   private final Map<Key, Lane> lanes = new HashMap<>();
 
+  /** Filled by the constructor, and never iterated over. */
+  private final Map<RequestShard, BatchSharing> sharing = new HashMap<>();
+
   private int waiting;
   private int nextShard;
 
@@ -67,6 +71,7 @@ public final class BatchScheduler {
    */
   public BatchScheduler(List<ExecutorShard> shards) {
     this.shards = List.copyOf(shards);
+    shards.forEach(executor -> sharing.put(executor.shard(), new BatchSharing(executor)));
   }
 
   /** Runs a transaction; the node has a partition table. */
@@ -134,11 +139,11 @@ public final class BatchScheduler {
   /** At the end of the turn, with all that arrive until then. */
   private void startSoon(Lane lane) {
     EventLoop loop = lane.executor.shard().loop();
-    Runnable start = () -> startNext(lane, List.of(), Batch.NO_FAULT);
     if (loop.inLoop()) {
-      loop.atTurnEnd(EventLoop.Phase.STAMP, start);
+      Objects.requireNonNull(sharing.get(lane.executor.shard()))
+          .startAtTurnEnd(() -> new SharedBatch.Part(takeBatch(lane, List.of()), lane));
     } else {
-      loop.execute(start);
+      loop.execute(() -> startNext(lane, List.of(), Batch.NO_FAULT));
     }
   }
 

@@ -191,6 +191,10 @@ final class KeyRequests {
 
     @Override
     protected void onRefused(AttemptResult how) {
+      if (scope.isShared()) {
+        abort(Abort.Cause.UNCONFIRMED, how, false);
+        return;
+      }
       if (how.isBlocked()) {
         onBlocked(how);
         return;

@@ -10,6 +10,7 @@ import io.cartwheel.cluster.message.BulkMessages.ClaimResult;
 import io.cartwheel.cluster.message.BulkMessages.LockAll;
 import io.cartwheel.cluster.message.BulkMessages.LockedAll;
 import io.cartwheel.cluster.message.BulkMessages.Role;
+import io.cartwheel.cluster.message.BulkMessages.TryLockAll;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.Calls;
@@ -164,9 +165,14 @@ final class LockRound extends Operation {
       }
       peer.inFlight++;
       peer.askedNanos = shard.time().nanos();
-      if (call(peer.node, this, id -> new LockAll(id, scope.attempt(), claims)) == 0) {
+      if (call(peer.node, this, id -> message(id, claims)) == 0) {
         giveUp();
       }
+    }
+
+    private Message message(long id, List<Claim> claims) {
+      LockAll all = new LockAll(id, scope.attempt(), claims);
+      return scope.isShared() ? new TryLockAll(all) : all;
     }
 
     private Claim claimOf(Item item) {
@@ -223,7 +229,7 @@ final class LockRound extends Operation {
     }
 
     private void onWaiting(Item item) {
-      if (deadline.restartAfterLock()) {
+      if (!scope.isShared() && deadline.restartAfterLock()) {
         peer.waiting.addFirst(item);
       } else {
         workspace.abort(new Abort(Abort.Cause.LOCKED, item.key.key(), null, AttemptResult.LOCKED));

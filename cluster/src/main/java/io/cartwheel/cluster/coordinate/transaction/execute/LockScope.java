@@ -9,8 +9,11 @@ import io.cartwheel.cluster.message.Attempt;
  *
  * @param asked the shares in which it may hold locks. A wound ends these while another thread has
  *     the workspace
+ * @param isShared whether it belongs to a {@link SharedBatch}, and so aborts rather than wait for
+ *     one key
  */
-record LockScope(KeySources sources, Workspace workspace, CommitRecord.Builder asked) {
+record LockScope(
+    KeySources sources, Workspace workspace, CommitRecord.Builder asked, boolean isShared) {
   RequestShard shard() {
     return sources.executor().shard();
   }

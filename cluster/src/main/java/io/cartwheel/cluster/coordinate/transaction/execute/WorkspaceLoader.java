@@ -77,6 +77,27 @@ final class WorkspaceLoader {
   }
 
   /**
+   * Loads the keys of a {@link SharedBatch}. Each request for a snapshot has a claim beside it,
+   * which does not wait.
+   */
+  void beginShared(Set<Key> declared, Runnable then) {
+    List<Item> ownClaims = new ArrayList<>();
+    for (Key key : declared) {
+      WorkspaceKey entry = workspace.entryOf(key);
+      if (!workspace.require(entry) && entry.source() == Source.OWN_REPLICA) {
+        ownClaims.add(new Item(scope.shard().self(), entry, Role.REPLICA));
+      }
+    }
+    if (ownClaims.isEmpty()) {
+      fetch(then);
+    } else {
+      Runnable afterBoth = onSecondCall(then);
+      request(afterBoth);
+      lock(ownClaims, afterBoth);
+    }
+  }
+
+  /**
    * Whether this node does not own the keys, or owns them all only by chance. Locking a few such
    * keys first takes fewer rounds than reading and validating them, and keeps concurrent
    * transactions in step, so that they share frames.

@@ -99,8 +99,11 @@ public final class LockManager {
   }
 
   /** Handles one part of a message. */
-  public void onClaim(NodeName from, LockAll all, Claim claim, Consumer<ClaimResult> done) {
-    contend(new ClaimRequest(claims, from, all, claim, done));
+  public void onClaim(
+      NodeName from, LockAll all, Claim claim, long waitMillis, Consumer<ClaimResult> done) {
+    LockRequest request = new ClaimRequest(claims, from, all, claim, done);
+    request.waitMillis = waitMillis;
+    contend(request);
   }
 
   /** The same; {@code done} is told whether the part is stored. */
@@ -250,8 +253,7 @@ public final class LockManager {
       request.refuse(blocked.toRefusal(asked.id()));
       return;
     }
-    long leftMillis =
-        shard.settings().lockPollMillis() - shard.time().waitedMillis(request.arrivalNanos);
+    long leftMillis = request.waitMillis - shard.time().waitedMillis(request.arrivalNanos);
     shard
         .locks()
         .await(

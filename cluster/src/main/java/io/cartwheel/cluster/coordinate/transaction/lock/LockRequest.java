@@ -13,9 +13,13 @@ abstract class LockRequest {
   /** By the machine's clock. */
   final long arrivalNanos;
 
+  /** How long it waits at another attempt's lock before it is sent back. */
+  long waitMillis;
+
   LockRequest(RequestShard shard, NodeName from, Lock asked) {
     this.from = from;
     this.asked = asked;
+    this.waitMillis = shard.settings().lockPollMillis();
     this.arrivalNanos = shard.time().machineNanos();
   }
 
