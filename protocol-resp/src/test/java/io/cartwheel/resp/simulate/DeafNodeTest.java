@@ -30,6 +30,9 @@ class DeafNodeTest {
   /** Clients pause at random, so two runs differ by up to this much. */
   private static final long JITTER_MILLIS = 50;
 
+  /** The locks of a silent executor end "within about three" seconds (concepts/guarantees.md). */
+  private static final long MAX_LOCKED_MILLIS = 3_200;
+
   @TempDir Path directory;
 
   @Test
@@ -56,12 +59,11 @@ class DeafNodeTest {
     }
     String waits = level + ": longest wait " + deaf + " ms if deaf, " + paused + " ms if paused";
     System.out.println(waits);
-    // Eventual writes leave a paused node early, but a deaf one looks like a slow link at first.
+    // Writes leave a paused node early, but a deaf one looks like a slow link at first.
     long limit =
-        level == Consistency.EVENTUAL
-            ? NodeSettings.Timeouts.DEFAULTS.heartbeatTimeout()
-            : paused + JITTER_MILLIS;
-    assertTrue(deaf <= limit, waits);
+        NodeSettings.Timeouts.DEFAULTS.heartbeatTimeout()
+            + (level == Consistency.EVENTUAL ? 0 : HEARTBEAT_MILLIS + JITTER_MILLIS);
+    assertTrue(deaf <= limit && paused <= MAX_LOCKED_MILLIS, waits);
   }
 
   private long longestWaitMillis(Consistency level, int phase, boolean isDeaf) throws IOException {

@@ -46,6 +46,10 @@ public final class OwnerChoice {
     if (!isAnyQuorumEnough(ring, key) || !health.isLagging(usual)) {
       return usual;
     }
+    if (health.isRecovering(usual) && !health.isOverdue(usual)) {
+      // A new process is often slow, and would never get in sync while it is passed over.
+      return usual;
+    }
     List<NodeName> prompt =
         key.owners().committed().stream().filter(owner -> isPrompt(health, owner)).toList();
     return prompt.size() < key.policy().lock().size()
