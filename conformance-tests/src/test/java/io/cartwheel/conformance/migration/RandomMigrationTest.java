@@ -26,7 +26,6 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -35,7 +34,6 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -173,7 +171,8 @@ class RandomMigrationTest {
 
     String outcome = run + ", " + faults + ", exit code " + exitCode;
     System.out.println(outcome);
-    assertEquals(List.of(), violations(exitCode == 0), outcome);
+    assertEquals(
+        List.of(), oracle().violations(sourcePort(), targetPort(), exitCode == 0), outcome);
     assertTrue(exitCode == 0 || (exitCode == 1 && mayFail()), outcome);
     if (exitCode == 0 && mode.name().matches("IMPORT_(SCAN|PSYNC).*") && hasExtraKeys()) {
       String warnings =
@@ -191,7 +190,7 @@ class RandomMigrationTest {
   private boolean hasExtraKeys() throws IOException {
     Set<Key> atSource = RandomKeys.readAll(sourcePort()).keySet();
     return RandomKeys.readAll(targetPort()).keySet().stream()
-        .anyMatch(key -> isSelected(key) && !atSource.contains(key));
+        .anyMatch(key -> oracle().isSelected(key) && !atSource.contains(key));
   }
 
   private void prepare(int seed) throws Exception {
@@ -400,7 +399,7 @@ class RandomMigrationTest {
     boolean hasConflict =
         options.onConflict() == null
             && writer.written().stream()
-                .anyMatch(key -> isSelected(key) && foreign.containsKey(key));
+                .anyMatch(key -> oracle().isSelected(key) && foreign.containsKey(key));
     // export.md: "A second scan needs both options above."
     boolean cannotScanAgain =
         hasMissedChanges && !(options.onConflict() == OnConflict.REPLACE && options.deletesExtra());
@@ -408,47 +407,8 @@ class RandomMigrationTest {
     return losesKeys || hasConflict || cannotScanAgain || (!mode.follows() && !faults.isEmpty());
   }
 
-  private boolean isSelected(Key key) {
-    return key.name().startsWith(options.prefix())
-        && (options.databases().isEmpty() || options.databases().contains(key.database()));
-  }
-
-  private List<String> violations(boolean hasSucceeded) throws IOException {
-    Map<Key, String> source = RandomKeys.readAll(sourcePort());
-    Map<Key, String> target = RandomKeys.readAll(targetPort());
-    assertTrue(source.keySet().stream().anyMatch(this::isSelected));
-    return Stream.of(source, target, foreign)
-        .flatMap(keys -> keys.keySet().stream())
-        .distinct()
-        .filter(key -> !isAllowed(key, source.get(key), target.get(key), hasSucceeded))
-        .map(
-            key ->
-                "%n%s: source %.300s, target %.300s, before %s"
-                    .formatted(key, source.get(key), target.get(key), foreign.get(key)))
-        .toList();
-  }
-
-  private boolean isAllowed(
-      Key key, @Nullable String atSource, @Nullable String atTarget, boolean hasSucceeded) {
-    boolean isUntouched = Objects.equals(atTarget, foreign.get(key));
-    boolean isEqualOrReported = Objects.equals(atTarget, atSource) || !hasSucceeded;
-    if (key.name().startsWith("cartwheel:")) {
-      return !hasSucceeded; // A failure can leave a temporary key or a marker.
-    } else if (!isSelected(key)) {
-      return isUntouched;
-    } else if (!foreign.containsKey(key) || (atSource == null && options.deletesExtra())) {
-      return isEqualOrReported;
-    }
-    // While an export follows, the source's key of this name can come and go.
-    boolean mayHaveChanged = mode == Mode.EXPORT_FOLLOW && writer.written().contains(key);
-    if (options.onConflict() == OnConflict.REPLACE) {
-      return atSource != null
-          ? isEqualOrReported
-          : isUntouched || (mayHaveChanged && isEqualOrReported);
-    }
-    boolean hidesConflict = atSource != null && options.onConflict() == null && hasSucceeded;
-    return isUntouched
-        ? !hidesConflict
-        : mayHaveChanged && options.deletesExtra() && isEqualOrReported;
+  private MigrationOracle oracle() {
+    return new MigrationOracle(
+        options, foreign, mode == Mode.EXPORT_FOLLOW ? writer.written() : Set.of());
   }
 }

@@ -2,30 +2,19 @@ package io.cartwheel.server.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.cartwheel.cluster.site.ReadOnlyKeys;
 import io.cartwheel.server.client.ErrorReplyException;
-import io.cartwheel.server.client.LinkException;
-import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.ServerUrl;
-import io.cartwheel.server.client.TargetLimits;
-import io.cartwheel.server.client.TargetSite;
 import io.cartwheel.server.migration.UserImport;
-import io.cartwheel.server.migration.file.FileImport;
 import io.cartwheel.server.migration.file.ScratchNode;
-import io.cartwheel.server.migration.live.ClusterMode;
 import io.cartwheel.server.migration.live.RedisProbe;
 import io.cartwheel.server.migration.live.Verification;
 import io.cartwheel.server.migration.report.FailureText;
 import io.cartwheel.server.migration.report.Report;
 import io.cartwheel.server.migration.report.Status;
-import io.cartwheel.server.migration.sink.DryRunSink;
-import io.cartwheel.server.migration.sink.KeySink;
 import io.cartwheel.server.migration.sink.OnConflict;
 import io.cartwheel.server.migration.sink.Selection;
-import io.cartwheel.server.migration.sink.ServerSink;
 import io.cartwheel.server.support.UserError;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -177,86 +166,13 @@ final class ImportCommand implements Callable<Integer> {
           "option --delete-extra needs --force for a file, which may be old or hold only one"
               + " shard; all other selected keys of the cluster are deleted");
     }
-    if (!Files.exists(path)) {
-      // Not shown: a URL without its scheme may hold a password.
-      throw path.toString().contains("@")
-          ? UserError.usage("import: no such file; a URL begins with redis://")
-          : new UserError(UserError.OTHER, path + ": no such file or directory");
-    }
-    ServerUrl target = node.url(node.address());
-    TargetLimits limits = limitsOf(target);
-    Report report = output.newReport();
-    FileImport.Options what =
-        new FileImport.Options(
-            path,
-            options.selection(Selection.ALL),
-            options.onConflict(),
-            limits,
-            temporaryDirectory);
-    KeySink.Opener sink =
-        () -> {
-          KeyspaceNotes.beforeImport(node, what.selection());
-          return isDryRun
-              ? new DryRunSink(limits.databases(), report)
-              : ServerSink.open(target, what.sortSpace(), report)
-                  .reportingTo(options.keptKeys(target, report));
-        };
-    return new Foreground(output, report)
-        .run(
-            () -> {
-              FileImport job = new FileImport(what, scratch, report);
-              if (!isDryRun) {
-                job.handlingExtraKeysOf(target, options.deletesExtra());
-              }
-              boolean showsCluster = showsCluster(target);
-              job.requireWritable(readOnlyKeysOf(target));
-              job.run(sink);
-              if (showsCluster && !job.isFromRedisCluster()) {
-                report.warn("the file seems to be a single Redis's, but " + ClusterMode.ADVICE);
-              }
-              return output.summarize(report.describe(new Status()), isDryRun);
-            });
+    return new FileImportRun(node, options, output, isDryRun)
+        .run(path, temporaryDirectory, scratch);
   }
 
   private void requireDeletionIfForced() {
     if (isForced && !options.deletesExtra()) {
       throw UserError.usage("option --force does not apply to an import without --delete-extra");
-    }
-  }
-
-  private boolean showsCluster(ServerUrl target) throws IOException {
-    try {
-      return ClusterMode.isShownBy(target);
-    } catch (LinkException e) {
-      if (!isDryRun) {
-        throw e;
-      }
-      return false;
-    }
-  }
-
-  private ReadOnlyKeys readOnlyKeysOf(ServerUrl target) throws IOException {
-    try (RedisConnection connection = RedisConnection.open(target)) {
-      return TargetSite.readOnlyKeys(connection);
-    } catch (LinkException e) {
-      if (!isDryRun) {
-        throw e;
-      }
-      return ReadOnlyKeys.NONE;
-    }
-  }
-
-  /** A dry run needs no cluster. */
-  private TargetLimits limitsOf(ServerUrl target) throws IOException {
-    try {
-      return TargetLimits.of(target);
-    } catch (LinkException e) {
-      if (!isDryRun) {
-        throw new IOException(
-            e.getMessage() + "; is a node running there? see --host and --port", e);
-      }
-      output.warn(e.getMessage() + "; assuming a cluster with default settings");
-      return TargetLimits.DEFAULTS;
     }
   }
 
