@@ -1,9 +1,19 @@
 package io.cartwheel.resp.simulate;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.message.Attempt;
+import io.cartwheel.cluster.message.TransactionMessages;
+import io.cartwheel.cluster.node.NodeProbe;
 import io.cartwheel.cluster.node.NodeSettings;
 import io.cartwheel.cluster.ring.Consistency;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.Owners;
+import io.cartwheel.cluster.shard.Ring;
+import io.cartwheel.cluster.version.RequestId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,6 +58,36 @@ class DeafNodeTest {
   @Test
   void eventualKeys() throws IOException {
     compare(Consistency.EVENTUAL);
+  }
+
+  @Test
+  void deafNode_getsNoLock_andBecomesUnreachable() {
+    Simulation simulation = Simulation.startSteady(3, 1, Consistency.TRANSACTIONAL, directory);
+    try {
+      SimulatedNode victim = simulation.nodes.get(0);
+      SimulatedNode owner = simulation.nodes.get(1);
+      Ring ring = NodeProbe.ring(owner.process().node());
+      NodeName name = new NodeName(victim.name);
+      Key key = new Key(new byte[] {'k'});
+      Owners owners = ring.ownersOf(key);
+      Attempt attempt = new Attempt(new RequestId(1, 0), name, 1, List.of(ring.self()));
+      Runnable repair = deafen(simulation, victim);
+      simulation.await("verdict", () -> ring.health().isDeaf(name));
+
+      simulation.network.inject(
+          victim.address,
+          owner.address,
+          new TransactionMessages.Open(
+              0, owners.partition(), owners.epoch(), key, attempt, Setup.N));
+      simulation.time.advanceMillis(3L * HEARTBEAT_MILLIS);
+
+      assertFalse(ring.health().isReachable(name));
+      repair.run();
+      simulation.time.advanceMillis(MAX_LOCKED_MILLIS);
+      assertEquals(0, owner.count("transaction.broken-locks"));
+    } finally {
+      simulation.nodes.forEach(SimulatedNode::close);
+    }
   }
 
   private void compare(Consistency level) throws IOException {
