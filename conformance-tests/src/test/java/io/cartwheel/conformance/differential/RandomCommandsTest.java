@@ -25,6 +25,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -35,7 +36,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Random commands, with good and bad arguments, go to a real {@code redis-server} and to three
- * nodes: the replies are the same bytes, but for {@link IntendedDifferences}.
+ * nodes, or to two gateways in front of them: the replies are the same bytes, but for {@link
+ * IntendedDifferences}.
  *
  * <p>A round is some hundred commands of {@code redis-grammar.txt}, which two connections at any of
  * the nodes send in pipelines, by turns. Each round has a seed and keys of its own, and can be
@@ -69,6 +71,20 @@ class RandomCommandsTest {
   @Tag("long")
   @Tag("safety")
   void replies_areThoseOfRedis(@TempDir Path directory) throws Exception {
+    compare(directory, TestCluster::nodes);
+  }
+
+  @Test
+  @Timeout(3600)
+  @Tag("long")
+  void repliesOfGateways_areThoseOfRedis(@TempDir Path directory) throws Exception {
+    compare(
+        directory,
+        cluster -> List.of(SharedCluster.addGateway(cluster), SharedCluster.addGateway(cluster)));
+  }
+
+  private void compare(Path directory, Function<TestCluster, List<TestNode>> nodesToAsk)
+      throws Exception {
     Grammar grammar = new Grammar(Script.lines("redis-grammar.txt"));
     long begunNanos = System.nanoTime();
     ExecutorService threads = Executors.newFixedThreadPool(ROUNDS_AT_ONCE);
@@ -77,12 +93,13 @@ class RandomCommandsTest {
         RealRedis redis = RealRedis.reference(directory, "--rdbcompression", "no")) {
       List<TestNode> nodes = IntStream.range(0, cluster.size()).mapToObj(cluster::node).toList();
       KeyspaceAdmin.set(nodes, TRANSACTIONAL, "CONSISTENCY", "transactional");
+      List<TestNode> asked = nodesToAsk.apply(cluster);
       Callable<Void> rounds =
           () -> {
             for (long seed = nextSeed.getAndIncrement();
                 failures.size() < MAX_FAILED_ROUNDS && !isEnough(seed);
                 seed = nextSeed.getAndIncrement()) {
-              round(seed, grammar, redis, cluster);
+              round(seed, grammar, redis, asked);
             }
             return null;
           };
@@ -108,7 +125,7 @@ class RandomCommandsTest {
     return TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - nanos);
   }
 
-  private void round(long seed, Grammar grammar, RealRedis redis, TestCluster cluster)
+  private void round(long seed, Grammar grammar, RealRedis redis, List<TestNode> asked)
       throws IOException {
     SplittableRandom random = new SplittableRandom(seed);
     var lifetimes = random.split().ints(1, LIFETIMES).distinct().iterator();
@@ -127,8 +144,8 @@ class RandomCommandsTest {
             () -> lifetimes.next().toString());
     String[] turns = grammar.draw("round", random, computed).split("/", -1);
     List<String> log = new ArrayList<>();
-    try (TwinConnection one = new TwinConnection(redis.port(), anyPort(cluster, random));
-        TwinConnection other = new TwinConnection(redis.port(), anyPort(cluster, random))) {
+    try (TwinConnection one = new TwinConnection(redis.port(), anyPort(asked, random));
+        TwinConnection other = new TwinConnection(redis.port(), anyPort(asked, random))) {
       for (int turn = 0; turn < turns.length; turn++) {
         List<String> commands = commands(turns[turn]);
         compared.addAndGet(commands.size());
@@ -151,8 +168,8 @@ class RandomCommandsTest {
         + "\nrepeat with -Dseed=%d -Dcartwheel.commands=1; see %s".formatted(seed, file);
   }
 
-  private static int anyPort(TestCluster cluster, SplittableRandom random) {
-    return cluster.node(random.nextInt(cluster.size())).port();
+  private static int anyPort(List<TestNode> nodes, SplittableRandom random) {
+    return nodes.get(random.nextInt(nodes.size())).port();
   }
 
   private static List<String> commands(String turn) {

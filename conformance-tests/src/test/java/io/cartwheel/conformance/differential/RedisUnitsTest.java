@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.cartwheel.conformance.kit.SharedCluster;
 import io.cartwheel.conformance.kit.TestCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,16 +16,15 @@ import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Redis 7.0's own tests of its types, keys, functions and users, against one node and against
- * three. All must pass but those of {@code redis-units-differences.txt}. What they print is in
- * {@code target/redis-units}; {@code -Dseed} gives them other random numbers, and {@code -Dunits}
- * is a pattern that chooses among them.
+ * Redis 7.0's own tests of its types, keys, functions and users, against one node, against three,
+ * and through a gateway. All must pass but those of {@code redis-units-differences.txt}. What they
+ * print is in {@code target/redis-units}; {@code -Dseed} gives them other random numbers, and
+ * {@code -Dunits} is a pattern that chooses among them.
  */
-@ParameterizedClass(name = "{0} nodes")
-@ValueSource(ints = {3, 1})
+@ParameterizedClass(name = "{0} nodes, at a {1}")
+@CsvSource({"3, member", "1, member", "3, gateway"})
 @Timeout(3600)
 @Tag("long")
 @Tag("compatibility")
@@ -33,15 +33,16 @@ class RedisUnitsTest {
 
   private static TestCluster cluster;
   private static RedisUnits units;
+  private static int port;
 
-  private final int nodeCount;
+  private final String setup;
 
-  RedisUnitsTest(int nodeCount) {
-    this.nodeCount = nodeCount;
+  RedisUnitsTest(int nodeCount, String role) {
+    this.setup = nodeCount + "-at-" + role;
   }
 
   @BeforeParameterizedClassInvocation
-  static void start(int nodeCount) throws Exception {
+  static void start(int nodeCount, String role) throws Exception {
     assertTrue(
         Files.exists(RedisUnits.ARCHIVE),
         "deploy/bin/test --only compatibility fetches " + RedisUnits.ARCHIVE);
@@ -54,6 +55,7 @@ class RedisUnitsTest {
             "cartwheel.replica-timeout=4s",
             "cartwheel.attempt-timeout=8s",
             "cartwheel.heartbeat.timeout=10s");
+    port = (role.equals("gateway") ? SharedCluster.addGateway(cluster) : cluster.node(0)).port();
     units = new RedisUnits(Files.createDirectory(cluster.directory().resolve("redis")));
   }
 
@@ -88,11 +90,11 @@ class RedisUnitsTest {
     assumeTrue(unit.matches(System.getProperty("units", ".*")));
     Path log =
         Files.createDirectories(Path.of("target/redis-units"))
-            .resolve(unit.replace('/', '-') + "-on-" + nodeCount + ".log");
+            .resolve(unit.replace('/', '-') + "-on-" + setup + ".log");
 
     assertEquals(
         new RedisUnits.Outcome(List.of(), passed, different, leftOut),
-        units.run(unit, cluster.node(0).port(), SEED, log),
+        units.run(unit, port, SEED, log),
         "-Dseed=" + SEED + "; see " + log);
   }
 }

@@ -14,6 +14,15 @@ public final class SharedCluster implements ParameterResolver {
   private static final ExtensionContext.Namespace NAMESPACE =
       ExtensionContext.Namespace.create(SharedCluster.class);
 
+  /** A busy machine makes the nodes slow, not wrong. */
+  private static final String[] PATIENT = {
+    "cartwheel.request-timeout=20s",
+    "cartwheel.reap.floor=120s",
+    "cartwheel.replica-timeout=4s",
+    "cartwheel.attempt-timeout=8s",
+    "cartwheel.heartbeat.timeout=10s",
+  };
+
   @Override
   public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
     return parameter.getParameter().getType() == TestCluster.class;
@@ -34,14 +43,8 @@ public final class SharedCluster implements ParameterResolver {
 
   public static TestCluster start(int size) {
     TestCluster cluster =
-        TestCluster.start(
+        TestCluster.prepare(
             size,
-            // A busy machine makes them slow, not wrong.
-            "cartwheel.request-timeout=20s",
-            "cartwheel.reap.floor=120s",
-            "cartwheel.replica-timeout=4s",
-            "cartwheel.attempt-timeout=8s",
-            "cartwheel.heartbeat.timeout=10s",
             "cartwheel.keyspaces.\"newest:\".conflicts=newest",
             "cartwheel.keyspaces.\"one:\".n=1",
             "cartwheel.keyspaces.\"one:\".r=1",
@@ -50,11 +53,18 @@ public final class SharedCluster implements ParameterResolver {
             "cartwheel.keyspaces.\"hour:\".default-ttl=1h",
             "cartwheel.keyspaces.\"all:\".w=3");
     try {
+      cluster.nodes().forEach(node -> node.with(PATIENT).start());
+      cluster.nodes().forEach(TestNode::awaitServing);
       FaultyCluster.awaitReachable(cluster, size);
     } catch (AssertionError e) {
       cluster.close();
       throw e;
     }
     return cluster;
+  }
+
+  /** Adds a gateway with the same timeouts to a cluster that no other test uses. */
+  public static TestNode addGateway(TestCluster cluster) {
+    return cluster.add(PATIENT).startAsGateway();
   }
 }
