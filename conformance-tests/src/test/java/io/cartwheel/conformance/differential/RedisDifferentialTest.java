@@ -78,7 +78,8 @@ class RedisDifferentialTest {
         String found = ours.get(ofConnection ? 0 : compared % 3).call(words);
         compared++;
         // The manual: commands that "need a member's data name a member to ask".
-        boolean isReferred = words[0].equals("BGSAVE") && found.startsWith("-ERR this is a gateway");
+        boolean isReferred =
+            words[0].equals("BGSAVE") && found.startsWith("-ERR this is a gateway");
         if (!expected.equals(found) && !isReferred) {
           differences.add(
               line

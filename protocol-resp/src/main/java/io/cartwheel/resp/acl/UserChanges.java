@@ -98,6 +98,12 @@ public final class UserChanges {
 
   /** ACL LOAD. A user that stays keeps its connections. */
   void replaceAll(Map<String, User> users, Consumer<Outcome> done) {
+    if (gateway != null) {
+      done.accept(
+          Outcome.refused(
+              "this is a gateway, whose aclfile is its own; send ACL LOAD to a member"));
+      return;
+    }
     long nowMillis = clock.wallMillis();
     write(
         draft -> {

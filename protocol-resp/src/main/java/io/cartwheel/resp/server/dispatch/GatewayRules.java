@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 /** The commands that a node outside the ring refuses, besides those that its coordinator does. */
 @NullMarked
 final class GatewayRules {
-  /** These concern a member's data, its files or its place in the ring. */
+  /** These concern a member's data or its place in the ring. */
   private static final Set<String> NEED_MEMBER =
-      Set.of("acl|load", "bgsave", "importer", "restorer", "ring", "save", "snapshot", "sync");
+      Set.of("bgsave", "importer", "restorer", "ring", "save", "snapshot", "sync");
 
   /** The exceptions to those, which only read what a gateway knows or can ask for. */
   private static final Set<String> REPORTS =
@@ -37,6 +37,7 @@ final class GatewayRules {
   private static final Set<String> NEED_LEASE =
       Set.of(
           "acl|deluser",
+          "acl|load",
           "acl|setuser",
           "cluster|forget",
           "cluster|meet",
@@ -74,8 +75,7 @@ final class GatewayRules {
     int bar = name.indexOf('|');
     boolean listsKeyspaces =
         name.equals("ring|keyspace") && argv.length == 3 && Args.is(argv[2], "list");
-    return (NEED_MEMBER.contains(name)
-            || (bar >= 0 && NEED_MEMBER.contains(name.substring(0, bar))))
+    return NEED_MEMBER.contains(bar < 0 ? name : name.substring(0, bar))
         && !REPORTS.contains(name)
         && !listsKeyspaces;
   }
