@@ -123,8 +123,7 @@ download_tools_for() { # stage
       install_server etcd "$etcd_version"
       install_server kvrocks "$kvrocks_version"
       ;;
-    apps) install_applications; install_redis_py ;;
-    safety) install_redis_py ;;
+    apps | safety) install_applications; install_redis_py ;;
     backup) conda_install servers/seaweedfs-4.18 weed seaweedfs=4.18 ;;
     storage) conda_install mysql mysqld mysql-server=9.6.0 ;;
     # The tests need root for their chroots and namespaces, and are skipped without it.

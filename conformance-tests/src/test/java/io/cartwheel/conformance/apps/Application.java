@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 
 /** A running script of {@code src/test/apps}, with the worker processes that it starts. */
 public final class Application implements AutoCloseable {
@@ -29,10 +30,25 @@ public final class Application implements AutoCloseable {
    */
   public Application(String script, int port, Map<String, String> variables, Path directory)
       throws IOException {
+    this(script, port, variables, directory, command -> command);
+  }
+
+  /**
+   * @param placed makes the script's command line run in another network namespace
+   */
+  Application(
+      String script,
+      int port,
+      Map<String, String> variables,
+      Path directory,
+      UnaryOperator<List<String>> placed)
+      throws IOException {
     log = directory.resolve("output.log");
     // A process group of its own lets close() find workers that have outlived the script.
+    List<String> command =
+        List.of("setsid", interpreter(script), SCRIPTS.resolve(script).toString());
     ProcessBuilder builder =
-        new ProcessBuilder("setsid", interpreter(script), SCRIPTS.resolve(script).toString())
+        new ProcessBuilder(placed.apply(command))
             .directory(directory.toFile())
             .redirectErrorStream(true)
             .redirectOutput(log.toFile());
@@ -68,6 +84,10 @@ public final class Application implements AutoCloseable {
     process.getOutputStream().close();
     assertTrue(process.waitFor(END_SECONDS, TimeUnit.SECONDS), "has not ended\n" + output());
     assertEquals(0, process.exitValue(), output());
+  }
+
+  boolean isAlive() {
+    return process.isAlive();
   }
 
   String output() throws IOException {

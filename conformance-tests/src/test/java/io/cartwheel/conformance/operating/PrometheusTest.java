@@ -111,7 +111,7 @@ class PrometheusTest {
   }
 
   private static void assertPromtoolAccepts(String input, String... arguments) throws Exception {
-    List<String> command = new ArrayList<>(List.of("promtool", "check"));
+    List<String> command = new ArrayList<>(List.of("promtool"));
     command.addAll(List.of(arguments));
     Process promtool = new ProcessBuilder(command).redirectErrorStream(true).start();
     try (OutputStream in = promtool.getOutputStream()) {
@@ -123,8 +123,9 @@ class PrometheusTest {
 
   @Test
   void promtool_acceptsMetricsAndRules() throws Exception {
-    assertPromtoolAccepts(fetch(cluster.node(0).httpAddress(), "/metrics"), "metrics");
-    assertPromtoolAccepts("", "rules", MONITORING.resolve("alerts.yml").toString());
+    assertPromtoolAccepts(fetch(cluster.node(0).httpAddress(), "/metrics"), "check", "metrics");
+    assertPromtoolAccepts("", "check", "rules", MONITORING.resolve("alerts.yml").toString());
+    assertPromtoolAccepts("", "test", "rules", "src/test/resources/alerts-test.yml");
   }
 
   @Test

@@ -9,12 +9,15 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.cartwheel.conformance.kit.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.BeforeAll;
@@ -73,6 +76,51 @@ class ArchiveTest {
   }
 
   @Test
+  void stepsThatInitPrints_giveAClusterWithTlsAndAPassword() throws Exception {
+    assumeTrue(Job.run("id", "-u").equals("0"), "needs root to become another user");
+    Path home = Files.createDirectory(directory.resolve("operator's home"));
+    Job.run("chown", NOBODY, home.toString());
+    Job.run("chmod", "755", directory.toString());
+    String printed =
+        Job.run(
+            asNobody(home, "init", "--members", "127.0.0.1,127.0.0.2,127.0.0.3", "--out", "shop"));
+    List<String> steps =
+        Pattern.compile("(?m)(^ {5}.*\n)+")
+            .matcher(printed)
+            .results()
+            .map(MatchResult::group)
+            .toList();
+    assertEquals(2, steps.size(), printed);
+    String url = printed.replaceFirst("(?s).*(redis://\\S+).*", "$1");
+
+    try (Network network = new Network();
+        Job nodes = new Job(network.enter(shellAsNobody(home, steps.get(0) + "wait")))) {
+      Await.until(
+          "the cluster serves",
+          Job.TIMEOUT_MILLIS,
+          () -> {
+            // Each try starts a JVM, which would starve the nodes that it waits for.
+            Thread.sleep(3_000);
+            try (Job doctor = new Job(network.enter(shellAsNobody(home, steps.get(1))))) {
+              return doctor.exitCode() == 0
+                  && doctor.output().contains("3 of 3 nodes answered; gateways: 1")
+                  && !doctor.output().contains("out of contact");
+            }
+          });
+      String use = "redis-cli --no-auth-warning -u " + url + " INCR visits";
+      String report = Job.run(network.enter(shellAsNobody(home, steps.get(1) + use)));
+
+      System.out.println(report);
+      for (String check : List.of("settings", "racks", "security", "keyspaces")) {
+        assertTrue(report.lines().anyMatch(line -> line.matches(check + " +ok")), report);
+      }
+      assertTrue(report.endsWith("\n1"), report);
+      assertTrue(network.shell("redis-cli GET visits").startsWith("NOAUTH"));
+      assertEquals("", nodes.output());
+    }
+  }
+
+  @Test
   void everyLibrary_isInTheBillOfMaterials_withLicenceAndNotice() throws Exception {
     JsonObject bom =
         JsonParser.parseString(Files.readString(unpacked.resolve("bom.cdx.json")))
@@ -125,14 +173,26 @@ class ArchiveTest {
     }
   }
 
-  private static List<String> asNobody(Path home, String argument) {
+  private static List<String> asNobody(Path home, String... arguments) {
+    List<String> command = becomeNobody(home);
+    command.add(unpacked.resolve("bin/cartwheel").toString());
+    command.addAll(List.of(arguments));
+    return command;
+  }
+
+  private static List<String> shellAsNobody(Path home, String script) {
+    List<String> command = becomeNobody(home);
+    command.addAll(List.of("sh", "-ec", script));
+    return command;
+  }
+
+  private static List<String> becomeNobody(Path home) {
     List<String> command = new ArrayList<>(List.of("setpriv", "--clear-groups"));
     command.addAll(
         List.of("--reuid", NOBODY, "--regid", NOBODY, "env", "-i", "-C", home.toString()));
     command.addAll(
         List.of(
             "PATH=/usr/bin:/bin", "HOME=" + home, "JAVA_HOME=" + System.getProperty("java.home")));
-    command.addAll(List.of(unpacked.resolve("bin/cartwheel").toString(), argument));
     return command;
   }
 }

@@ -12,21 +12,21 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** A process whose output is collected. Closing it kills it and its descendants. */
-final class Job implements AutoCloseable {
+public final class Job implements AutoCloseable {
   static final long TIMEOUT_MILLIS = 300_000;
 
   private final List<String> command;
   private final Path log = Files.createTempFile("cartwheel-job", ".log");
   private final Process process;
 
-  Job(List<String> command) throws IOException {
+  public Job(List<String> command) throws IOException {
     this.command = command;
     process =
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
   }
 
   /** Runs a command that must succeed, and returns its output. */
-  static String run(String... command) throws Exception {
+  public static String run(String... command) throws Exception {
     return run(List.of(command));
   }
 
@@ -38,15 +38,15 @@ final class Job implements AutoCloseable {
     }
   }
 
-  long pid() {
+  public long pid() {
     return process.pid();
   }
 
-  String output() throws IOException {
+  public String output() throws IOException {
     return new String(Files.readAllBytes(log), UTF_8).strip();
   }
 
-  int exitCode() throws Exception {
+  public int exitCode() throws Exception {
     assertTrue(process.waitFor(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS), command + "\n" + output());
     return process.exitValue();
   }

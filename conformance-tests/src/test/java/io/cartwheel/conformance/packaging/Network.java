@@ -5,14 +5,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A network namespace without a route to this machine. It lives as long as the test's process. */
-final class Network implements AutoCloseable {
+public final class Network implements AutoCloseable {
   private static final String PREFIX = "10.244.0.";
 
   private final Job holder;
   private String address = "127.0.0.1";
   private int hosts;
 
-  Network() throws Exception {
+  public Network() throws Exception {
     holder =
         new Job(
             List.of("unshare", "--net", "sh", "-c", "ip link set lo up && echo up && exec cat"));
@@ -20,7 +20,7 @@ final class Network implements AutoCloseable {
   }
 
   /** A new namespace that is connected to this one by a bridge, at an address never used before. */
-  Network addHost() throws Exception {
+  public Network addHost() throws Exception {
     if (hosts == 0) {
       shell("ip link add hub up type bridge; ip address add " + PREFIX + "254/24 dev hub");
     }
@@ -34,12 +34,18 @@ final class Network implements AutoCloseable {
     return host;
   }
 
-  String address() {
+  /** Attaches a host to the bridge, or detaches it, so that its packets vanish without an error. */
+  public void setAttached(Network host, boolean isAttached) throws Exception {
+    String link = "host" + host.address.substring(PREFIX.length());
+    shell("ip link set " + link + (isAttached ? " master hub" : " nomaster"));
+  }
+
+  public String address() {
     return address;
   }
 
   /** The command line that runs a command in this namespace. */
-  List<String> enter(List<String> command) {
+  public List<String> enter(List<String> command) {
     List<String> line = new ArrayList<>(List.of("nsenter", "--net", "--target", "" + holder.pid()));
     line.addAll(command);
     return line;
