@@ -108,8 +108,73 @@ class ContainerTest {
 
   @Test
   void composeFile_formsACluster() throws Exception {
+    composeUp("compose.yaml");
+
+    SiblingsExample.run(
+        containers.network(), options("node-1"), options("node-2"), options("node-3"));
+    assertDoctorFindsAll("node-1");
+  }
+
+  @Test
+  void recommendedComposeFile_servesThroughItsGateway() throws Exception {
+    composeUp("compose.recommended.yaml");
+
+    typeExamples("docs/operating/containers.md", "docker compose exec (\\S+) (.*)");
+    assertRecommendedSetup("gateway", "node-1");
+  }
+
+  @Test
+  void recommendedManifests_serveThroughAGateway() throws Exception {
+    String directory = "deploy/kubernetes-recommended/";
+    String pods = "spec.template.spec.containers";
+    StatefulSet set = new StatefulSet();
+    Manifest gateway = Manifest.read(directory + "gateway.yaml").get(0).list(pods).get(0);
+    Containers.Spec spec = set.pod(3, gateway);
+    String name = spec.hostname();
+    String settings = gateway.list("volumeMounts").get(0).text("mountPath");
+    containers.mount(name, directory + "gateway.conf", Path.of(settings, "gateway.conf"));
+    containers.start(spec);
+    Await.until("the gateway starts", WAIT_MILLIS, () -> probe(name, gateway, "startupProbe"));
+    assertTrue(probe(name, gateway, "livenessProbe"));
+    assertFalse(probe(name, gateway, "readinessProbe"), "ready without a member");
+
+    Manifest patch = Manifest.read(directory + "members.yaml").get(0).list(pods).get(0);
+    for (int pod = 0; pod < 3; pod++) {
+      Containers.Spec member = set.pod(pod);
+      patch
+          .list("env")
+          .forEach(one -> member.environment().put(one.text("name"), one.text("value")));
+      containers.start(member);
+    }
+    awaitMembers(set, 3);
+
+    Await.until("the gateway is ready", WAIT_MILLIS, () -> probe(name, gateway, "readinessProbe"));
+    assertRecommendedSetup(name, set.podName(0));
+  }
+
+  private void assertRecommendedSetup(String gateway, String member) throws Exception {
+    Await.until(
+        "the gateway reaches all",
+        WAIT_MILLIS,
+        () -> redis(gateway, "INFO ring").contains("members_reachable:3"));
+    Await.until(
+        "the members are in sync", WAIT_MILLIS, () -> redis(member, "RING OKTOSTOP").equals("OK"));
+    assertTrue(redis(member, "RING POLICY visits").contains("consistency=transactional"));
+    String anonymous = "redis-cli -h " + containers.address(gateway) + " PING";
+    assertTrue(containers.network().shell(anonymous).startsWith("NOAUTH"));
+    assertEquals("1", redis(gateway, "INCR visits"));
+    containers.kill(member);
+    assertEquals("2", redis(gateway, "INCR visits"));
+  }
+
+  private void assertDoctorFindsAll(String hostname) throws Exception {
+    String report = Job.run(containers.exec(hostname, List.of("cartwheel", "doctor")));
+    assertTrue(report.contains("3 of 3 nodes answered"), report);
+  }
+
+  private void composeUp(String file) throws Exception {
     Map<String, Manifest> services =
-        Manifest.read("deploy/container/compose.yaml").get(0).map("services");
+        Manifest.read("deploy/container/" + file).get(0).map("services");
     for (Map.Entry<String, Manifest> entry : services.entrySet()) {
       Manifest service = entry.getValue();
       Map<String, String> environment = new HashMap<>();
@@ -118,14 +183,20 @@ class ContainerTest {
           .forEach(
               (name, value) ->
                   environment.put(name, value.text().replaceAll("\\$\\{.*}", PASSWORD)));
-      long limit = Long.parseLong(service.text("mem_limit").replace("g", "")) << 30;
+      String[] volume = service.list("volumes").get(0).text().split(":", -1);
+      if (volume[0].startsWith("./")) {
+        containers.mount(
+            service.text("hostname"), "deploy/container/" + volume[0], Path.of(volume[1]));
+      }
       containers.start(
           new Containers.Spec(
               service.text("hostname"),
               entry.getKey(),
               environment,
-              Map.of("memory.max", "" + limit),
-              image.command("CMD")));
+              Map.of("memory.max", "" + service.bytes("mem_limit")),
+              service.has("command")
+                  ? service.list("command").stream().map(Manifest::text).toList()
+                  : image.command("CMD")));
     }
     for (String name : services.keySet()) {
       Await.until(
@@ -133,9 +204,6 @@ class ContainerTest {
           WAIT_MILLIS,
           () -> succeeds(containers.exec(name, image.command("HEALTHCHECK"))));
     }
-    SiblingsExample.run(
-        containers.network(), options("node-1"), options("node-2"), options("node-3"));
-    typeExamples("docs/operating/containers.md", "docker compose exec (\\S+) (.*)");
   }
 
   @Test
@@ -196,7 +264,10 @@ class ContainerTest {
       assertEquals(labels, service.at("spec.selector"));
       service
           .list("spec.ports")
-          .forEach(port -> assertEquals(port.text("port"), set.port(port.text("targetPort"))));
+          .forEach(
+              port ->
+                  assertEquals(
+                      port.text("port"), StatefulSet.port(set.container, port.text("targetPort"))));
     }
     assertEquals(set.manifest.text("spec.serviceName"), services.get(0).text("metadata.name"));
     assertEquals("true", services.get(0).text("spec.publishNotReadyAddresses"));
@@ -246,14 +317,18 @@ class ContainerTest {
     Await.until(probe + " of pod " + pod, WAIT_MILLIS, () -> probe(set, pod, probe));
   }
 
-  /** As the kubelet does it: from outside, by address, and without a password. */
   private boolean probe(StatefulSet set, int pod, String probe) throws Exception {
-    Manifest get = set.container.at(probe + ".httpGet");
+    return probe(set.podName(pod), set.container, probe);
+  }
+
+  /** As the kubelet does it: from outside, by address, and without a password. */
+  private boolean probe(String pod, Manifest container, String probe) throws Exception {
+    Manifest get = container.at(probe + ".httpGet");
     String url =
         "http://"
-            + containers.address(set.podName(pod))
+            + containers.address(pod)
             + ":"
-            + set.port(get.text("port"))
+            + StatefulSet.port(container, get.text("port"))
             + get.text("path");
     return succeeds(
         containers.network().enter(List.of("curl", "--noproxy", "*", "-fsm", "3", url)));

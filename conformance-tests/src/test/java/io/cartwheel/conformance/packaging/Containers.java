@@ -20,6 +20,7 @@ final class Containers implements AutoCloseable {
   private final Path hosts;
   private final Network network = new Network();
   private final Map<String, Running> running = new HashMap<>();
+  private final Map<String, String> mounts = new HashMap<>();
 
   /**
    * @param dnsName by which the others find it
@@ -49,6 +50,14 @@ final class Containers implements AutoCloseable {
 
   String address(String hostname) {
     return running.get(hostname).host.address();
+  }
+
+  /** Gives a container a file of the distribution, in a directory that holds nothing else. */
+  void mount(String hostname, String file, Path target) throws IOException {
+    mounts.put(
+        hostname,
+        "mount -t tmpfs tmpfs \"$root%s\"\ninstall -m 444 '%s' \"$root%s\"\n"
+            .formatted(target.getParent(), Distribution.unpacked().resolve(file), target));
   }
 
   Job start(Spec spec) throws Exception {
@@ -100,6 +109,7 @@ final class Containers implements AutoCloseable {
             mount -o remount,bind,ro "$root"
             """
                 .formatted(spec.hostname, hosts, volume(spec), image.text("VOLUME")));
+    setup.append(mounts.getOrDefault(spec.hostname, ""));
     spec.cgroup.forEach(
         (file, text) ->
             setup.append("echo %s >\"$root/sys/fs/cgroup/%s\"\n".formatted(text, file)));

@@ -49,6 +49,13 @@ record Manifest(JsonElement tree) {
     return at(path).text();
   }
 
+  /** A size such as {@code 512m} or {@code 4Gi}. */
+  long bytes(String path) {
+    String size = text(path);
+    return Long.parseLong(size.replaceFirst("[mg]|[MG]i", ""))
+        << (size.matches(".*(g|Gi)") ? 30 : 20);
+  }
+
   List<Manifest> list(String path) {
     return at(path).tree.getAsJsonArray().asList().stream().map(Manifest::new).toList();
   }

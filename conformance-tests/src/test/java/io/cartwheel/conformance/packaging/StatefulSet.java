@@ -40,26 +40,31 @@ final class StatefulSet {
   }
 
   Containers.Spec pod(int ordinal) {
+    return pod(ordinal, container);
+  }
+
+  /** A pod that runs another container, with the same namespace and Secret. */
+  Containers.Spec pod(int ordinal, Manifest running) {
     Map<String, String> environment = new HashMap<>(SERVICE_LINKS);
-    for (Manifest variable : container.list("env")) {
+    for (Manifest variable : running.list("env")) {
       environment.put(
           variable.text("name"),
           variable.has("value")
               ? expand(variable.text("value"), environment)
               : resolve(variable.at("valueFrom"), ordinal));
     }
-    long limit = Long.parseLong(container.text("resources.limits.memory").replace("Gi", "")) << 30;
+    long limit = running.bytes("resources.limits.memory");
     return new Containers.Spec(
         podName(ordinal),
         "%s.%s.%s.svc.cluster.local"
             .formatted(podName(ordinal), manifest.text("spec.serviceName"), NAMESPACE),
         environment,
         Map.of("memory.max", Long.toString(limit)),
-        container.list("args").stream().map(Manifest::text).toList());
+        running.list("args").stream().map(Manifest::text).toList());
   }
 
-  /** The number of a port that the container has named. */
-  String port(String name) {
+  /** The number of a port that a container has named. */
+  static String port(Manifest container, String name) {
     List<Manifest> ports = container.list("ports");
     return ports.stream()
         .filter(port -> port.text("name").equals(name))

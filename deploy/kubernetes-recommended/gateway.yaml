@@ -1,0 +1,103 @@
+apiVersion: apps/v1
+kind: DaemonSet
+metadata:
+  name: cartwheel-gateway
+  labels:
+    app.kubernetes.io/name: cartwheel-gateway
+spec:
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: cartwheel-gateway
+  # A machine's new gateway is ready before its old one stops.
+  updateStrategy:
+    rollingUpdate: {maxSurge: 1, maxUnavailable: 0}
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/name: cartwheel-gateway
+    spec:
+      automountServiceAccountToken: false
+      # The variables of the Services would look like settings.
+      enableServiceLinks: false
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 10001
+        runAsGroup: 10001
+        seccompProfile: {type: RuntimeDefault}
+      containers:
+        - name: gateway
+          image: registry.example.com/cartwheel
+          args: [gateway]
+          ports:
+            - {name: resp, containerPort: 6379}
+            - {name: http, containerPort: 8379}
+          env:
+            # Kubernetes 1.35 and later copy this label from the pod's machine; before that it is empty.
+            - name: CARTWHEEL_NODE_RACK
+              valueFrom:
+                fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}
+            - name: POD_NAMESPACE
+              valueFrom:
+                fieldRef: {fieldPath: metadata.namespace}
+            - name: PODS_DOMAIN
+              value: cartwheel-nodes.$(POD_NAMESPACE).svc.cluster.local
+            - name: CARTWHEEL_CLUSTER_SEEDS
+              value: cartwheel-0.$(PODS_DOMAIN):16379,cartwheel-1.$(PODS_DOMAIN):16379,cartwheel-2.$(PODS_DOMAIN):16379
+            - name: CARTWHEEL_CLUSTER_SECRET
+              valueFrom:
+                secretKeyRef: {name: cartwheel, key: cluster-secret}
+            - name: CARTWHEEL_REQUIREPASS
+              valueFrom:
+                secretKeyRef: {name: cartwheel, key: password}
+            # For redis-cli inside the pod.
+            - name: REDISCLI_AUTH
+              valueFrom:
+                secretKeyRef: {name: cartwheel, key: password}
+          # The heap is half of the memory limit. There is no CPU limit, because throttling could end the gateway's lease.
+          resources:
+            requests: {cpu: 250m, memory: 512Mi}
+            limits: {memory: 512Mi}
+          startupProbe:
+            httpGet: {path: /health/live, port: http}
+            periodSeconds: 2
+            failureThreshold: 60
+          # Liveness does not depend on the members, because a restart would only break the applications' connections.
+          livenessProbe:
+            httpGet: {path: /health/live, port: http}
+            periodSeconds: 5
+            timeoutSeconds: 5
+          readinessProbe:
+            httpGet: {path: /health/ready, port: http}
+            periodSeconds: 5
+            timeoutSeconds: 3
+          # The gateway serves on until the Service has stopped sending it connections.
+          lifecycle:
+            preStop:
+              exec:
+                command: [sleep, "5"]
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: {drop: [ALL]}
+          volumeMounts:
+            - {name: settings, mountPath: /etc/cartwheel, readOnly: true}
+            - {name: tmp, mountPath: /tmp}
+      volumes:
+        - name: settings
+          configMap: {name: cartwheel-gateway}
+        - name: tmp
+          emptyDir: {}
+---
+# An application reaches the gateway on its own machine, so no other machine's failure breaks its connections.
+apiVersion: v1
+kind: Service
+metadata:
+  name: cartwheel-gateway
+  labels:
+    app.kubernetes.io/name: cartwheel-gateway
+spec:
+  internalTrafficPolicy: Local
+  selector:
+    app.kubernetes.io/name: cartwheel-gateway
+  ports:
+    - {name: resp, port: 6379, targetPort: resp}
