@@ -96,6 +96,24 @@ class LaggingMemberTest extends GatewayFixture {
   }
 
   @Test
+  void stalledCoordinator_announcesNoExpiryOfARenewedKey() {
+    SimulatedNode gateway = startSteadyWithGateway(3);
+    InlineClient client = at(gateway).expect("CONFIG SET notify-keyspace-events Ex", "+OK");
+    InlineClient subscriber = at(gateway).expect("SUBSCRIBE __keyevent@0__:expired", "*3");
+    client.expect("SET session v PX 600", "+OK");
+    pass(20);
+    SimulatedNode coordinator = ownersOf("session").get(0);
+    coordinator.setPaused(true);
+    simulation.time.afterMillis(700, () -> coordinator.setPaused(false));
+
+    String renewed = client.send("EXPIRE session 600").reply();
+    pass(2_000);
+
+    assertEquals(subscriber.hasReply() ? ":0" : ":1", renewed);
+    client.expect("EXISTS session", renewed);
+  }
+
+  @Test
   void slowCoordinator_stillOrdersMessages_andLocksEventualKeys() {
     InlineClient client = at(startSteadyWithGateway(3));
     simulation.setKeyspace("blind:", "CONSISTENCY", "eventual", "FORCE");

@@ -77,12 +77,14 @@ record KeySources(
 
   /** As {@link #coordinatorOf}, but another owner in place of one that lags, where that is safe. */
   NodeName promptCoordinatorOf(KeyReplicas key) {
+    NodeName usual = coordinatorOf(key.owners());
+    if (executor.shard().events().areWanted()) {
+      // The usual coordinator would announce the expiry of a key that was renewed without it.
+      return usual;
+    }
     Ring ring = executor.shard().ring();
     return OwnerChoice.coordinator(
-        ring,
-        key,
-        coordinatorOf(key.owners()),
-        node -> !suspects.contains(node) && !ring.health().isStopping(node));
+        ring, key, usual, node -> !suspects.contains(node) && !ring.health().isStopping(node));
   }
 
   /**
