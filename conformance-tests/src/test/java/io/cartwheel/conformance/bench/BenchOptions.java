@@ -87,6 +87,7 @@ record BenchOptions(
           "transactions",
           "applications",
           "queues",
+          "gateway",
           "consistency",
           "failover",
           "cache",
@@ -102,7 +103,7 @@ record BenchOptions(
    * The others compare with clusters whose links could not be delayed, or start nodes themselves.
    */
   private static final List<String> PARTS_WITH_DELAY =
-      List.of("commands", "collections", "transactions", "applications", "queues");
+      List.of("commands", "collections", "transactions", "applications", "queues", "gateway");
 
   static final List<String> ENGINES =
       List.of("rocksdb", "bdb", "mvstore", "memory-log", "memory", "jdbc");
@@ -121,12 +122,12 @@ record BenchOptions(
                              for their parts, no footprint, compactions or Merkle exchanges
         --only PART[,...]    of throughput, latency, coordination, fsync, versions, moves,
                              footprint (these), engines, commands, collections, transactions,
-                             applications, queues, consistency, failover, cache, hitrates, json,
-                             production, tls, peers, large, maintenance
-        --against COMMIT     builds that commit, runs commands (or --only applications, queues) on it and
-                             on the checkout in turns, and prints the ratios of rate and CPU time
+                             applications, queues, gateway, consistency, failover, cache, hitrates,
+                             json, production, tls, peers, large, maintenance
+        --against COMMIT     builds that commit, runs commands (or --only applications, queues, gateway) on
+                             it and on the checkout in turns, and prints the ratios of rate and CPU time
         --delay MS           of messages between nodes, in each direction; for commands, collections,
-                             transactions, queues and, unless --only chooses, applications (none)
+                             transactions, queues, gateway and, unless --only chooses, applications (none)
         --libraries L[,...]  what queues runs: bullmq, sidekiq, celery (all)
         --jobs J             that a queue runs before it is measured (3000)
         --spread             queues also measures with clients at all nodes
@@ -172,6 +173,8 @@ record BenchOptions(
       applications  a session store, a rate limiter, job queues, hot pages, a leaderboard, and YCSB's mixes
                     A and B, beside Redis with its append-only file and Kvrocks, which micromamba fetches for it
       queues        BullMQ, Sidekiq and Celery, beside Redis with its append-only file and two replicas
+      gateway       the recommended setup: SET, GET, HSET and a rate limiter on transactional keys at a
+                    gateway, beside eventual keys at a member
       consistency   each consistency level beside etcd, and the longest wait after a kill
       failover      acknowledged writes lost and seconds without service when a machine is killed, paused
                     or cut off, beside Redis 7 or later with Sentinel; needs Linux
@@ -265,7 +268,7 @@ record BenchOptions(
   private static List<String> parts(Arguments given, boolean quick) {
     if (given.has("--against")) {
       return given.choices(
-          "--only", List.of("commands", "applications", "queues"), List.of("commands"));
+          "--only", List.of("commands", "applications", "queues", "gateway"), List.of("commands"));
     }
     if (given.has("--delay")) {
       return given.choices("--only", PARTS_WITH_DELAY, List.of("applications"));

@@ -238,16 +238,42 @@ class BenchTest {
                 + briefly());
 
     assertHasRows(ended, "hot-pages, 1 connection", "commit", "checkout");
-    // Each of the 50 callers waits for a round trip of 50 ms at least.
+    assertEachCallerAwaitsARoundTrip(ended, "commit|checkout", 2);
+  }
+
+  /** Fifty callers and a round trip of 50 ms allow at most 1,000 commands a second. */
+  private static void assertEachCallerAwaitsARoundTrip(Ended ended, String rowPattern, int rows) {
     List<String> rates =
-        Pattern.compile("(?m)^\\| (?:commit|checkout) +\\| +([\\d,]+)")
+        Pattern.compile("(?m)^\\| (?:" + rowPattern + ") +\\| +([\\d,]+)")
             .matcher(ended.output)
             .results()
             .map(row -> row.group(1))
             .toList();
-    assertEquals(2, rates.size(), ended.output);
+    assertEquals(rows, rates.size(), ended.output);
     rates.forEach(
         rate -> assertTrue(Integer.parseInt(rate.replace(",", "")) <= 1_000, ended.output));
+  }
+
+  @Test
+  void gateway_standsBesideAMember() throws Exception {
+    Ended ended = run("--only gateway --nodes 1 --keys 300" + briefly());
+
+    assertHasRows(
+        ended,
+        "SET",
+        "GET",
+        "HSET",
+        "limiter",
+        "eventual, at a member",
+        "transactional, at a gateway");
+  }
+
+  @Test
+  void delay_liesBetweenAGatewayAndItsMember() throws Exception {
+    Ended ended = run("--only gateway --nodes 1 --delay 25 --keys 300" + briefly());
+
+    assertHasRows(ended, "SET");
+    assertEachCallerAwaitsARoundTrip(ended, "transactional, at a gateway", 4);
   }
 
   @Test

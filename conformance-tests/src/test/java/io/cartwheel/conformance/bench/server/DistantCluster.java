@@ -20,16 +20,20 @@ record DistantCluster(Path command, Startup startup, SlowLinks links) {
   /** One of those that {@link FreePorts} checks, and that a node does not use unless asked to. */
   private static final int LINK_PORT_OFFSET = 5_000;
 
-  /** Returns once all nodes are in sync. */
-  Servers start(int size, Map<String, String> environment, Path directory) throws IOException {
-    List<Integer> ports = FreePorts.row(size);
+  /** Returns once all nodes are in sync. A gateway gets the first port. */
+  Servers start(int size, boolean hasGateway, Map<String, String> environment, Path directory)
+      throws IOException {
+    List<Integer> ports = FreePorts.row(hasGateway ? size + 1 : size);
+    List<Integer> members = ports.subList(ports.size() - size, ports.size());
     List<Runnable> ends = new ArrayList<>();
     List<Process> nodes = new ArrayList<>();
     try {
+      members.forEach(
+          port -> ends.add(links.open(port + LINK_PORT_OFFSET, port + PEER_PORT_OFFSET)));
       for (int port : ports) {
-        ends.add(links.open(port + LINK_PORT_OFFSET, port + PEER_PORT_OFFSET));
-        ProcessBuilder builder = node(port, ports).directory(directory.toFile());
-        builder.environment().putAll(environment);
+        ProcessBuilder builder =
+            members.contains(port) ? node(port, members) : gateway(port, members);
+        builder.directory(directory.toFile()).environment().putAll(environment);
         Path printed = directory.resolve("printed-" + port);
         Process node = startup.start(builder, printed);
         nodes.add(node);
@@ -37,9 +41,12 @@ record DistantCluster(Path command, Startup startup, SlowLinks links) {
         // One by one: otherwise each launcher of a new build makes the archive of its classes.
         startup.await(node, printed, () -> Files.size(printed) > 0);
       }
-      for (int i = 0; i < size; i++) {
+      for (int i = 0; i < ports.size(); i++) {
         int port = ports.get(i);
-        startup.await(nodes.get(i), directory.resolve("printed-" + port), () -> isInSync(port));
+        startup.await(
+            nodes.get(i),
+            directory.resolve("printed-" + port),
+            () -> takesWrites(port) && (!members.contains(port) || isInSync(port)));
       }
     } catch (IOException | RuntimeException e) {
       ends.forEach(Runnable::run);
@@ -63,21 +70,32 @@ record DistantCluster(Path command, Startup startup, SlowLinks links) {
             "-Dnode.data-dir=data-" + port,
             "-Dnode.loops=" + loops,
             "-Dpeer.announce=" + linkTo(port),
-            "-Dcluster.seeds="
-                + all.stream().map(DistantCluster::linkTo).collect(Collectors.joining(",")));
+            "-Dcluster.seeds=" + seeds(all));
     builder
         .environment()
         .merge("CARTWHEEL_JAVA_OPTS", "-Xmx512m", (user, ours) -> ours + " " + user);
     return builder;
   }
 
+  /** A gateway opens all its connections itself, so the members' links delay them too. */
+  private ProcessBuilder gateway(int port, List<Integer> members) {
+    return new ProcessBuilder(
+        command.toString(), "gateway", "--port", Integer.toString(port), "--seeds", seeds(members));
+  }
+
+  private static String seeds(List<Integer> members) {
+    return members.stream().map(DistantCluster::linkTo).collect(Collectors.joining(","));
+  }
+
   private static String linkTo(int port) {
     return "127.0.0.1:" + (port + LINK_PORT_OFFSET);
   }
 
+  private static boolean takesWrites(int port) throws IOException {
+    return Startup.isListening(port) && Console.ask(port, "SET ready yes").startsWith("+OK");
+  }
+
   private static boolean isInSync(int port) throws IOException {
-    return Startup.isListening(port)
-        && Console.ask(port, "SET ready yes").startsWith("+OK")
-        && Console.info(port, "ring", "ring_partitions_not_current") == 0;
+    return Console.info(port, "ring", "ring_partitions_not_current") == 0;
   }
 }

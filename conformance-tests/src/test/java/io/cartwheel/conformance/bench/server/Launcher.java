@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -14,7 +15,8 @@ import java.util.regex.Pattern;
 
 /** Starts what is to be measured, on free ports of this machine. */
 public final class Launcher {
-  private static final Pattern NODE = Pattern.compile("(?m)^node \\d+: port (\\d+), pid (\\d+)$");
+  private static final Pattern NODE =
+      Pattern.compile("(?m)^(?:node \\d+|gateway): port (\\d+), pid (\\d+)$");
   private static final String READY = "Ctrl-C stops all nodes.";
   private static final String FSYNC = "CARTWHEEL_KEYSPACES_DEFAULT_FSYNC";
   private static final String ENGINE = "CARTWHEEL_STORAGE_ENGINE";
@@ -58,9 +60,24 @@ public final class Launcher {
     if (links == null || deployment.nodes() == 1) {
       return cluster(deployment);
     }
+    return distantCluster(deployment, /* hasGateway= */ false);
+  }
+
+  /** As {@link #start}, with a gateway. Its port is the first. */
+  public Servers startWithGateway(Deployment deployment) throws IOException {
+    progress.accept(deployment.name() + " starts with a gateway");
+    if (links != null) {
+      return distantCluster(deployment, /* hasGateway= */ true);
+    }
+    build();
+    List<Integer> ports = FreePorts.row(1 + deployment.nodes());
+    return cluster(deployment, ports.get(1), "--gateway", ports.get(0).toString());
+  }
+
+  private Servers distantCluster(Deployment deployment, boolean hasGateway) throws IOException {
     build();
     return new DistantCluster(command.toAbsolutePath(), startup, links)
-        .start(deployment.nodes(), environment(deployment), sandbox.newDirectory());
+        .start(deployment.nodes(), hasGateway, environment(deployment), sandbox.newDirectory());
   }
 
   public static boolean hasKvrocks() {
@@ -125,7 +142,10 @@ public final class Launcher {
   /** {@code cartwheel local}, as a user starts it. */
   private Servers cluster(Deployment deployment, String... options) throws IOException {
     build();
-    int port = FreePorts.row(deployment.nodes()).get(0);
+    return cluster(deployment, FreePorts.row(deployment.nodes()).get(0), options);
+  }
+
+  private Servers cluster(Deployment deployment, int port, String... options) throws IOException {
     Path directory = sandbox.newDirectory();
     ProcessBuilder builder =
         new ProcessBuilder(
@@ -146,6 +166,7 @@ public final class Launcher {
     List<ProcessHandle> nodes = new ArrayList<>();
     NODE.matcher(Files.readString(printed))
         .results()
+        .sorted(Comparator.comparing(node -> Integer.valueOf(node.group(1))))
         .forEach(
             node -> {
               ports.add(Integer.valueOf(node.group(1)));
