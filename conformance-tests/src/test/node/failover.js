@@ -1,4 +1,4 @@
-// ioredis and node-redis, with their defaults or with the settings of docs/using/failover.md.
+// ioredis and node-redis, with their defaults or with the settings of docs/using/connecting.md.
 // The class Applications of ClientFailoverTest describes the arguments and the output.
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";

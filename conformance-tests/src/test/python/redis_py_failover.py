@@ -1,4 +1,4 @@
-"""redis-py, with its defaults or with the settings of docs/using/failover.md.
+"""redis-py, with its defaults or with the settings of docs/using/connecting.md.
 
 The class Applications of ClientFailoverTest describes the arguments and the output.
 """

@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Why a promise may be broken all the same. There are no others, and docs/concepts/guarantees.md
+ * Why a promise may be broken all the same. There are no others, and docs/reference/failures.md
  * admits each in the sentence given here, or links to it in docs/internals/design.md.
  */
 enum Excuse {

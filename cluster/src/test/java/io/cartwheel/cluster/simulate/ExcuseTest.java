@@ -13,14 +13,14 @@ class ExcuseTest {
   @EnumSource(Excuse.class)
   void everyExcuse_isAdmittedInTheGuarantees(Excuse excuse) throws IOException {
     String design = Files.readString(Path.of("../docs/internals/design.md"));
-    // The guarantees page links to this section for the exact conditions.
+    // The page on failures links to this section for the exact conditions.
     String slowLinks =
         design.substring(design.indexOf("### Slow links"), design.indexOf("### Retries"));
     String page =
-        (Files.readString(Path.of("../docs/concepts/guarantees.md")) + slowLinks)
+        (Files.readString(Path.of("../docs/reference/failures.md")) + slowLinks)
             .replaceAll("\\s+", " ");
     assertTrue(
         page.contains(excuse.sentence()),
-        () -> excuse + " is no sentence of the guarantees page: " + excuse.sentence());
+        () -> excuse + " is no sentence of the page on failures: " + excuse.sentence());
   }
 }

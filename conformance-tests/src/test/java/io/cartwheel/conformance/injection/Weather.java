@@ -169,7 +169,7 @@ public final class Weather {
     }
   }
 
-  /** One link at a time: of two, docs/concepts/guarantees.md tells what they may do. */
+  /** One link at a time: of two, docs/reference/failures.md tells what they may do. */
   private void slow() {
     for (int i = 0; i < 3; i++) {
       faulty.links().heal();

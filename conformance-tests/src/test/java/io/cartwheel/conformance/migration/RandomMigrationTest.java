@@ -216,7 +216,7 @@ class RandomMigrationTest {
       writer.addLargeKey(sourcePort());
     }
     if (losesKeys) {
-      // migration.md: a loss shows if "nine in ten of a type's sample" are missing.
+      // import.md: a loss shows if "nine in ten of a type's sample" are missing.
       ask(
           sourcePort(),
           IntStream.range(0, 200).mapToObj(i -> "SET a:idle" + i + " 1").toArray(String[]::new));
@@ -228,7 +228,7 @@ class RandomMigrationTest {
     }
     write(150);
     if (!mode.isExport() && !(isRehearsed && options.deletesExtra())) {
-      // migration.md: "The source's later commands apply to it like another client's", and "A
+      // import.md: "The source's later commands apply to it like another client's", and "A
       // changed key is copied whole, over what clients have written".
       writer.spare(foreign.keySet());
     }
@@ -395,7 +395,7 @@ class RandomMigrationTest {
    * Without one of the manual's reasons a migration must succeed, or failing would pass this test.
    */
   private boolean mayFail() {
-    // migration.md: a kept key "is reported as a problem if it differs from the source's".
+    // import.md: a kept key "is reported as a problem if it differs from the source's".
     boolean hasConflict =
         options.onConflict() == null
             && writer.written().stream()
@@ -403,7 +403,7 @@ class RandomMigrationTest {
     // export.md: "A second scan needs both options above."
     boolean cannotScanAgain =
         hasMissedChanges && !(options.onConflict() == OnConflict.REPLACE && options.deletesExtra());
-    // migration.md: "a lost connection ends the import, or an export without --follow".
+    // import.md: "a lost connection ends the import, or an export without --follow".
     return losesKeys || hasConflict || cannotScanAgain || (!mode.follows() && !faults.isEmpty());
   }
 

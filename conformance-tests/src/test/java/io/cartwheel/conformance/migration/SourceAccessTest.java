@@ -142,7 +142,7 @@ class SourceAccessTest extends SourceFixture {
 
   /** Gives the user {@code tool} the rights of these rows of the manual's table, and no others. */
   private static void grant(RealRedis source, String... tasks) throws IOException {
-    String manual = ManualPage.read("docs/operating/migration.md").text();
+    String manual = ManualPage.read("docs/reference/import.md").text();
     String atRedis = "ACL SETUSER tool reset on >pw";
     String atCluster = atRedis;
     for (String task : tasks) {

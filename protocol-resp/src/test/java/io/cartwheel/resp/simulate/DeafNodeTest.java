@@ -40,7 +40,9 @@ class DeafNodeTest {
   /** Clients pause at random, so two runs differ by up to this much. */
   private static final long JITTER_MILLIS = 50;
 
-  /** The locks of a silent executor end "within about three" seconds (concepts/guarantees.md). */
+  /**
+   * The locks of a silent executor end "within about three" seconds (reference/transactions.md).
+   */
   private static final long MAX_LOCKED_MILLIS = 3_200;
 
   @TempDir Path directory;

@@ -5,12 +5,12 @@ import io.cartwheel.cluster.ring.Consistency;
 /** The anomalies that oracles may accept, each with the sentence that admits it. */
 enum Excuse {
   TWO_COORDINATORS(
-      "using/transactions-and-scripts.md",
+      "reference/transactions.md",
       "A key has two coordinators in the following cases. Two transactions that watched the same"
           + " version, or two `SETNX` commands, can then both succeed and leave siblings."),
 
   FALLBACKS(
-      "concepts/guarantees.md",
+      "reference/failures.md",
       "A read or a write can miss a value that fallbacks have stored until they have handed it to"
           + " the owners."),
 
@@ -20,20 +20,20 @@ enum Excuse {
           + " up on either side of it."),
 
   SIBLINGS(
-      "concepts/guarantees.md",
+      "reference/failures.md",
       "While nodes fail, are suspended or lose contact, plain writes of one key can become siblings, because they may not all pass through one coordinator."),
 
   IN_DOUBT(
-      "using/transactions-and-scripts.md",
+      "reference/transactions.md",
       "It can also take effect later, concurrently with commands that did not see it: strings then"
           + " get siblings, and an item can be moved twice."),
 
   PARTIAL_RESULT(
-      "using/transactions-and-scripts.md",
+      "reference/transactions.md",
       "A partial result is visible only if no node with the whole transaction answers."),
 
   SEVERAL_FAULTS(
-      "concepts/guarantees.md",
+      "reference/transactions.md",
       "A committed transaction reaches all its keys, perhaps late and in parts, and merges like any"
           + " concurrent write."),
   CONCURRENT_DOCUMENTS(
@@ -43,7 +43,7 @@ enum Excuse {
       "using/pubsub.md",
       "This order holds within one site, while no node fails or is suspended and the key keeps its coordinator."),
   UNREPORTED_GAP("using/pubsub.md", "If several failures overlap, a gap can go unreported."),
-  POPPED_TWICE("concepts/guarantees.md", "An item can be popped once on each side."),
+  POPPED_TWICE("reference/failures.md", "An item can be popped once on each side."),
 
   STALE_WAITER(
       "using/collections.md",
