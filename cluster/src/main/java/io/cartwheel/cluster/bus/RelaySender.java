@@ -49,8 +49,8 @@ final class RelaySender {
     Pending pending =
         new Pending(new ClusterEvent.Relayed(shard.incarnation(), ++number, notice), done);
     unconfirmed.add(pending);
-    // A relay without a direct link still works, so it is replaced only when that repeats nothing.
-    if (relay == null || (unconfirmed.size() == 1 && !shard.health().isReachable(relay))) {
+    // A relay that lags or has no link still works, so it is replaced only if that repeats nothing.
+    if (relay == null || (unconfirmed.size() == 1 && hasBetterRelayThan(relay))) {
       changeRelay();
     } else {
       transmit(relay, pending);
@@ -76,6 +76,14 @@ final class RelaySender {
             reportDroppedEvents();
           }
         });
+  }
+
+  private boolean hasBetterRelayThan(NodeName member) {
+    return !isPrompt(member) && shard.health().reachable().stream().anyMatch(this::isPrompt);
+  }
+
+  private boolean isPrompt(NodeName member) {
+    return shard.health().isReachable(member) && !shard.health().isLagging(member);
   }
 
   private void transmit(NodeName member, Pending pending) {
@@ -104,7 +112,9 @@ final class RelaySender {
       unconfirmed.clear();
       lost.forEach(pending -> pending.done.accept(ClusterBus.UNCONFIRMED));
     } else {
-      NodeName next = others.get(Math.floorMod(shard.incarnation() + generation, others.size()));
+      List<NodeName> prompt = others.stream().filter(this::isPrompt).toList();
+      List<NodeName> best = prompt.isEmpty() ? others : prompt;
+      NodeName next = best.get(Math.floorMod(shard.incarnation() + generation, best.size()));
       relay = next;
       unconfirmed.forEach(pending -> transmit(next, pending));
     }

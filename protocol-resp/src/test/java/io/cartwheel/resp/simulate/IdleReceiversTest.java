@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.VirtualNetwork;
+import io.cartwheel.cluster.message.ClusterEvent;
 import io.cartwheel.cluster.message.EventMessages;
+import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.Consistency;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -37,6 +39,21 @@ class IdleReceiversTest extends MessageFixture {
         assertTrue(millisOf(() -> at(node).expect("PUBLISH c m", ":1")) < 20, "round " + round);
       }
       pass(100);
+    }
+  }
+
+  @Test
+  void relayThatFallsSilent_isReplacedBeforeItCountsAsFailed() {
+    subscribe(gateway(0), "c");
+    InlineClient publisher = at(gateway(1)).expect("PUBLISH c m", ":1");
+
+    for (SimulatedNode member : simulation.nodes) {
+      member.setPaused(true);
+      pass(500);
+
+      assertTrue(millisOf(() -> publisher.expect("PUBLISH c m", ":1")) < 20, member.name);
+      member.setPaused(false);
+      pass(DETECTION_MILLIS);
     }
   }
 
@@ -76,9 +93,22 @@ class IdleReceiversTest extends MessageFixture {
     pass(DETECTION_MILLIS);
     InlineClient subscriber = subscribe(gateway(0), "c");
 
+    // The gateway repeats its announcement when the member wakes, but that is lost.
+    simulation.network.setWeather(
+        (from, to, message, nanos) ->
+            new VirtualNetwork.Passage(isAnnouncement(message) ? List.of() : List.of(nanos), true));
     publisher.send("PUBLISH c m");
     member(0).setPaused(false);
 
+    assertEquals(":0", publisher.reply());
     assertEquals(List.of("m"), payloads(subscriber));
+  }
+
+  private static boolean isAnnouncement(Message message) {
+    if (message instanceof EventMessages.Routed routed) {
+      return isAnnouncement(routed.message());
+    }
+    return message instanceof EventMessages.Notify batch
+        && batch.notices().stream().anyMatch(ClusterEvent.Audience.class::isInstance);
   }
 }
