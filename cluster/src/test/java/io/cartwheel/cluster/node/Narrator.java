@@ -2,6 +2,7 @@ package io.cartwheel.cluster.node;
 
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.message.Control;
+import io.cartwheel.cluster.message.EventMessages;
 import io.cartwheel.cluster.message.ForwardMessages;
 import io.cartwheel.cluster.message.MergeMessages;
 import io.cartwheel.cluster.message.Message;
@@ -46,7 +47,11 @@ final class Narrator {
 
   void onSent(NodeName from, NodeName to, Message message, boolean arrives) {
     boolean isExchange = message.getClass().getSimpleName().contains("Compare");
-    if (!(message instanceof Control) && (tellsExchanges || !isExchange)) {
+    boolean isAboutLinks =
+        message instanceof Control
+            || message instanceof EventMessages.LinkState
+            || message instanceof EventMessages.Notified;
+    if (!isAboutLinks && (tellsExchanges || !isExchange)) {
       add(from + " > " + to + "  " + words(message) + (arrives ? "" : "  (lost)"));
     }
   }
