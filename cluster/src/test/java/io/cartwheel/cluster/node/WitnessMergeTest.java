@@ -84,9 +84,9 @@ class WitnessMergeTest extends TransactionCluster {
     cluster.silence(0);
     run(1, KEYS.stream().map(TransactionCluster::read).toArray(Step[]::new));
 
-    runs.get(0).commit(List.of());
-    cluster.time.advanceMillis(10);
     cluster.network.heal();
+    cluster.time.advanceMillis(1_000);
+    runs.get(0).commit(List.of());
 
     assertInstanceOf(Failure.NoQuorum.class, await(answer).failure());
     awaitQuiet();

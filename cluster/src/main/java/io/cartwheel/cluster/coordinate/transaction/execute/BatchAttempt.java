@@ -355,6 +355,10 @@ final class BatchAttempt implements Run.Host {
                   .forEach(
                       witness ->
                           shard.calls().tell(witness, id -> new ForgetRecord(id, attempt.id())));
+            } else if (shard.health().isWhole()) {
+              // The witnesses reach no owner that this node does not.
+              executor.strict().onInDoubt(attempt);
+              answer(Finding.UNKNOWN, Publication.Outcome.UNCONFIRMED);
             } else {
               askWitnesses(Publication.Outcome.UNCONFIRMED);
             }
@@ -370,19 +374,12 @@ final class BatchAttempt implements Run.Host {
     executor.strict().onInDoubt(attempt);
     executor.active().remove(attempt.id());
     merges.close();
-    new OutcomeInquiry(
-            shard,
-            attempt,
-            finding -> {
-              publication.end(
-                  finding == Finding.DELIVERED ? Publication.Outcome.STORED : otherwise);
-              close();
-              answer(finding);
-            })
-        .start();
+    new OutcomeInquiry(shard, attempt, finding -> answer(finding, otherwise)).start();
   }
 
-  private void answer(Finding finding) {
+  private void answer(Finding finding, Publication.Outcome otherwise) {
+    publication.end(finding == Finding.DELIVERED ? Publication.Outcome.STORED : otherwise);
+    close();
     shard.metrics().transactions.inDoubt.inc(finding == Finding.UNKNOWN ? 1 : 0);
     int needed = CommitCheck.quorumOf(workspace.lockedKeys().get(0).replicas(), members).size();
     for (Member<?> member : members) {
