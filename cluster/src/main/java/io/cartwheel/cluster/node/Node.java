@@ -128,7 +128,7 @@ public final class Node {
               control
                   .membership
                   .events()
-                  .start(opened, new MembershipEvents(), services.maintenance.handoff);
+                  .start(opened, new MembershipChanges(), services.maintenance.handoff);
               disk.start();
               services.timeHold.start();
               events.start();
@@ -312,7 +312,7 @@ public final class Node {
   }
 
   /** Tells the shards what membership finds. */
-  private final class MembershipEvents implements MembershipListener {
+  private final class MembershipChanges implements MembershipListener {
     @Override
     public void onRing() {
       List<Runnable> actions = List.copyOf(whenReady);
@@ -333,7 +333,6 @@ public final class Node {
 
     @Override
     public void onForgotten(NodeName gateway) {
-      shards.onForgotten(gateway);
       outbox.forget(gateway);
     }
 

@@ -28,9 +28,6 @@ public interface ShardService {
   /** The same for one of {@link PeerHealth#gateways}. */
   default void onGateway(NodeName gateway, boolean reachable) {}
 
-  /** A gateway has been gone for long, and nothing is to be kept about it. */
-  default void onForgotten(NodeName gateway) {}
-
   /** The peer believed this node to be down for a while, and sees it again. */
   default void onHadUsDown(NodeName peer) {}
 

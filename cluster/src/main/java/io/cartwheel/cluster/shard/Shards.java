@@ -57,11 +57,6 @@ public record Shards(List<Shard> shards, List<List<ShardService>> parts) {
     shards.forEach(shard -> shard.loop().execute(() -> shard.calls().onDisconnected(peer)));
   }
 
-  /** As {@link ShardService#onForgotten}; from any thread. */
-  public void onForgotten(NodeName gateway) {
-    onEach(part -> part.onForgotten(gateway));
-  }
-
   /** As {@link ShardService#onHadUsDown}; from any thread. */
   public void onHadUsDown(NodeName peer) {
     onEach(part -> part.onHadUsDown(peer));
