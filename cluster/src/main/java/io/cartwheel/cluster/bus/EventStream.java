@@ -119,9 +119,16 @@ final class EventStream implements Calls.Answer {
             || (notice instanceof ClusterEvent.Relayed && shard.ring().isOutside());
     if (!routes.isActive() || !(content instanceof ClusterEvent.ForSubscribers message)) {
       hasGap = true;
-    } else if (!isCutOff && !isResent) {
+    } else if (!isCutOff && !isResent && !isPublishedElsewhere(message)) {
       missed.add(message, shard.nanos());
     }
+  }
+
+  /** Keys go on expiring at a member that is cut off, but their other owners have taken over. */
+  private boolean isPublishedElsewhere(ClusterEvent.ForSubscribers notice) {
+    return notice instanceof ClusterEvent.Happened happened
+        && happened.event() == ClusterBus.EXPIRED
+        && routes.isCutOff();
   }
 
   /** The route to the node may have come, gone or changed. */

@@ -102,15 +102,21 @@ final class Routes {
   }
 
   /**
-   * Whether this node has just lost all members, and so is probably the one that has failed. It
-   * then fails its own publishers, instead of closing the subscribers of all other nodes later. One
-   * of only two members cannot tell, and a node that stays alone may be the last survivor.
+   * Whether this node reaches no member, and so is probably the one that has failed. One of only
+   * two members cannot tell.
+   */
+  boolean isCutOff() {
+    return ring.health().reachable().isEmpty() && (ring.isOutside() || ring.members().size() > 2);
+  }
+
+  /**
+   * Whether this node has just been cut off. It then fails its own publishers, instead of closing
+   * the subscribers of all other nodes later. A node that stays alone may be the last survivor.
    */
   boolean isRecentlyCutOff() {
     Long since = cutNanos;
     return isActive()
-        && ring.health().reachable().isEmpty()
-        && (ring.isOutside() || ring.members().size() > 2)
+        && isCutOff()
         && (since == null || clock.monotonicNanos() - since < RECENT_CUT_NANOS);
   }
 

@@ -50,6 +50,25 @@ class MissedMessagesTest extends MessageFixture {
     assertTrue(events.isOpen());
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"PAUSED", "ISOLATED", "CUT_FROM_MEMBERS"})
+  void keyThatExpiresDuringAMembersLongOutage_closesNoSubscriberElsewhere(Outage outage) {
+    List<SimulatedNode> owners = ownersOf("k");
+    at(owners.get(1)).expect("CONFIG SET notify-keyspace-events Ex", "+OK");
+    InlineClient subscriber = subscribe(owners.get(1), "__keyevent@0__:expired");
+    at(owners.get(0)).expect("SET k v EX 14 W 3", "+OK");
+
+    during(
+        outage,
+        owners.get(0),
+        () -> {
+          pass(14_000);
+          assertEquals(List.of("k"), payloads(subscriber));
+        });
+
+    assertTrue(subscriber.isOpen());
+  }
+
   private void begin(Outage outage, SimulatedNode victim) {
     switch (outage) {
       case KILLED -> victim.kill();
