@@ -65,11 +65,17 @@ final class PolicyModel {
 
   private Map<String, String> edited(Name key, Name keyspace, Map<String, String> named) {
     Map<String, String> settings = of(key);
-    if (!keyspaces.containsKey(keyspace)) {
+    boolean isNew = !keyspaces.containsKey(keyspace);
+    if (isNew) {
       settings.put("max-size", "0");
     }
     settings.putAll(impliedBy(named.getOrDefault("consistency", settings.get("consistency"))));
     settings.putAll(named);
+    boolean needsEventual =
+        !settings.get("max-size").equals("0") || settings.get("conflicts").equals("siblings");
+    if (isNew && needsEventual && !named.containsKey("consistency")) {
+      settings.put("consistency", "eventual");
+    }
     return settings;
   }
 
