@@ -87,7 +87,7 @@ final class Request {
   /** Whether the node asked had yet to learn the time from its peers. */
   boolean awaitsTime;
 
-  /** Hybrid time there. */
+  /** Hybrid time there; at a starting node, the earliest that it can learn. */
   long begunHybridMillis;
 
   /** Whether nothing was wrong when it began. */

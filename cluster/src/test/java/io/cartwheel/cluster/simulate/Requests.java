@@ -110,7 +110,7 @@ final class Requests {
             at.nowMillis(),
             calm.isNow());
     request.awaitsTime = !((ExpiryClock) at.node.clusterClock()).source().isShared();
-    request.begunHybridMillis = at.hasTime() ? NodeProbe.hybridMillis(at.node) : at.nowMillis();
+    request.begunHybridMillis = earliestStampMillis(at);
     checkExpiryClock(at);
     for (String key : keys) {
       for (Machine machine : machines) {
@@ -121,6 +121,20 @@ final class Requests {
     }
     oracle.onBegun(request);
     return request;
+  }
+
+  /**
+   * The earliest hybrid time of a first attempt. A starting node holds the request until it has a
+   * peer's time, which can be behind the true time.
+   */
+  private long earliestStampMillis(Machine at) {
+    if (at.hasTime()) {
+      return NodeProbe.hybridMillis(at.node);
+    }
+    return machines.stream()
+        .filter(peer -> peer.node != null && peer.hasTime())
+        .mapToLong(peer -> NodeProbe.hybridMillis(peer.node))
+        .reduce(at.nowMillis(), Math::min);
   }
 
   /**
