@@ -32,6 +32,9 @@ final class Conversation {
   /** A slice of background work, as {@code Admission} means it. */
   static final int ROWS_PER_PAUSE = 48;
 
+  /** A walk at the peer can wait behind a full queue, and behind the peer's own walks. */
+  private static final int WALKS_AHEAD = 2 * Comparer.MAX_WALKS;
+
   private final RepairPorts ports;
   private final RepairSettings settings;
   private final RepairMetrics metrics;
@@ -105,13 +108,21 @@ final class Conversation {
     return peerWalks > 0;
   }
 
-  /** Allows so much more silence while the peer walks its rows. */
-  void setWalkPatience(long millis) {
-    walkPatienceMillis = millis;
+  /**
+   * Allows at least so much more silence while the peer walks its rows, up to a limit that lets a
+   * lost answer be noticed.
+   */
+  void raiseWalkPatience(long millis) {
+    long limitMillis = (long) WALKS_AHEAD * settings.silenceMillis();
+    walkPatienceMillis = Math.max(walkPatienceMillis, Math.min(millis, limitMillis));
   }
 
-  /** Reads a page of our own versions, however long the walk has to wait for its turn. */
+  /**
+   * Reads a page of our own versions, however long the walk has to wait for its turn. The peer
+   * walks the same range next, so the time taken is the estimate for each walk in its queue.
+   */
   void readVersions(StorageKey from, StorageKey to, int copies, Consumer<RowRanges.Page> then) {
+    long begunNanos = ports.clock().monotonicNanos();
     ownSteps++;
     ports
         .replica()
@@ -123,6 +134,8 @@ final class Conversation {
             page -> {
               ownSteps--;
               onProgress();
+              long tookNanos = ports.clock().monotonicNanos() - begunNanos;
+              raiseWalkPatience(WALKS_AHEAD * tookNanos / NANOS_PER_MILLI);
               then.accept(page);
             });
   }

@@ -38,9 +38,6 @@ public final class RepairShard implements ShardService {
 
   private static final int MAX_BACKOFF_MILLIS = 5_000;
 
-  /** A peer's walk can wait behind a full queue, so it gets up to so many further silences. */
-  private static final int MAX_SLOW_WALKS = Comparer.MAX_WALKS;
-
   private static final long NANOS_PER_MILLI = 1_000_000;
 
   private static final class Peer {
@@ -250,7 +247,7 @@ public final class RepairShard implements ShardService {
 
   private void begin(NodeName name, Peer peer, List<Integer> partitions) {
     Conversation conversation = new Conversation(ports, settings, metrics, name);
-    conversation.setWalkPatience((long) peer.slowWalks * settings.silenceMillis());
+    conversation.raiseWalkPatience((long) peer.slowWalks * settings.silenceMillis());
     peer.running =
         new Exchange(
             conversation,
@@ -260,7 +257,7 @@ public final class RepairShard implements ShardService {
             end -> {
               peer.running = null;
               if (conversation.awaitsPeerWalk() && conversation.isSilent(now())) {
-                peer.slowWalks = Math.min(MAX_SLOW_WALKS, peer.slowWalks + 1);
+                peer.slowWalks++;
               }
               peer.sync = peer.sync.withRows(conversation.taken(), conversation.given());
               onEnded(name, peer, end);

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node returns that has missed 1 % of the rows, and nobody has hints for it. */
@@ -135,11 +136,14 @@ class CatchUpCostTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {1_000, 2_500})
-  void verySlowDisks_stillCatchUp(long walkMillis) {
-    missOnePercent(1, 32);
+  @CsvSource({"1, 1000", "1, 2500", "2, 2500", "3, 2500"})
+  void verySlowDisks_stillCatchUp(long seed, long walkMillis) {
+    missOnePercent(seed, 32);
     machines.forEach(one -> one.walkMillis = walkMillis);
+    long before = failedExchanges();
 
     catchUp(4 * 32 * walkMillis);
+
+    assertEquals(before, failedExchanges());
   }
 }
