@@ -26,7 +26,7 @@ final class Rig implements AutoCloseable {
   private static final int TLS_OFFSET = 4_000;
 
   final FaultyCluster cluster;
-  final int balancerPort = TestCluster.freePorts(1).get(0);
+  final int balancerPort;
 
   /** Null without TLS. */
   final @Nullable LocalAuthority authority;
@@ -56,6 +56,8 @@ final class Rig implements AutoCloseable {
       }
     }
     cluster.startAll();
+    // The members' ports look free until the members listen on them.
+    balancerPort = TestCluster.freePorts(1).get(0);
   }
 
   Path directory() {
