@@ -118,6 +118,19 @@ class SecondImportTest extends SourceFixture {
   }
 
   @Test
+  void sourceThatRefusesToTellOfExtraKeys_failsNoImport_andCausesNoDeletion() throws Exception {
+    there("ACL SETUSER default resetkeys ~a:*");
+
+    assertEquals(0, run(Mode.SCAN, ""));
+    assertTrue(
+        control.status().lines("warning").stream()
+            .anyMatch(line -> line.text("warning").contains("NOPERM")));
+
+    assertEquals(1, run(Mode.SCAN, " --delete-extra"));
+    assertEquals(":1", here("EXISTS b:gone"));
+  }
+
+  @Test
   void file_alwaysNeedsForce() throws Exception {
     assertEquals(
         2, InProcessTools.run(cluster.node(0), command(Mode.FILE, "") + " --delete-extra"));

@@ -77,7 +77,7 @@ public final class ExtraKeys {
     copy.transfer().flush();
   }
 
-  /** A target that cannot be listed gives a warning too, and does not fail the migration. */
+  /** A search that either side refuses gives a warning too, and does not fail the migration. */
   public void warn(FullCopy copy, String advice) throws IOException {
     List<KeyName> examples = new ArrayList<>();
     long found = wasTargetEmpty() ? 0 : search(copy, examples);
@@ -101,8 +101,10 @@ public final class ExtraKeys {
       for (Shard.Page page = nextOrWarn(listing);
           page != null && found < COUNTED_KEYS;
           page = nextOrWarn(listing)) {
-        List<byte[]> absent = copy.source().absent(page.database(), page.names());
-        if (found == 0 && !absent.isEmpty()) {
+        List<byte[]> absent = absentOrWarn(copy.source(), page);
+        if (absent == null) {
+          break;
+        } else if (found == 0 && !absent.isEmpty()) {
           examples.add(KeyName.of(page.database(), absent.get(0)));
         }
         found += absent.size();
@@ -113,10 +115,19 @@ public final class ExtraKeys {
         }
         copy.between().run();
       }
-    } catch (KeyNameFile.UnusableException e) {
-      warnOfIncompleteSearch(FailureText.of(e));
     }
     return found;
+  }
+
+  /** The source's user may lack the permission for keys that only the target has. */
+  private @Nullable List<byte[]> absentOrWarn(FullCopy.Source source, Shard.Page page)
+      throws IOException {
+    try {
+      return source.absent(page.database(), page.names());
+    } catch (KeyNameFile.UnusableException | ErrorReplyException e) {
+      warnOfIncompleteSearch(FailureText.of(e));
+      return null;
+    }
   }
 
   private Shard.@Nullable Page nextOrWarn(KeyListing listing) throws IOException {

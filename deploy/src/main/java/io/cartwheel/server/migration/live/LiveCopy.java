@@ -266,9 +266,11 @@ public final class LiveCopy {
       CopiedKeys copied = foreign.copied();
       candidates.removeIf(name -> copied.mayContain(KeyName.of(database, name)));
     }
+    if (!shards.get(0).hasDatabase(database)) {
+      return candidates; // Each master would name all of them.
+    }
     List<byte[]> absent = new ArrayList<>();
-    // A Redis Cluster has only database 0, and each master would name all keys of the others.
-    for (Shard shard : database == 0 ? shards : shards.subList(0, 1)) {
+    for (Shard shard : shards) {
       absent.addAll(shard.absent(database, candidates));
     }
     return absent;
