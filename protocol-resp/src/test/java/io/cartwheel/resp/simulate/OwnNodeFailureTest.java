@@ -214,12 +214,14 @@ class OwnNodeFailureTest {
         .sentinelRole()
         .follow(() -> new SentinelRole.Master("peer", 7));
     inline().expect("ROLE", "*5 $5 slave $4 peer :7 $9 connected :0");
+    inline().expect("HELLO 3", "%").expect("ROLE", "*3 $6 master");
     assertEquals("master", ask(Connection.toClusterPort(simulation, node), "ROLE").texts().get(0));
     assertTrue(inline().send("INFO replication").reply().contains("role:master"));
 
     cutOff();
     pass(15_000);
     assertTrue(inline().send("INFO replication").reply().contains("role:slave master_host:peer"));
+    assertTrue(inline().send("INFO replication").reply().contains("link_down_since_seconds:-1"));
     assertTrue(inline().send("HELLO").reply().contains("role $7 replica"));
     Connection operator = after("INFO", "replication");
     Connection application = after("INFO", "replication");

@@ -167,6 +167,12 @@ public final class InfoSections {
       fields.put("master_host", master.host());
       fields.put("master_port", master.port());
       fields.put("master_link_status", "down");
+      // Monitoring agents expect these of every replica. Redis has -1 for a link that never was up.
+      fields.put("master_last_io_seconds_ago", -1);
+      fields.put("master_sync_in_progress", 0);
+      fields.put("slave_repl_offset", 0);
+      fields.put("master_link_down_since_seconds", -1);
+      fields.put("slave_read_only", 0);
     }
     // For tools that find an importing node among a Redis's replicas: never promote it.
     fields.put("slave_priority", 0);

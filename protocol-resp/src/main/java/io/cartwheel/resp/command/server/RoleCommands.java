@@ -24,15 +24,18 @@ final class RoleCommands {
             .flags("noscript", "loading", "stale", "fast")
             .acl("admin", "dangerous")
             .build(
-                "Says master, or slave if this node's Sentinel names another node.",
+                "Says master, or in RESP2 slave if this node's Sentinel names another node.",
                 local(RoleCommands::role)),
         refused(command("failover", -1, "server", "6.2.0").flags("admin", "noscript", "stale")));
   }
 
-  /** Sentinel clients check that ROLE agrees with what the Sentinel has told them. */
+  /**
+   * Predis checks in RESP2 that ROLE agrees with the Sentinel. Lettuce asks in RESP3, also without
+   * Sentinel, and does not write unless one of its configured addresses says master.
+   */
   private static Reply role(Call call) {
     SentinelRole.Master master = call.services().otherMaster();
-    if (master == null) {
+    if (master == null || call.protocolVersion() != 2) {
       return MASTER;
     }
     String link = call.services().disownsSlots() ? "connect" : "connected";
