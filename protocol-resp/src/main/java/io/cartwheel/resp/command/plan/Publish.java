@@ -12,7 +12,7 @@ public record Publish(ClusterBus bus, ChannelMessage message) implements Consume
   /** The reply to a command whose message is {@link ClusterBus#UNCONFIRMED}. */
   public static final Reply UNCONFIRMED =
       new Reply.Error(
-          "NOQUORUM this node is cut off, and some subscribers may not get the message; the command may still take effect");
+          "NOQUORUM this node is cut off, and some subscribers may not get the message; the write may still take effect");
 
   private static final Reply REFUSED =
       new Reply.Error("NOQUORUM this node is cut off; the message was not published");
