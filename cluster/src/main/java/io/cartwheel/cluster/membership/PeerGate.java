@@ -89,6 +89,12 @@ final class PeerGate implements Network.Gate {
     return versions.admit(peer, identity, theirs);
   }
 
+  /** A member's disk can refuse the version; a gateway stores it in memory. */
+  @Override
+  public boolean hasAdopted(int version) {
+    return members.self().isGateway() && versions.willRequire(version);
+  }
+
   /** A copy may come late, but only once: a second one would bring back what was deleted since. */
   private boolean isRestoredAlready(Member copy) {
     return bootstrap.table() != null

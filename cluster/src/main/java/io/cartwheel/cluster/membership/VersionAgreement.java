@@ -164,6 +164,11 @@ public final class VersionAgreement {
     return new NodeVersions(own.supported(), soon).conflict(self.value(), theirs, peer.value());
   }
 
+  /** Whether the version is stored as required, or is being stored. */
+  boolean willRequire(int version) {
+    return version <= wanted.required();
+  }
+
   void onTold(NodeName peer, TellVersion told) {
     peers.computeIfPresent(
         peer,

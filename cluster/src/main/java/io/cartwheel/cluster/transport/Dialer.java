@@ -250,6 +250,7 @@ final class Dialer implements LinkTable.Watcher {
     private final Endpoint endpoint;
     private final Call call;
     private @Nullable Link link;
+    private boolean isOutdated;
 
     FirstLane(DialTarget target, Endpoint endpoint, Call call) {
       this.target = target;
@@ -271,6 +272,12 @@ final class Dialer implements LinkTable.Watcher {
         return false;
       }
       String reason = table.refusal(card);
+      if (table.isOutdated(dialled.sentCard(), card)) {
+        // A gateway learns the cluster version this way at each start, so neither side should warn.
+        isOutdated = true;
+        dialled.hangUp();
+        return false;
+      }
       if (reason != null) {
         dialled.refuse(reason);
         return false;
@@ -325,7 +332,8 @@ final class Dialer implements LinkTable.Watcher {
       onEnded(refusal);
       if (refusal != null) {
         warnings.warn(refusal);
-      } else if (!target.leadsTo(anybody -> true)
+      } else if (!isOutdated
+          && !target.leadsTo(anybody -> true)
           && target.endpoints().stream().noneMatch(other -> other.dialling)) {
         complain(target, "nobody answers");
       }

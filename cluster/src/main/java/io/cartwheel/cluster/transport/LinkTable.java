@@ -102,6 +102,12 @@ final class LinkTable implements Link.Listener {
     return reason != null ? reason : gate.admit(peer.name(), card.identity(), card.versions());
   }
 
+  /** Whether the card that this node has sent lacks a version that it has adopted since. */
+  boolean isOutdated(Card sent, Card theirs) {
+    int active = theirs.versions().stored().active();
+    return sent.versions().stored().required() < active && gate.hasAdopted(active);
+  }
+
   /** As {@link Network.Gate#onRefusedBy}. */
   void onRefusedBy(Card card, String reason) {
     gate.onRefusedBy(card.identity(), reason);

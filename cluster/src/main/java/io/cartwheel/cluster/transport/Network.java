@@ -43,6 +43,14 @@ public interface Network {
      */
     @Nullable String admit(NodeName peer, ClusterIdentity identity, NodeVersions theirs);
 
+    /**
+     * Whether this node has taken the cluster version from a peer, and cannot fail to store it; on
+     * the control loop.
+     */
+    default boolean hasAdopted(int version) {
+      return false;
+    }
+
     /** The rules for the time in these peers' frames. */
     default LinkClock linkClock(HybridClock clock) {
       return LinkClock.betweenSites(clock);

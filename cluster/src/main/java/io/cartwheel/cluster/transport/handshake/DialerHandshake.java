@@ -93,6 +93,11 @@ public final class DialerHandshake implements PeerChannel.Conversation {
     return state == State.AWAITS_VERDICT;
   }
 
+  /** The card in this node's hello, by which the peer judges it. */
+  public Card sentCard() {
+    return handshake.readHello(helloBytes).card();
+  }
+
   private void sayHello() {
     channel.send(Frames.HELLO, clock.handshakeTime(), helloBytes);
   }
