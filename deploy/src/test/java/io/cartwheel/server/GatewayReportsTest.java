@@ -77,6 +77,32 @@ class GatewayReportsTest extends GatewayFixture {
   }
 
   @Test
+  void healthyStart_isNoRefusal() throws Exception {
+    OneNode member = member();
+    gateway(member);
+
+    assertFinds(
+        "\ncartwheel_transport_refused_total 0",
+        HttpCall.get(member.httpPort(), "/metrics").body());
+  }
+
+  @Test
+  void seedWhoseMemberHasMoved_isNamedByTheDoctor() throws Exception {
+    OneNode stays = member("node.name=stays");
+    OneNode moves = start(List.of("node.name=moves", seedsOf(stays)));
+    await(() -> ask(stays, "RING JOIN moves"), "^OK");
+    assertEquals("OK", ask(stays, "RING COMMIT"));
+    gateway(moves);
+    await(() -> ask(stays, "RING GATEWAYS"), "seed_nodes\nmoves");
+    int otherPort = OneNode.freePort();
+
+    moves.close();
+    start(List.of("node.name=moves", "resp.port=" + otherPort, seedsOf(stays)));
+
+    await(() -> doctor(stays), "gateway shop-.* would not find the cluster");
+  }
+
+  @Test
   void lossOfTheLastSeed_isNamedByThePlan_andThenByTheDoctor() throws Exception {
     OneNode old = member("node.name=old");
     OneNode fresh = start(List.of("node.name=fresh", seedsOf(old)));

@@ -117,9 +117,9 @@ final class ClusterBootstrap {
     return known;
   }
 
-  /** As {@link Seeds#answeredNames}. */
-  List<NodeName> answeredAtSeeds() {
-    return seeds.answeredNames();
+  /** As {@link Seeds#answeredNodes}. */
+  List<Member> answeredAtSeeds() {
+    return seeds.answeredNodes();
   }
 
   /** Notes the IP addresses of a host name that is dialled. */

@@ -12,7 +12,7 @@ import io.cartwheel.cluster.ring.SharedSettings;
 import io.cartwheel.cluster.transport.Network;
 import io.cartwheel.cluster.version.HybridClock;
 import java.util.List;
-import java.util.SortedSet;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
@@ -92,13 +92,17 @@ public final class Membership {
     return parts.links.isOpen() ? parts.links.opened().refusals() : List.of();
   }
 
-  /** The nodes that have answered at this node's seeds, or announce one; from any thread. */
-  public SortedSet<NodeName> seedNodes() {
-    SortedSet<NodeName> nodes = new TreeSet<>(parts.bootstrap.answeredAtSeeds());
-    view().seats().stream()
-        .filter(seat -> parts.settings.seeds().contains(seat.member().peerAddress()))
-        .forEach(seat -> nodes.add(seat.name()));
-    return nodes;
+  /**
+   * The nodes that announce one of this node's seeds, or have answered at one and not moved since;
+   * from any thread.
+   */
+  public List<NodeName> seedNodes() {
+    Set<String> addresses = new TreeSet<>(parts.settings.seeds());
+    parts.bootstrap.answeredAtSeeds().forEach(node -> addresses.add(node.peerAddress()));
+    return view().seats().stream()
+        .filter(seat -> addresses.contains(seat.member().peerAddress()))
+        .map(MemberState::name)
+        .toList();
   }
 
   /** Decides which peers may connect. */

@@ -24,7 +24,7 @@ final class Seeds {
   /** Who answered at a seed's IP address, or announces a seed as its own address. */
   private final Map<String, Member> answered = new TreeMap<>();
 
-  private volatile List<NodeName> answeredNames = List.of();
+  private volatile List<Member> answeredNodes = List.of();
 
   /**
    * @param configured {@code host:port}, with or without this node
@@ -55,12 +55,12 @@ final class Seeds {
   }
 
   private void publish() {
-    answeredNames = answered.values().stream().map(Member::name).toList();
+    answeredNodes = List.copyOf(answered.values());
   }
 
   /** The nodes that have answered; unlike the other methods, from any thread. */
-  List<NodeName> answeredNames() {
-    return answeredNames;
+  List<Member> answeredNodes() {
+    return answeredNodes;
   }
 
   void onConnected(Member peer) {

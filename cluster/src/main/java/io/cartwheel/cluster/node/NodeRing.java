@@ -199,7 +199,7 @@ final class NodeRing implements RingView {
 
   @Override
   public List<NodeName> seedNodes() {
-    return List.copyOf(membership.seedNodes());
+    return membership.seedNodes();
   }
 
   private Gateway describe(Member holder) {
