@@ -115,6 +115,32 @@ class InitCommandTest {
   }
 
   @Test
+  void eventualKeyspace_thatIsAddedByHand_showsNoSiblings() throws Exception {
+    init(MEMBERS).text();
+    Map<String, String> texts = texts("127.0.0.1/cartwheel.conf");
+
+    texts.put("keyspaces.page.consistency", "eventual");
+
+    Keyspace added = new Settings(texts).keyspaces().at(0, "page");
+    assertEquals(Consistency.EVENTUAL, added.consistency());
+    assertEquals(Keyspace.Conflicts.NEWEST, added.conflicts());
+  }
+
+  @Test
+  void deadMember_canLeaveThePlan_beforeItsReplacementIsAdded() throws Exception {
+    init(MEMBERS).text();
+    Path plan = out.resolve("cluster.conf");
+    Files.writeString(plan, Files.readString(plan).replace("{ member = \"127.0.0.3:6380\" }", ""));
+
+    String steps = init("--add --members 127.0.0.4").text();
+
+    assertTrue(steps.contains("ring replace"), steps);
+    assertEquals(
+        List.of("127.0.0.1:16380", "127.0.0.2:16380"),
+        settings("127.0.0.4/cartwheel.conf").list("cluster.seeds"));
+  }
+
+  @Test
   void addAndRenew_changeOnlyTheirOwnFiles() throws Exception {
     init(MEMBERS).text();
 
@@ -157,6 +183,8 @@ class InitCommandTest {
           MEMBERS --cache =1gb                      | allowed: a key prefix
           MEMBERS --linearizable lock:*             | it is no pattern
           MEMBERS --cache c:=1gb --linearizable c:  | each prefix only once
+          MEMBERS --linearizable lock:,id:          | repeat the option
+          MEMBERS --cache a:=1gb,b:=2gb             | repeat the option
           MEMBERS --days 0                          | from 1 to 3650
           --renew                                   | has no cluster.conf
           """)

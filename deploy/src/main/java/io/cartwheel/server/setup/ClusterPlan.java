@@ -22,9 +22,8 @@ public record ClusterPlan(
     nodes = List.copyOf(nodes);
     checkName("the cluster's name", name);
     List<PlannedNode> members = nodes.stream().filter(PlannedNode::isMember).toList();
-    if (members.size() < MIN_MEMBERS) {
-      throw UserError.usage(
-          "a cluster needs at least 3 members to outlast a failure; give --members HOST,HOST,HOST");
+    if (members.isEmpty()) {
+      throw UserError.usage("no member is listed");
     } else if (Math.max(members.size(), nodes.size() - members.size()) > MAX_OF_A_ROLE) {
       throw UserError.usage("too many hosts; allowed: up to 100 members and 100 gateways");
     }
@@ -38,6 +37,11 @@ public record ClusterPlan(
 
   /** A new cluster, with a random secret and password. */
   public static ClusterPlan create(String name, KeyspacePlan keyspaces, List<PlannedNode> nodes) {
+    // A stored plan may have fewer, while a dead member is being replaced.
+    if (nodes.stream().filter(PlannedNode::isMember).count() < MIN_MEMBERS) {
+      throw UserError.usage(
+          "a cluster needs at least 3 members to outlast a failure; give --members HOST,HOST,HOST");
+    }
     return new ClusterPlan(name, randomHex(32), randomHex(24), keyspaces, nodes);
   }
 

@@ -32,32 +32,19 @@ public record KeyspacePlan(String level, List<String> caches, List<String> linea
       throw UserError.usage("too many prefixes; allowed: " + (KeyspaceEdit.MAX_KEYSPACES - 1));
     }
     Set<String> seen = new HashSet<>();
-    List<String> lines = new ArrayList<>(List.of("default { " + settingsAt(parsedLevel()) + " }"));
+    List<String> lines = new ArrayList<>();
+    // Every keyspace inherits "newest", so one that is added by hand shows no siblings either.
+    lines.add("default { consistency = " + parsedLevel().word() + ", conflicts = newest }");
     for (String cache : caches) {
       int equals = cache.lastIndexOf('=');
       String size = size(cache, equals < 0 ? "" : cache.substring(equals + 1));
-      lines.add(
-          "%s { %s, max-size = %s }"
-              .formatted(
-                  key("--cache", cache.substring(0, equals), seen),
-                  settingsAt(Consistency.EVENTUAL),
-                  size));
+      String key = key("--cache", cache.substring(0, equals), seen);
+      lines.add(key + " { consistency = eventual, max-size = " + size + " }");
     }
     for (String prefix : linearizable) {
-      lines.add(
-          key("--linearizable", prefix, seen)
-              + " { "
-              + settingsAt(Consistency.LINEARIZABLE)
-              + " }");
+      lines.add(key("--linearizable", prefix, seen) + " { consistency = linearizable }");
     }
     return lines;
-  }
-
-  /** Unchanged applications cannot read siblings, so eventual keys show only their newest value. */
-  private static String settingsAt(Consistency level) {
-    return "consistency = "
-        + level.word()
-        + (level.isTransactional() ? "" : ", conflicts = newest");
   }
 
   private Consistency parsedLevel() {
@@ -87,6 +74,9 @@ public record KeyspacePlan(String level, List<String> caches, List<String> linea
     UserError.requireDecoded("option " + option, prefix);
     if (prefix.isEmpty() || prefix.equals("default") || prefix.startsWith("--")) {
       throw refused(option, prefix, "a key prefix; --consistency sets the level of all keys");
+    } else if (prefix.contains(",")) {
+      // Hosts and racks come in lists, so a comma is far more often a mistake than part of a key.
+      throw refused(option, prefix, "one prefix without a comma; repeat the option for more");
     } else if (prefix.endsWith("*")) {
       throw refused(option, prefix, "a prefix without the *, because it is no pattern");
     } else if (prefix.getBytes(UTF_8).length > KeyspaceEdit.MAX_PREFIX_BYTES) {

@@ -47,8 +47,8 @@ final class NextSteps {
     paragraph(
         """
         Keep this directory safe, and off the cluster's machines: it has the CA's key.
-        The certificates expire on %s. Renew them with: cartwheel init --renew --out %s"""
-            .formatted(date(expiry), path("")));
+        The certificates expire on %s. Renew them with: %s init --renew --out %s"""
+            .formatted(date(expiry), launcher, path("")));
     return text.toString();
   }
 
@@ -63,6 +63,7 @@ final class NextSteps {
       step(
           "When the new members wait to join, give them their share of the data:",
           withTools(Stream.concat(joins.stream(), Stream.of("ring --wait commit", "doctor"))));
+      remark("To replace a dead member, do not join, but plan: ring replace DEAD NEW");
     }
     urls(added);
     return text.toString();
@@ -77,6 +78,7 @@ final class NextSteps {
       step(
           "On each machine:",
           Stream.of(INSTALL + IDENTITY_FILE + " /etc/cartwheel && rm " + IDENTITY_FILE));
+      remark("Without the Debian package, move it beside the node's settings file.");
     }
     step(
         "The nodes load the files within seconds, without a restart. Then check the cluster:",
@@ -105,6 +107,9 @@ final class NextSteps {
     nodes.stream()
         .collect(groupingBy(PlannedNode::units, LinkedHashMap::new, toList()))
         .forEach(this::install);
+    step(
+        "With the Debian package, delete the copied folders, because they hold secrets.",
+        Stream.empty());
   }
 
   private void install(String units, List<PlannedNode> alike) {
@@ -114,8 +119,8 @@ final class NextSteps {
         Stream.of(
             INSTALL + String.join(" ", role.settingsFile, IDENTITY_FILE, CA_FILE, "/etc/cartwheel"),
             "sudo systemctl enable --now " + units));
-    text.append(
-        "   Without the Debian package, %srun: cartwheel %s --config %s\n"
+    remark(
+        "Without the Debian package, %srun: cartwheel %s --config %s"
             .formatted(
                 role == Role.MEMBER ? "set node.data-dir and " : "",
                 role.subcommand,
@@ -165,6 +170,10 @@ final class NextSteps {
   private void step(String instruction, Stream<String> commands) {
     paragraph(++steps + ". " + instruction);
     commands.distinct().forEach(command -> text.append(command.indent(5)));
+  }
+
+  private void remark(String line) {
+    text.append(line.indent(3));
   }
 
   private void paragraph(String lines) {

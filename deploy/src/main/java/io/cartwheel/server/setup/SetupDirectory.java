@@ -109,6 +109,7 @@ public final class SetupDirectory {
   private String environment(ClusterPlan plan) {
     return """
         # Source this file, and cartwheel doctor, ring, backup and import need no options.
+        # While this member is down, name another with --host. If you move the directory, edit the path.
         export CARTWHEEL_CLI_URL=%s
         export CARTWHEEL_CLI_CACERT=%s
         export REDISCLI_AUTH=%s
