@@ -122,18 +122,29 @@ public final class RedisConnection implements Closeable {
     }
   }
 
-  /** The JDK checks one name in a handshake, so a second name takes a second connection. */
+  /**
+   * The JDK checks one name in a handshake, so a second name takes a second connection. The
+   * likelier name goes first, because a server logs and counts each failed handshake.
+   */
   private static RedisConnection dial(ServerUrl url, int replyMillis) throws IOException {
-    if (url.tlsAlias() != null) {
+    String alias = url.tlsAlias();
+    if (alias == null) {
+      return dial(url, url.host(), replyMillis);
+    }
+    boolean isAliasFirst = url.hasIpAddress();
+    try {
+      return dial(url, isAliasFirst ? alias : url.host(), replyMillis);
+    } catch (LinkException first) {
+      if (!(first.reason() instanceof SSLException)) {
+        throw first;
+      }
       try {
-        return dial(url, url.tlsAlias(), replyMillis);
-      } catch (LinkException e) {
-        if (!(e.reason() instanceof SSLException)) {
-          throw e;
-        }
+        return dial(url, isAliasFirst ? url.host() : alias, replyMillis);
+      } catch (LinkException second) {
+        // The user is told what is wrong with the server's own name.
+        throw isAliasFirst ? second : first;
       }
     }
-    return dial(url, url.host(), replyMillis);
   }
 
   private static RedisConnection dial(ServerUrl url, String tlsName, int replyMillis)

@@ -119,14 +119,17 @@ public record ServerUrl(
    * present a certificate for this URL's host name.
    */
   public ServerUrl at(String otherHost, int otherPort) {
-    boolean isAddress = host.matches("[\\d.]+|.*:.*");
-    return at(otherHost, otherPort, tlsAlias != null || isAddress ? tlsAlias : host);
+    return at(otherHost, otherPort, tlsAlias != null || hasIpAddress() ? tlsAlias : host);
   }
 
   /** The same, for a server whose certificate may have this other name. */
   ServerUrl at(String otherHost, int otherPort, @Nullable String name) {
     String alias = usesTls && !otherHost.equals(name) ? name : null;
     return new ServerUrl(otherHost, otherPort, usesTls, user, password, database, null, tls, alias);
+  }
+
+  boolean hasIpAddress() {
+    return host.matches("[\\d.]+|.*:.*");
   }
 
   @Override
