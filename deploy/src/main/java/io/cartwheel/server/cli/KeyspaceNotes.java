@@ -12,6 +12,7 @@ import io.cartwheel.server.doctor.PrefixCheck;
 import io.cartwheel.server.doctor.SiblingCheck;
 import io.cartwheel.server.migration.sink.Selection;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -61,6 +62,8 @@ final class KeyspaceNotes {
       SiblingCheck.of(client)
           .expectedFor(keys.match(), keys.databases())
           .forEach(KeyspaceNotes::warn);
+    } catch (ConnectException ignored) {
+      // The import reports that itself, and a dry run needs no cluster.
     } catch (IOException e) {
       System.err.println("warning: the keyspaces were not checked for siblings: " + e.getMessage());
     }

@@ -10,7 +10,8 @@ public final class ClusterMode {
   /** Follows words that say that the source is a single Redis. */
   public static final String ADVICE =
       "the nodes present themselves as a Redis Cluster; an application that detects a cluster may"
-          + " use other key names or only database 0, and then needs resp.mode = standalone";
+          + " use other key names or only database 0, and then needs a gateway, or"
+          + " resp.mode = standalone";
 
   private ClusterMode() {}
 
