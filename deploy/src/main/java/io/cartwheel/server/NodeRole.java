@@ -46,7 +46,7 @@ sealed interface NodeRole {
 
   /** A node that stores rows in a data directory. */
   record Member(Settings settings, Path data) implements NodeRole {
-    private static final Logger log = LoggerFactory.getLogger(Server.class);
+    private static final Logger log = LoggerFactory.getLogger(NodeRole.class);
 
     @Override
     public OpeningEngine openEngine(int filesEach, boolean isCheckpoint) {

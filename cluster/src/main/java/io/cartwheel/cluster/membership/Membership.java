@@ -1,22 +1,16 @@
 package io.cartwheel.cluster.membership;
 
 import io.cartwheel.cluster.collection.Completeness;
-import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.environment.Memory;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
-import io.cartwheel.cluster.ring.SharedSettings;
 import io.cartwheel.cluster.transport.Network;
-import io.cartwheel.cluster.version.HybridClock;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 
 /**
  * What the rest of the node sees of the protocols of membership: {@link ClusterBootstrap}, {@link
@@ -24,40 +18,6 @@ import java.util.function.Consumer;
  * unless a method says otherwise.
  */
 public final class Membership {
-  /**
-   * What membership is told at the start.
-   *
-   * @param seeds {@code host:port} of all members, with or without this node
-   * @param keyspaces of this node's configuration file
-   * @param clockToleranceMillis a member's clock that is off by more is wrong
-   */
-  public record Settings(
-      List<String> seeds,
-      int partitions,
-      Keyspaces keyspaces,
-      int heartbeatIntervalMillis,
-      int heartbeatTimeoutMillis,
-      long clockToleranceMillis,
-      long clockStepDelayMillis,
-      SharedSettings shared) {}
-
-  /**
-   * The machine, as membership sees it.
-   *
-   * @param hybrid follows the members' clocks
-   * @param diskLow whether this node accepts no more values because its disk is low on space; asked
-   *     from any thread
-   * @param io runs what waits for the disk
-   * @param restart must restart the node, for the reason that it is given
-   */
-  public record Machine(
-      Clock clock,
-      HybridClock hybrid,
-      BooleanSupplier diskLow,
-      Executor io,
-      VersionStore versions,
-      Consumer<RuntimeException> restart) {}
-
   private final MembershipParts parts;
   private final MembershipEvents events;
 
@@ -67,12 +27,12 @@ public final class Membership {
    * @throws StartRefusedException if a later version has written the memory
    */
   public Membership(
-      Settings settings,
+      MembershipSettings settings,
       Member self,
       Memory memory,
       Restore restore,
       EventLoop loop,
-      Machine machine) {
+      MembershipPorts machine) {
     this.parts = new MembershipParts(settings, self, memory, restore, loop, machine);
     this.events = new MembershipEvents(parts);
   }

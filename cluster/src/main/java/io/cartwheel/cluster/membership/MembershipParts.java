@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 @NullMarked
 final class MembershipParts {
-  final Membership.Settings settings;
+  final MembershipSettings settings;
   final EventLoop loop;
   final Clock clock;
   final ExpiryClock expiry;
@@ -47,7 +47,8 @@ final class MembershipParts {
   final Leases leases;
   final ConfiguredKeyspaces configured;
   final ControlLinks links = new ControlLinks();
-  final MembershipLog log = new MembershipLog(LoggerFactory.getLogger(Membership.class));
+  final MembershipLog log =
+      new MembershipLog(LoggerFactory.getLogger("io.cartwheel.cluster.membership.Membership"));
 
   /** Whether the ring was stored by a release that did not store keyspaces. */
   final boolean lacksKeyspaces;
@@ -59,12 +60,12 @@ final class MembershipParts {
   MembershipListener listener;
 
   MembershipParts(
-      Membership.Settings settings,
+      MembershipSettings settings,
       Member self,
       Memory memory,
       Restore restore,
       EventLoop loop,
-      Membership.Machine machine) {
+      MembershipPorts machine) {
     this.restore = restore;
     this.settings = settings;
     this.loop = loop;

@@ -17,6 +17,8 @@ import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.MalformedException;
 import io.cartwheel.cluster.version.RequestId;
 import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 
 /** The binary forms of notices, and of the messages that ask for them and bring them. */
 final class ClusterEventFormats {
@@ -32,7 +34,7 @@ final class ClusterEventFormats {
   private static final int UNAWAITED = 9;
 
   /** A routed message has the layout of this version. A later one needs a new envelope. */
-  private static final StoredVersion ROUTED_LAYOUT = StoredVersion.at(Feature.BUS_ROUTES.version());
+  static final StoredVersion ROUTED_LAYOUT = StoredVersion.at(Feature.BUS_ROUTES.version());
 
   /** Tags never change; those of removed types are not used again. */
   static final List<Format<?>> ALL =
@@ -114,20 +116,6 @@ final class ClusterEventFormats {
                   in -> new Abandoned(in.readLong(), in.readList(Fields::entry)))
               .since(Feature.TRACKING_SWEEP),
           new Format<>(
-                  195,
-                  Routed.class,
-                  (out, m) -> {
-                    RingCodec.writeName(out, m.origin());
-                    RingCodec.writeName(out, m.target());
-                    MessageCodec.write(out, m.message(), ROUTED_LAYOUT);
-                  },
-                  in ->
-                      new Routed(
-                          RingCodec.readName(in),
-                          RingCodec.readName(in),
-                          MessageCodec.readRoutable(in)))
-              .since(Feature.BUS_ROUTES),
-          new Format<>(
                   196,
                   LinkState.class,
                   (out, m) ->
@@ -139,6 +127,21 @@ final class ClusterEventFormats {
               .since(Feature.BUS_ROUTES));
 
   private ClusterEventFormats() {}
+
+  /** The envelope of another message, which the codec writes and reads with these functions. */
+  static Format<?> routed(
+      BiConsumer<ByteWriter, Message> write, Function<ByteReader, Message.Routable> read) {
+    return new Format<>(
+            195,
+            Routed.class,
+            (out, m) -> {
+              RingCodec.writeName(out, m.origin());
+              RingCodec.writeName(out, m.target());
+              write.accept(out, m.message());
+            },
+            in -> new Routed(RingCodec.readName(in), RingCodec.readName(in), read.apply(in)))
+        .since(Feature.BUS_ROUTES);
+  }
 
   private static void write(ByteWriter out, ClusterEvent clusterEvent) {
     if (clusterEvent instanceof ClusterEvent.Published published) {

@@ -40,6 +40,10 @@ public final class MessageCodec {
               ExchangeFormats.ALL,
               StreamFormats.ALL,
               ClusterEventFormats.ALL,
+              List.<Format<?>>of(
+                  ClusterEventFormats.routed(
+                      (out, inner) -> write(out, inner, ClusterEventFormats.ROUTED_LAYOUT),
+                      MessageCodec::readRoutable)),
               OrderFormats.ALL,
               SystemFormats.ALL,
               SiteFormats.ALL,

@@ -6,6 +6,8 @@ import io.cartwheel.cluster.membership.DirectoryOwner;
 import io.cartwheel.cluster.membership.HeldForOthers;
 import io.cartwheel.cluster.membership.MemberRing;
 import io.cartwheel.cluster.membership.Membership;
+import io.cartwheel.cluster.membership.MembershipPorts;
+import io.cartwheel.cluster.membership.MembershipSettings;
 import io.cartwheel.cluster.membership.MembershipView;
 import io.cartwheel.cluster.membership.Restore;
 import io.cartwheel.cluster.membership.StartRefusedException;
@@ -163,7 +165,7 @@ final class ControlPlane {
   private Membership membership(VersionStore versions, Consumer<Throwable> onBroken) {
     int partitions = settings.partitions();
     return new Membership(
-        new Membership.Settings(
+        new MembershipSettings(
             settings.peering().seeds(),
             partitions,
             settings.keyspaces(),
@@ -176,7 +178,7 @@ final class ControlPlane {
         store,
         restore,
         ports.control(),
-        new Membership.Machine(
+        new MembershipPorts(
             ports.clock(),
             clock,
             space::isLow,

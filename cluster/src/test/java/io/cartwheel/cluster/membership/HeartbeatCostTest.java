@@ -80,7 +80,7 @@ class HeartbeatCostTest {
     memory.put(
         "ring", new PersistedRingState(List.of(), new TreeMap<>(), 1, seats, table, null).encode());
     return new Membership(
-        new Membership.Settings(
+        new MembershipSettings(
             List.of(),
             partitions,
             SimulatedMember.KEYSPACES,
@@ -93,7 +93,7 @@ class HeartbeatCostTest {
         memory,
         restore,
         loop,
-        new Membership.Machine(
+        new MembershipPorts(
             time,
             new HybridClock(time),
             () -> false,

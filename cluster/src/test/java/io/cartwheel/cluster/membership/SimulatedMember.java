@@ -105,7 +105,7 @@ final class SimulatedMember {
             nodeName, restore.dataId(memory.dataId), address, address + "0", address + "1", "", 1);
     Membership started =
         new Membership(
-            new Membership.Settings(
+            new MembershipSettings(
                 seeds,
                 PARTITIONS,
                 KEYSPACES,
@@ -118,7 +118,7 @@ final class SimulatedMember {
             memory,
             restore,
             loop,
-            new Membership.Machine(
+            new MembershipPorts(
                 clock,
                 hybrid,
                 () -> false,

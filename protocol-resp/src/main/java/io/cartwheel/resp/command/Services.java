@@ -17,6 +17,7 @@ import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.ClusterChannels;
 import io.cartwheel.resp.push.PushRouter;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -197,5 +198,14 @@ public interface Services {
     /** All. */
     public static final ClientFilter ANY =
         new ClientFilter(List.of(), null, null, null, null, 0, -1);
+  }
+
+  /** The connections of all members and gateways of this site. Safe for use by all threads. */
+  interface ClusterClients {
+    /** Replies as CLIENT LIST. */
+    void list(ClientFilter filter, Consumer<Reply> done);
+
+    /** Replies as CLIENT KILL, for a filter with the ID of a client of another node. */
+    void kill(ClientFilter filter, Consumer<Reply> done);
   }
 }

@@ -17,13 +17,13 @@ public final class MessageBacklog {
   /** The backlog is full at one part in this many of the clients' memory. */
   private static final int SHARE = 4;
 
-  private final MessageBudget.Parent clients;
+  private final ClientsMemory clients;
   private final AtomicLong bytes = new AtomicLong();
 
   /** At most one task for each script thread. */
   private final List<Runnable> waiting = new ArrayList<>();
 
-  MessageBacklog(MessageBudget.Parent clients) {
+  MessageBacklog(ClientsMemory clients) {
     this.clients = clients;
   }
 

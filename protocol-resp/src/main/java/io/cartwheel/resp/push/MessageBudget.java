@@ -19,23 +19,13 @@ public final class MessageBudget {
    */
   private static final int MAX_TRANSIT_BYTES = 4 << 20;
 
-  /** The memory of all clients. */
-  public interface Parent {
-    long maxBytes();
-
-    long takenBytes();
-
-    /** So much more is taken, or released if it is negative. */
-    void count(long changeBytes);
-  }
-
-  private final Parent clients;
+  private final ClientsMemory clients;
   private final MessageBacklog backlog;
   private final AtomicLong transitBytes = new AtomicLong();
   private final AtomicLong unreadBytes = new AtomicLong();
   private final AtomicLong refusals = new AtomicLong();
 
-  public MessageBudget(Parent clients) {
+  public MessageBudget(ClientsMemory clients) {
     this.clients = clients;
     this.backlog = new MessageBacklog(clients);
   }

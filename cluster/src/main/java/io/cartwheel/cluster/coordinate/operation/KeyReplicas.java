@@ -141,28 +141,6 @@ public record KeyReplicas(EntryId entry, Keyspace keyspace, Owners owners, Quoru
     return Durability.BUFFERED;
   }
 
-  /**
-   * The refusal of a change for which this node cannot reach a write quorum; null if it can. Such a
-   * change would take effect although its client gets an error, so each retry of a pop would lose
-   * an item.
-   */
-  public @Nullable AttemptResult unconfirmable(RequestShard shard, Quorum w) {
-    if (shard.health().isWhole()) {
-      return null;
-    }
-    boolean countsFallbacks =
-        !keyspace.isLinearizable()
-            && FallbackRule.forLock(shard, this).commitsAtFallbacks(owners, any -> true);
-    int reachable =
-        owners.count(shard.reachable().and(node -> countsFallbacks || owners.include(node)));
-    return reachable < w.size() ? AttemptResult.of(Outcome.UNREAD, reachable, w.size()) : null;
-  }
-
-  /** As {@link #unconfirmable(RequestShard, Quorum)}, for the keyspace's own W. */
-  public @Nullable AttemptResult unconfirmable(RequestShard shard) {
-    return unconfirmable(shard, policy.write(0));
-  }
-
   public int partition() {
     return owners.partition();
   }

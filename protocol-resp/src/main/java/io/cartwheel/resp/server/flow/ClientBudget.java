@@ -2,7 +2,7 @@ package io.cartwheel.resp.server.flow;
 
 import io.cartwheel.cluster.memory.MemoryUse;
 import io.cartwheel.cluster.memory.NodeMemory;
-import io.cartwheel.resp.push.MessageBudget;
+import io.cartwheel.resp.push.ClientsMemory;
 import java.util.ArrayDeque;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * each other. They ask with {@link #takeMore}: one at a time gets the <em>overdraft</em>, with
  * which it completes its request whether or not there is room.
  */
-public final class ClientBudget implements MessageBudget.Parent {
+public final class ClientBudget implements ClientsMemory {
   /** A connection may take this many times what is left. */
   private static final int GREED = 2;
 

@@ -4,6 +4,7 @@ import io.cartwheel.cluster.coordinate.operation.Deadline;
 import io.cartwheel.cluster.coordinate.operation.FallbackRule;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.Operation;
+import io.cartwheel.cluster.coordinate.operation.ReachableQuorum;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
@@ -256,7 +257,7 @@ final class Batch extends Operation implements BatchAttempt.Listener {
     KeyReplicas replicas = KeyReplicas.of(shard.ring(), key);
     Quorum needed = replicas.policy().lock();
     return replicas.owners().count(shard.health()::isReachable) < needed.size()
-        || replicas.unconfirmable(shard) != null;
+        || ReachableQuorum.refusal(shard, replicas) != null;
   }
 
   /** The members that do not use the key which has failed go on without those that do. */

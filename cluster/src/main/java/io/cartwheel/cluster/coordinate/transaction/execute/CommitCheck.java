@@ -2,6 +2,7 @@ package io.cartwheel.cluster.coordinate.transaction.execute;
 
 import io.cartwheel.cluster.coordinate.operation.AttemptResult;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
+import io.cartwheel.cluster.coordinate.operation.ReachableQuorum;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.message.Attempt;
 import io.cartwheel.cluster.ring.NodeName;
@@ -44,11 +45,12 @@ final class CommitCheck {
           ? Abort.of(Abort.Cause.FAULT)
           : new Abort(Abort.Cause.NO_SPACE, null, null, noSpace);
     }
-    AttemptResult tooFew = key.isChanged() ? key.replicas().unconfirmable(shard, w) : null;
+    AttemptResult tooFew =
+        key.isChanged() ? ReachableQuorum.refusal(shard, key.replicas(), w) : null;
     if (tooFew == null) {
       return null;
     }
-    boolean concernsAll = key.replicas().unconfirmable(shard) != null;
+    boolean concernsAll = ReachableQuorum.refusal(shard, key.replicas()) != null;
     return new Abort(
         concernsAll ? Abort.Cause.FAULT : Abort.Cause.W_TOO_LARGE, key.key(), null, tooFew);
   }

@@ -5,6 +5,7 @@ import io.cartwheel.cluster.coordinate.operation.CoordinatorCall;
 import io.cartwheel.cluster.coordinate.operation.Deadline;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.OwnerChoice;
+import io.cartwheel.cluster.coordinate.operation.ReachableQuorum;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.ForwardMessages.Forwarded.Outcome;
@@ -130,7 +131,7 @@ final class KeyRequests {
     @Override
     protected void attempt() {
       // Locks that are of no use would only hold up the clients of other nodes.
-      AttemptResult tooFew = route.unconfirmable(shard);
+      AttemptResult tooFew = ReachableQuorum.refusal(shard, route);
       if (tooFew != null) {
         abort(Abort.Cause.FAULT, tooFew, false);
         return;

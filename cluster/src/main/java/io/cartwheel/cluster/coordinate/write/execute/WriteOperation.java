@@ -3,6 +3,7 @@ package io.cartwheel.cluster.coordinate.write.execute;
 import io.cartwheel.cluster.coordinate.operation.AttemptResult;
 import io.cartwheel.cluster.coordinate.operation.KeyQueues;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
+import io.cartwheel.cluster.coordinate.operation.ReachableQuorum;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.read.ReadCheck;
 import io.cartwheel.cluster.coordinate.write.ForwardedDigest;
@@ -93,15 +94,17 @@ final class WriteOperation {
   }
 
   /**
-   * As {@link KeyReplicas#unconfirmable}, for a write that would change something. An overwrite
-   * goes ahead, since peers may return in time, and repeating it does no harm.
+   * As {@link ReachableQuorum#refusal}, for a write that would change something. An overwrite goes
+   * ahead, since peers may return in time, and repeating it does no harm.
    */
   @Nullable AttemptResult unconfirmable(PendingWrite write) {
     AttemptResult tooFew = null;
     for (int k = 0;
         k < keys.size() && tooFew == null && !write.write().kind().isRepeatable();
         k++) {
-      tooFew = keys.get(k).unconfirmable(shard, keys.get(k).policy().write(write.write().w()));
+      tooFew =
+          ReachableQuorum.refusal(
+              shard, keys.get(k), keys.get(k).policy().write(write.write().w()));
     }
     return tooFew;
   }
