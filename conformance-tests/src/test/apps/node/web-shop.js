@@ -24,7 +24,8 @@ function fail(what, error) {
 }
 
 function connect(url, options = {}) {
-  return new Redis(url, options)
+  // Redis 7.4 refuses the probe for maintenance notifications too, and the test allows no error reply.
+  return new Redis(url, { maintNotifications: 'disabled', ...options })
     .on('error', (error) => fail('connection', error))
     .on('close', () => fail('connection', 'closed'));
 }
