@@ -13,10 +13,7 @@ $nodes = array_map(fn (string $port): string => "127.0.0.1:$port", array_slice($
 
 $connect = function () use ($library, $mode, $nodes): object {
     if ($library === 'Predis') {
-        $uris = array_map(fn (string $node): string => "tcp://$node", $nodes);
-        return $mode === 'sentinel'
-            ? new Predis\Client($uris, ['replication' => 'sentinel', 'service' => 'mymaster'])
-            : new Predis\Client($uris[0]);
+        return new Predis\Client("tcp://$nodes[0]");
     }
     if ($mode === 'cluster') {
         return new RedisCluster(null, $nodes, 3, 3);
@@ -28,7 +25,6 @@ $connect = function () use ($library, $mode, $nodes): object {
 };
 
 $increment = function (object $client, string $key): mixed {
-    // Predis 1 has no transaction() through Sentinel, but sends these commands to the master.
     $client->multi();
     $client->incr($key);
     $client->expire($key, 3600);

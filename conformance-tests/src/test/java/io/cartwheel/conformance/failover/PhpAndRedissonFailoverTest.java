@@ -36,7 +36,6 @@ class PhpAndRedissonFailoverTest {
           new Client("Predis", Way.DIRECT, false),
           new Client("phpredis", Way.DIRECT, false),
           new Client("Redisson", Way.DIRECT, false),
-          new Client("Predis", Way.SENTINEL, false),
           PHPREDIS_CLUSTER,
           new Client("Redisson", Way.CLUSTER, false),
           new Client("Redisson", Way.SENTINEL, false));

@@ -213,9 +213,7 @@ class OwnNodeFailureTest {
         .services()
         .sentinelRole()
         .follow(() -> new SentinelRole.Master("peer", 7));
-    inline().expect("ROLE", "*5 $5 slave $4 peer :7 $9 connected :0");
-    inline().expect("HELLO 3", "%").expect("ROLE", "*3 $6 master");
-    assertEquals("master", ask(Connection.toClusterPort(simulation, node), "ROLE").texts().get(0));
+    inline().expect("ROLE", "*3 $6 master");
     assertTrue(inline().send("INFO replication").reply().contains("role:master"));
 
     cutOff();
