@@ -93,6 +93,11 @@ public interface Services {
     return null;
   }
 
+  /** Whether this is the port for clients of Redis Cluster. */
+  default boolean clusterFace() {
+    return false;
+  }
+
   /** The scripts that EVALSHA finds. */
   ScriptCache scripts();
 

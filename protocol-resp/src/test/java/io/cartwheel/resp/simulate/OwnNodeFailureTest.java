@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.cluster.collection.BlockingQueues;
 import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.resp.command.SentinelRole;
+import io.cartwheel.resp.protocol.Reply;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -186,7 +187,10 @@ class OwnNodeFailureTest {
     pass(15_000);
 
     for (String command : List.of("CLUSTER NODES", "CLUSTER SHARDS")) {
-      String reply = inline().send(command).reply();
+      assertTrue(inline().send(command).reply().contains("fail"));
+      Call call = ask(Connection.toClusterPort(simulation, node), List.of(command.split(" ", -1)));
+      String reply =
+          call.reply instanceof Reply.Verbatim lines ? lines.text() : call.texts().toString();
       assertTrue(reply.contains("10.0.0.2") && !reply.contains("fail"), reply);
     }
   }

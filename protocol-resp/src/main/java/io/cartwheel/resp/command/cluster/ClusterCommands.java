@@ -95,11 +95,18 @@ public final class ClusterCommands {
                 "Has no effect: every node serves reads of every key.", local(call -> Reply.OK)));
   }
 
+  private static Function<Call, RingReplies> repliesByPort(boolean usesTls) {
+    RingReplies atPlainPort = new RingReplies(usesTls, false);
+    RingReplies atClusterPort = new RingReplies(usesTls, true);
+    return call -> call.services().clusterFace() ? atClusterPort : atPlainPort;
+  }
+
   private static List<CommandSpec> subcommands() {
     List<CommandSpec> all = new ArrayList<>();
-    RingReplies plain = new RingReplies(false);
-    RingReplies tls = new RingReplies(true);
-    Function<Call, RingReplies> ring = call -> call.services().facts().usesTls() ? tls : plain;
+    Function<Call, RingReplies> plain = repliesByPort(false);
+    Function<Call, RingReplies> tls = repliesByPort(true);
+    Function<Call, RingReplies> ring =
+        call -> (call.services().facts().usesTls() ? tls : plain).apply(call);
     all.add(
         cluster("slots", 2, "3.0.0")
             .flags("loading", "stale")
@@ -133,7 +140,9 @@ public final class ClusterCommands {
         cluster("info", 2, "3.0.0")
             .tips(NONDETERMINISTIC)
             .complexity("O(N), N the number of partitions")
-            .build("Returns the state of the cluster as this node sees it.", local(plain::info)));
+            .build(
+                "Returns the state of the cluster as this node sees it.",
+                local(call -> plain.apply(call).info(call))));
     all.add(
         cluster("myid", 2, "3.0.0")
             .build("Returns the id of this node.", local(ClusterCommands::myId)));

@@ -142,9 +142,9 @@ final class ClusterMap {
     return runs.stream().map(Run::master).distinct().count() < nodes.size();
   }
 
-  /** A node that is cut off must not flag the masters that it names, or clients would skip them. */
-  boolean isShownUp(Node node) {
-    return node.reachable || (disownsSlots && !headedBy(node).isEmpty());
+  /** Whether this node is cut off, and sends clients to that one. */
+  boolean isPresumedMaster(Node node) {
+    return disownsSlots && !headedBy(node).isEmpty();
   }
 
   private boolean isReachable(NodeName name) {

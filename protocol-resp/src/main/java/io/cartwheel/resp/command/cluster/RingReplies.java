@@ -19,8 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What clients of Redis Cluster are told of the ring. It is worked out, and encoded in both
  * versions of the protocol, once for each table and each change among the members, because every
- * client asks again and again. The ports with TLS share one instance, and those without another.
- * Safe for use by all threads.
+ * client asks again and again. Each kind of port has its own instance. Safe for use by all threads.
  */
 final class RingReplies {
   private record Seen(Member member, boolean reachable) {}
@@ -42,9 +41,11 @@ final class RingReplies {
       String info) {}
 
   private final boolean usesTls;
+  private final boolean isClusterPort;
   private volatile @Nullable Told last;
 
-  RingReplies(boolean usesTls) {
+  RingReplies(boolean usesTls, boolean isClusterPort) {
+    this.isClusterPort = isClusterPort;
     this.usesTls = usesTls;
   }
 
@@ -140,7 +141,7 @@ final class RingReplies {
                 new Reply.Map(List.of()))));
   }
 
-  private static Reply shards(ClusterMap map, boolean usesTls) {
+  private Reply shards(ClusterMap map, boolean usesTls) {
     List<Reply> shards = new ArrayList<>();
     for (ClusterMap.Node node : map.nodes()) {
       List<Reply> slots = new ArrayList<>();
@@ -164,7 +165,7 @@ final class RingReplies {
                   Reply.bulk("replication-offset"),
                   Reply.ZERO,
                   Reply.bulk("health"),
-                  Reply.bulk(map.isShownUp(node) ? "online" : "fail")));
+                  Reply.bulk(isShownUp(map, node) ? "online" : "fail")));
       // Beside "port", because some clients read only that one.
       if (usesTls) {
         description.addAll(List.of(Reply.bulk("tls-port"), Reply.integer(node.port())));
@@ -180,7 +181,7 @@ final class RingReplies {
     return new Reply.Array(shards);
   }
 
-  private static Reply nodes(ClusterMap map) {
+  private Reply nodes(ClusterMap map) {
     StringBuilder text = new StringBuilder();
     for (ClusterMap.Node node : map.nodes()) {
       // Lettuce keeps its commands for a failed node until that is gone, or flagged noaddr.
@@ -193,10 +194,10 @@ final class RingReplies {
           .append('@')
           .append(node.peerPort())
           .append(node.myself() ? " myself,master" : " master")
-          .append(map.isShownUp(node) ? "" : failed)
+          .append(isShownUp(map, node) ? "" : failed)
           .append(" - 0 0 ")
           .append(map.epoch())
-          .append(map.isShownUp(node) ? " connected" : " disconnected");
+          .append(isShownUp(map, node) ? " connected" : " disconnected");
       for (ClusterMap.Run run : map.headedBy(node)) {
         text.append(' ').append(run.firstSlot());
         if (run.lastSlot() != run.firstSlot()) {
@@ -229,5 +230,13 @@ final class RingReplies {
         "cluster_current_epoch:" + map.epoch(),
         "cluster_my_epoch:" + map.epoch(),
         "");
+  }
+
+  /**
+   * A node that is cut off must not flag the masters that it names to cluster clients, which would
+   * skip them. Its plain port shows operators what it really reaches.
+   */
+  private boolean isShownUp(ClusterMap map, ClusterMap.Node node) {
+    return node.reachable() || (isClusterPort && map.isPresumedMaster(node));
   }
 }

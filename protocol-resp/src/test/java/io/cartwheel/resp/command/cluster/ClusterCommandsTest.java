@@ -158,7 +158,7 @@ class ClusterCommandsTest {
 
   @Test
   void topology_isEncodedOnce_untilTheRingChanges() {
-    RingReplies replies = new RingReplies(false);
+    RingReplies replies = new RingReplies(false, false);
     Reply first = replies.slots(console.ring, false);
     assertInstanceOf(Reply.Encoded.class, first);
     assertSame(first, replies.slots(console.ring, false));

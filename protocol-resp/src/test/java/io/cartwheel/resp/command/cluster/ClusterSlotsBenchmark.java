@@ -22,7 +22,7 @@ import org.openjdk.jmh.annotations.Warmup;
 @Measurement(iterations = 5, time = 1)
 public class ClusterSlotsBenchmark {
   private final FixedRing ring = new FixedRing(5, 256);
-  private final RingReplies replies = new RingReplies(false);
+  private final RingReplies replies = new RingReplies(false, false);
 
   @Benchmark
   public byte[] cached() {
@@ -32,6 +32,6 @@ public class ClusterSlotsBenchmark {
   /** The first after a change, which also prepares SHARDS, NODES and INFO, in both versions. */
   @Benchmark
   public byte[] uncached() {
-    return RespEncoder.encode(new RingReplies(false).slots(ring, false), 2);
+    return RespEncoder.encode(new RingReplies(false, false).slots(ring, false), 2);
   }
 }
