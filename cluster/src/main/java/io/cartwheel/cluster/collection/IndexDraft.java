@@ -93,7 +93,7 @@ final class IndexDraft {
     }
   }
 
-  /** For the unindexed changes from this one on; asks for all pages that are not. */
+  /** Whether the pages of the changes from this one on are in memory; requests the missing ones. */
   private boolean arePagesResident(int first) {
     boolean areResident = true;
     for (int from = first;

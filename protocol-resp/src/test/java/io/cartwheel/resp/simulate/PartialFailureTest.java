@@ -101,9 +101,17 @@ class PartialFailureTest extends GatewayFixture {
   private void assertStallsRepeatNoNumber(SimulatedNode executor) {
     List<SimulatedNode> peers = simulation.nodes.stream().filter(node -> node != executor).toList();
     for (SimulatedNode frozen : peers) {
+      // The stall falls between the two copies of a record: only the frozen node's has left.
+      simulation.network.setWeather(
+          (from, to, message, nanos) -> {
+            List<Long> ofRecord = to.equals(frozen.address) ? List.of(50_000_000L) : List.of();
+            return new VirtualNetwork.Passage(
+                FaultInjector.isOfStep(message, "StoreRecord") ? ofRecord : List.of(nanos), false);
+          });
       List<InlineClient> first = stagger(executor, "INCR " + frozen + ":#");
       frozen.setPaused(true);
       executor.setPaused(true);
+      simulation.network.heal();
       pass(Consistency.MAX_STALL_MILLIS);
       executor.setPaused(false);
       List<InlineClient> second =
