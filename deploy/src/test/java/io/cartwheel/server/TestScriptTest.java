@@ -124,6 +124,7 @@ class TestScriptTest {
     system.program("bin/node", "echo 20");
     system.write("deploy/src/test/browser/package-lock.json", "");
     system.write("conformance-tests/src/test/node/package-lock.json", "");
+    system.write("conformance-tests/src/test/apps/node/package-lock.json", "");
   }
 
   /** Evaluates the call's tag expression, which is a conjunction. */
