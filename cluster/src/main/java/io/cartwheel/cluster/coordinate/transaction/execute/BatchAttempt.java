@@ -388,7 +388,9 @@ final class BatchAttempt implements Run.Host {
       }
       if (finding == Finding.DELIVERED) {
         member.succeed(shard, 0);
-      } else if (finding == Finding.NOT_COMMITTED && member.onFenced()) {
+      } else if (finding == Finding.NOT_COMMITTED
+          && member.onFenced()
+          && shard.time().mayAwaitLock(member.arrivalNanos())) {
         listener.runAgain(member);
       } else {
         member.fail(
