@@ -62,6 +62,7 @@ final class Inbox {
   private final EventStreams streams;
   private final Changes changes;
   private final GatewayRelay relay;
+  private final RelayReceiver receiver = new RelayReceiver();
 
   /** The latest batch of each stream. */
   private final Map<NodeName, Map<Long, Taken>> taken = new TreeMap<>();
@@ -248,7 +249,7 @@ final class Inbox {
       changes.onTold(changed);
     } else if (notice instanceof ClusterEvent.Relayed relayed) {
       boolean hasArrived = shard.ring().isOutside() && routes.isMember(from);
-      return hasArrived && relay.isNew(relayed) ? take(from, relayed.notice()) : 0;
+      return hasArrived ? receiver.deliverOnce(relayed, () -> take(from, relayed.notice())) : 0;
     } else if (notice instanceof ClusterEvent.Unawaited unawaited) {
       return subscribers.wereUnknownTo(from) ? take(from, unawaited.notice()) : 0;
     } else if (notice instanceof ClusterEvent.Called called) {

@@ -13,11 +13,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the notices of a gateway's shard to the other gateways, to which it has no links. One
- * member relays them ({@link GatewayRelay}). If that member fails, the next one gets all that are
- * unconfirmed, in their order, and the receivers drop duplicates. On the shard's loop only.
+ * member relays them ({@link GatewayRelay}). If that member fails or lags, the next one gets all
+ * that are unconfirmed, in their order, and the receivers drop duplicates. On the shard's loop
+ * only.
  */
 @NullMarked
 final class RelaySender {
+  private static final int LAG_CHECK_MILLIS = 50;
+
   private record Pending(ClusterEvent.Relayed notice, IntConsumer done) {}
 
   private final Shard shard;
@@ -27,6 +30,10 @@ final class RelaySender {
   private long number;
   private long droppedEvents;
   private boolean isReporting;
+  private boolean isLagCheckScheduled;
+
+  /** The number of the latest notice that was repeated because its relay lagged. */
+  private long lastHedged;
 
   /** Counts the changes of the relay, so that the answers of a former one can be ignored. */
   private long generation;
@@ -49,12 +56,34 @@ final class RelaySender {
     Pending pending =
         new Pending(new ClusterEvent.Relayed(shard.incarnation(), ++number, notice), done);
     unconfirmed.add(pending);
-    // A relay that lags or has no link still works, so it is replaced only if that repeats nothing.
     if (relay == null || (unconfirmed.size() == 1 && hasBetterRelayThan(relay))) {
       changeRelay();
     } else {
       transmit(relay, pending);
     }
+    scheduleLagCheck();
+  }
+
+  /** Before cluster version 6, a gateway may count no receivers for a duplicate. */
+  private void scheduleLagCheck() {
+    if (!isLagCheckScheduled && shard.ring().isActive(Feature.BUS_ROUTES)) {
+      isLagCheckScheduled = true;
+      shard.loop().schedule(LAG_CHECK_MILLIS, this::checkLag);
+    }
+  }
+
+  /** Hedges each notice once at most, because a huge one could make every relay lag in turn. */
+  private void checkLag() {
+    isLagCheckScheduled = false;
+    Pending oldest = unconfirmed.peek();
+    if (oldest == null || relay == null) {
+      return;
+    }
+    if (oldest.notice.number() > lastHedged && hasBetterRelayThan(relay)) {
+      lastHedged = number;
+      changeRelay();
+    }
+    scheduleLagCheck();
   }
 
   /** Tells the other gateways that they have missed an event. One report is under way at a time. */

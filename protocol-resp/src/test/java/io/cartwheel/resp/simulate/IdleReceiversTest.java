@@ -58,6 +58,27 @@ class IdleReceiversTest extends MessageFixture {
   }
 
   @Test
+  void relayThatFreezesAtAnyStep_isReplacedWithinHalfASecond_andTheCountStaysExact() {
+    InlineClient subscriber = subscribe(gateway(0), "c");
+    InlineClient publisher = at(gateway(1));
+
+    for (long delayNanos = 0; delayNanos < 2_000_000; delayNanos += 100_000) {
+      for (SimulatedNode member : simulation.nodes) {
+        simulation.time.after(delayNanos, () -> member.setPaused(true));
+
+        long millis = millisOf(() -> publisher.expect("PUBLISH c first", ":1"));
+        millis += millisOf(() -> publisher.expect("PUBLISH c second", ":1"));
+        pass(10);
+        member.setPaused(false);
+        pass(DETECTION_MILLIS);
+
+        assertTrue(millis < 500, member.name + " held the publisher up for " + millis + " ms");
+        assertEquals(List.of("first", "second"), payloads(subscriber));
+      }
+    }
+  }
+
+  @Test
   void nodesWithoutSubscribers_areSentNothing() {
     subscribe(member(0), "c");
     simulation.network.setWeather(
