@@ -34,6 +34,7 @@ import java.util.stream.Stream;
  * @param durationMillis of the fixed rate in production's configuration
  * @param outageMillis for which a machine is killed, paused or cut off
  * @param faults which of those happen
+ * @param stores to which of {@link #STORES} they happen
  * @param against whether another commit is measured too
  * @param out the folder of the report, null for a new one
  */
@@ -58,9 +59,12 @@ record BenchOptions(
     long durationMillis,
     long outageMillis,
     List<Trial.Fault> faults,
+    List<String> stores,
     boolean against,
     String out,
     boolean help) {
+
+  private static final List<String> STORES = List.of("redis", "sentinel", "gateway", "recommended");
 
   /**
    * The options of the part {@code queues}.
@@ -134,6 +138,7 @@ record BenchOptions(
         --duration S         of the fixed rate in production (600)
         --outage S           for which failover kills, pauses or cuts off a machine (40)
         --faults LIST        of failover: killed, paused, cut-off (all)
+        --stores LIST        of failover: redis, and Cartwheel's sentinel, gateway, recommended (all)
         --engines NAME[,...] what that part compares: rocksdb, bdb, mvstore, memory-log, memory,
                              jdbc (all)
         --applications A[,..] what that part runs: sessions, limiter, queue, reliable-queue, hot-pages,
@@ -173,8 +178,8 @@ record BenchOptions(
       applications  a session store, a rate limiter, job queues, hot pages, a leaderboard, and YCSB's mixes
                     A and B, beside Redis with its append-only file and Kvrocks, which micromamba fetches for it
       queues        BullMQ, Sidekiq and Celery, beside Redis with its append-only file and two replicas
-      gateway       the recommended setup: SET, GET, HSET and a rate limiter on transactional keys at a
-                    gateway, beside eventual keys at a member
+      gateway       the recommended setup: SET, GET, HSET and two scripts on transactional keys at a
+                    gateway, beside eventual keys at a member, Redis and Kvrocks
       consistency   each consistency level beside etcd, and the longest wait after a kill
       failover      acknowledged writes lost and seconds without service when a machine is killed, paused
                     or cut off, beside Redis 7 or later with Sentinel; needs Linux
@@ -224,6 +229,7 @@ record BenchOptions(
                 "--duration",
                 "--outage",
                 "--faults",
+                "--stores",
                 "--memory-mb",
                 "--out"));
     boolean quick = given.has("--quick");
@@ -254,6 +260,7 @@ record BenchOptions(
         given.millis("--duration", 600_000),
         given.millis("--outage", 40_000),
         faults(given),
+        given.choices("--stores", STORES, STORES),
         given.has("--against"),
         given.text("--out", null),
         given.has("--help"));

@@ -167,7 +167,7 @@ class BenchTest {
         run(
             "--only failover --outage 6 --rounds 1 --faults %s --out %s"
                 .formatted(fault.replace(' ', '-'), directory.resolve("out")));
-    for (String way : List.of("Sentinel", "gateway")) {
+    for (String way : List.of("Sentinel", "gateway", "recommended setup")) {
       assertTrue(figure(ended, fault + ": Cartwheel, " + way, 0) > 0, ended.output);
       assertEquals(0, figure(ended, fault + ": Cartwheel, " + way, 1), ended.output);
     }
@@ -264,6 +264,8 @@ class BenchTest {
         "GET",
         "HSET",
         "limiter",
+        "two-key script",
+        "redis-server, AOF everysec",
         "eventual, at a member",
         "transactional, at a gateway");
   }

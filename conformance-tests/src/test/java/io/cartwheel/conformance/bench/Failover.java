@@ -31,7 +31,7 @@ record Failover(BenchOptions options, Sandbox sandbox, Path home, Consumer<Strin
     ReplicaGroup create(List<Integer> ports, List<Integer> sparePorts) throws IOException;
   }
 
-  private record Scenario(String name, Trial.Fault fault, GroupFactory factory) {}
+  private record Scenario(String store, String name, Trial.Fault fault, GroupFactory factory) {}
 
   @Override
   public List<String> run(Report report) throws IOException {
@@ -86,21 +86,33 @@ record Failover(BenchOptions options, Sandbox sandbox, Path home, Consumer<Strin
       for (RedisGroup.Setup setup : RedisGroup.Setup.values()) {
         scenarios.add(
             new Scenario(
+                "redis",
                 prefix + setup.label,
                 fault,
                 (ports, spare) -> new RedisGroup(sandbox, ports, setup)));
       }
       scenarios.add(
           new Scenario(
+              "sentinel",
               prefix + "Cartwheel, Sentinel",
               fault,
-              (ports, spare) -> new CartwheelGroup(sandbox, ports, launcher(), List.of())));
+              (ports, spare) ->
+                  new CartwheelGroup(sandbox, ports, launcher(), List.of(), "eventual")));
       scenarios.add(
           new Scenario(
+              "gateway",
               prefix + "Cartwheel, gateway",
               fault,
-              (ports, spare) -> new CartwheelGroup(sandbox, ports, launcher(), spare)));
+              (ports, spare) -> new CartwheelGroup(sandbox, ports, launcher(), spare, "eventual")));
+      scenarios.add(
+          new Scenario(
+              "recommended",
+              prefix + "Cartwheel, recommended setup",
+              fault,
+              (ports, spare) ->
+                  new CartwheelGroup(sandbox, ports, launcher(), spare, "transactional")));
     }
+    scenarios.removeIf(scenario -> !options.stores().contains(scenario.store()));
     return scenarios;
   }
 

@@ -9,6 +9,7 @@ import io.cartwheel.conformance.bench.server.Launcher;
 import io.cartwheel.conformance.bench.server.Sandbox;
 import io.cartwheel.conformance.bench.server.Servers;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,8 +17,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Transactional keys at a gateway. They take turns with eventual keys at a member or, with {@code
- * --against}, with the same setup of another commit.
+ * Transactional keys at a gateway. They take turns with eventual keys at a member, Redis and
+ * Kvrocks or, with {@code --against}, with the same setup of another commit.
  */
 @NullMarked
 record RecommendedSetup(
@@ -29,7 +30,13 @@ record RecommendedSetup(
     implements Experiment {
   private static final String CONSISTENCY = "keyspaces.default.consistency";
 
-  private record Contender(String name, Servers servers, RedisBenchmark client) {}
+  /** Without blanks, which separate the words of a command. */
+  private static final String TWO_KEY_SCRIPT =
+      "return{redis.call('HSET',KEYS[1],'f',ARGV[1]),redis.call('RPUSH',KEYS[2],ARGV[1]),"
+          + "redis.call('LPOP',KEYS[2])}";
+
+  private record Contender(
+      String name, Servers servers, RedisBenchmark client, boolean isCartwheel) {}
 
   @Override
   public List<String> run(Report report) throws IOException {
@@ -37,7 +44,8 @@ record RecommendedSetup(
     report.text(
         """
         Transactional keys at one gateway. Members: %d. %d clients each send one command at a time, on %s keys. \
-        `HSET` sets three fields, and the limiter is an `EVAL` of `INCR` and `EXPIRE`. CPU time includes the \
+        `HSET` sets three fields, and the limiter is an `EVAL` of `INCR` and `EXPIRE`. The two-key script runs \
+        `HSET`, `RPUSH` and `LPOP`, without a hash tag. CPU time includes the \
         gateway's. Each ratio is to the first row: the median of %d rounds, and their range.\
         """
             .formatted(
@@ -45,16 +53,12 @@ record RecommendedSetup(
                 Capacity.CONNECTIONS,
                 Figure.whole(options.keys()),
                 options.rounds()));
-    Deployment members = new Deployment(options.mostNodes(), "everysec");
-    Deployment transactional = members.with(CONSISTENCY, "transactional");
-    boolean isComparison = options.against();
-    try (Servers baseline =
-            isComparison ? commit.startWithGateway(transactional) : checkout.start(members);
-        Servers recommended = checkout.startWithGateway(transactional)) {
-      List<Contender> contenders =
-          List.of(
-              warmUp(isComparison ? "commit" : "eventual, at a member", baseline),
-              warmUp(isComparison ? "checkout" : "transactional, at a gateway", recommended));
+    List<Contender> contenders = new ArrayList<>();
+    try {
+      startAll(contenders::add);
+      for (Contender one : contenders) {
+        warmUp(one);
+      }
       for (Map.Entry<String, Work> load : loads().entrySet()) {
         Turns turns = new Turns(load.getKey(), options, progress);
         for (Contender one : contenders) {
@@ -62,8 +66,34 @@ record RecommendedSetup(
         }
         report.table(turns.measure());
       }
+    } finally {
+      contenders.forEach(one -> one.servers.close());
     }
     return List.of();
+  }
+
+  private void startAll(Consumer<Contender> started) throws IOException {
+    Deployment members = new Deployment(options.mostNodes(), "everysec");
+    Deployment transactional = members.with(CONSISTENCY, "transactional");
+    if (options.against()) {
+      started.accept(cluster("commit", commit.startWithGateway(transactional)));
+      started.accept(cluster("checkout", checkout.startWithGateway(transactional)));
+      return;
+    }
+    started.accept(cluster("eventual, at a member", checkout.start(members)));
+    started.accept(
+        cluster("transactional, at a gateway", checkout.startWithGateway(transactional)));
+    for (Deployment rival : options.rivals(Deployment.redisWithLog(members.fsync()))) {
+      if ((rival.copies() > 1) == (members.copies() > 1)) {
+        Servers servers = checkout.start(rival);
+        started.accept(
+            new Contender(rival.name(), servers, new RedisBenchmark(sandbox, servers), false));
+      }
+    }
+  }
+
+  private Contender cluster(String name, Servers servers) {
+    return new Contender(name, servers, new RedisBenchmark(sandbox, servers), true);
   }
 
   private Map<String, Work> loads() {
@@ -72,6 +102,8 @@ record RecommendedSetup(
     loads.put("GET", work("GET"));
     loads.put("HSET", work("HSET"));
     loads.put("limiter", work("EVAL"));
+    String script = "EVAL " + TWO_KEY_SCRIPT + " 2 job:__rand_int__ log:__rand_int__ __rand_int__";
+    loads.put("two-key script", new Work(script, 1, options.keys(), 1));
     return loads;
   }
 
@@ -88,18 +120,16 @@ record RecommendedSetup(
   }
 
   /** Stores the keys that GET reads, and lets the JVMs compile the code of all loads. */
-  private Contender warmUp(String name, Servers servers) throws IOException {
-    progress.accept(name + ", warm-up");
-    RedisBenchmark client = new RedisBenchmark(sandbox, servers);
-    lineOf("SET").prepare(client, options);
+  private void warmUp(Contender one) throws IOException {
+    progress.accept(one.name + ", warm-up");
+    lineOf("SET").prepare(one.client, options);
     WarmUp.run(
-        servers,
-        servers.ports().size() * options.nodeWarmUpMillis(),
+        one.servers,
+        one.isCartwheel ? one.servers.ports().size() * options.nodeWarmUpMillis() : 0,
         () -> {
           for (Work work : loads().values()) {
-            client.run(work, options.millis() / 2);
+            one.client.run(work, options.millis() / 2);
           }
         });
-    return new Contender(name, servers, client);
   }
 }

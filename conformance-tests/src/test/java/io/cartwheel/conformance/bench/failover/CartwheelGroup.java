@@ -15,6 +15,7 @@ public final class CartwheelGroup extends ReplicaGroup {
   private static final int PEER_PORT_OFFSET = 10_000;
 
   private final Path launcher;
+  private final String consistency;
   private final List<Integer> gatewayPorts;
   private final List<Process> gateways = new ArrayList<>();
 
@@ -24,12 +25,18 @@ public final class CartwheelGroup extends ReplicaGroup {
   /**
    * @param launcher {@code deploy/bin/cartwheel}
    * @param gatewayPorts one for each machine; empty if the clients ask the Sentinels instead
+   * @param consistency the level of all keys
    */
   public CartwheelGroup(
-      Sandbox sandbox, List<Integer> ports, Path launcher, List<Integer> gatewayPorts)
+      Sandbox sandbox,
+      List<Integer> ports,
+      Path launcher,
+      List<Integer> gatewayPorts,
+      String consistency)
       throws IOException {
     super(sandbox, ports);
     this.launcher = launcher;
+    this.consistency = consistency;
     this.gatewayPorts = gatewayPorts;
     List<Integer> peerPorts = ports.stream().map(port -> port + PEER_PORT_OFFSET).toList();
     peerLinks = new FaultyLinks(peerPorts, directory);
@@ -43,6 +50,7 @@ public final class CartwheelGroup extends ReplicaGroup {
             "server",
             "-Dnode.data-dir=" + directory.resolve("data-" + machine),
             "-Dnode.loops=1",
+            "-Dkeyspaces.default.consistency=" + consistency,
             "-Dresp.port=" + network.serverPort(machine),
             "-Dresp.announce=127.0.0.1:" + network.publicServerPort(machine),
             "-Dsentinel.port=" + network.sentinelPort(machine),
