@@ -111,6 +111,9 @@ final class EventStream implements Calls.Answer {
       noteLoss(unawaited.notice(), isCutOff);
       return;
     }
+    if (notice instanceof ClusterEvent.Relayed relayed && relayed.isFence()) {
+      return;
+    }
     ClusterEvent content =
         notice instanceof ClusterEvent.Relayed relayed ? relayed.notice() : notice;
     // This stream repeats its report, and a gateway gives unconfirmed notices to another relay.

@@ -34,6 +34,14 @@ final class GatewayRelay {
    * @param done told the answer for the sender, once the other gateways have answered
    */
   void passOn(NodeName from, ClusterEvent.Relayed relayed, IntConsumer done) {
+    if (relayed.isFence()) {
+      broadcaster.whenRoutesAreKnown(
+          () -> {
+            receiversOf(relayed.notice(), from).forEach(gateway -> streams.tell(gateway, relayed));
+            done.accept(CONFIRMED);
+          });
+      return;
+    }
     broadcaster.send(
         () -> receiversOf(relayed.notice(), from),
         relayed,

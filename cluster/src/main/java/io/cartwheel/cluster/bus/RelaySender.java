@@ -80,8 +80,8 @@ final class RelaySender {
       return;
     }
     if (oldest.notice.number() > lastHedged && hasBetterRelayThan(relay)) {
+      repeatAtAnotherRelay();
       lastHedged = number;
-      changeRelay();
     }
     scheduleLagCheck();
   }
@@ -123,11 +123,23 @@ final class RelaySender {
             pending.notice,
             answer -> {
               if (sentIn == generation && answer < GatewayRelay.CONFIRMED) {
-                changeRelay();
+                repeatAtAnotherRelay();
               } else if (sentIn == generation) {
                 unconfirmed.remove().done.accept(answer - GatewayRelay.CONFIRMED);
               }
             });
+  }
+
+  /**
+   * The next relay skips gateways without subscribers. Without a fence, their later subscribers
+   * could get the former relay's copies.
+   */
+  private void repeatAtAnotherRelay() {
+    if (shard.ring().isActive(Feature.BUS_ROUTES) && !unconfirmed.getLast().notice.isFence()) {
+      unconfirmed.add(
+          new Pending(ClusterEvent.Relayed.fence(shard.incarnation(), ++number), reached -> {}));
+    }
+    changeRelay();
   }
 
   private void changeRelay() {

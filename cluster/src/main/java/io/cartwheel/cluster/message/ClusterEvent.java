@@ -83,6 +83,20 @@ public sealed interface ClusterEvent {
    * @param number rises with each notice of that shard
    */
   record Relayed(long origin, long number, ForSubscribers notice) implements Broadcast {
+    private static final Missed NOTHING = new Missed(List.of(), false, false, 0);
+
+    /**
+     * A fence carries only its number, which makes gateways drop late copies of all earlier
+     * notices; from cluster version 6 on.
+     */
+    public static Relayed fence(long origin, long number) {
+      return new Relayed(origin, number, NOTHING);
+    }
+
+    public boolean isFence() {
+      return NOTHING.equals(notice);
+    }
+
     @Override
     public long sizeBytes() {
       return notice.sizeBytes();

@@ -79,6 +79,24 @@ class IdleReceiversTest extends MessageFixture {
   }
 
   @Test
+  void replacedRelay_givesALaterSubscriberNoOldMessage() {
+    InlineClient publisher = at(gateway(1)).expect("PUBLISH c m", ":0");
+
+    for (SimulatedNode member : simulation.nodes) {
+      member.setPaused(true);
+      publisher.expect("PUBLISH c old", ":0");
+      InlineClient subscriber = subscribe(gateway(0), "c");
+      at(gateway(0)).expect("PUBLISH c new", ":1");
+      member.setPaused(false);
+      pass(DETECTION_MILLIS);
+
+      assertEquals(List.of("new"), payloads(subscriber), member.name);
+      subscriber.expect("UNSUBSCRIBE", "*3");
+      pass(7_000);
+    }
+  }
+
+  @Test
   void nodesWithoutSubscribers_areSentNothing() {
     subscribe(member(0), "c");
     simulation.network.setWeather(
