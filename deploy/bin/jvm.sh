@@ -127,8 +127,8 @@ set_java_flags() {
   if has_large_pages; then
     java_flags+=(-XX:+UseTransparentHugePages)
   fi
-  # Compilers copy a frequent call's code into its callers, by default up to 325 bytes of it. Up to 70, a node is as fast once
-  # it is warm, and gets there in well under half the time: less code is compiled again and again.
+  # Compilers copy a frequent call's code into its callers, by default up to 325 bytes of it. Up to 70, a warm node is about a
+  # tenth slower, but it compiles for under half as long, and so a restart under load costs far less.
   java_flags+=(-XX:FreqInlineSize=70)
   # What is interpreted takes ten times as long; so code is compiled, in a hurry, after half as many calls as usual.
   java_flags+=(-XX:Tier0InvokeNotifyFreqLog=6 -XX:Tier3InvocationThreshold=100 -XX:Tier3MinInvocationThreshold=50
