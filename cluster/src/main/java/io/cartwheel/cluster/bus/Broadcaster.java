@@ -88,7 +88,7 @@ final class Broadcaster {
       SortedSet<NodeName> nodes, ClusterEvent.Broadcast notice, LongConsumer done) {
     List<NodeName> awaited = new ArrayList<>(nodes.size());
     for (NodeName node : nodes) {
-      if (interests.mayHaveSubscribers(node)) {
+      if (interests.mayHaveSubscribers(node) || risksFalseGap(node, notice)) {
         awaited.add(node);
       } else if (!shard.health().isInMutualContact(node)) {
         sendUnawaited(node, notice);
@@ -97,13 +97,32 @@ final class Broadcaster {
     streams.tellEach(awaited, node -> notice, done);
   }
 
+  /**
+   * A relay that wakes may have been replaced, which only the receiver can tell. A dropped message
+   * would close subscribers that came after it, so such a relay waits instead.
+   */
+  private boolean risksFalseGap(NodeName node, ClusterEvent.Broadcast notice) {
+    return notice instanceof ClusterEvent.Relayed
+        && !shard.health().isInMutualContact(node)
+        && !fitsUnawaited(node, notice)
+        && mayHaveStalled();
+  }
+
+  private boolean mayHaveStalled() {
+    SortedSet<NodeName> members = shard.health().reachable();
+    return !members.isEmpty() && members.stream().noneMatch(shard.health()::isInMutualContact);
+  }
+
+  private boolean fitsUnawaited(NodeName node, ClusterEvent.Broadcast notice) {
+    return streams.to(node).waitingBytes() + notice.sizeBytes() <= MAX_UNAWAITED_BYTES;
+  }
+
   /** The node may have taken this one for failed, and answered a SUBSCRIBE without telling it. */
   private void sendUnawaited(NodeName node, ClusterEvent.Broadcast notice) {
-    EventStream stream = streams.to(node);
-    if (stream.waitingBytes() + notice.sizeBytes() <= MAX_UNAWAITED_BYTES) {
+    if (fitsUnawaited(node, notice)) {
       streams.tell(node, new ClusterEvent.Unawaited(notice));
     } else {
-      stream.onDropped(notice);
+      streams.to(node).onDropped(notice);
     }
   }
 }

@@ -14,6 +14,8 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Publishers do not wait for a node without subscribers, and its first subscriber misses nothing.
@@ -78,13 +80,15 @@ class IdleReceiversTest extends MessageFixture {
     }
   }
 
-  @Test
-  void replacedRelay_givesALaterSubscriberNoOldMessage() {
+  @ParameterizedTest
+  @ValueSource(ints = {3, 300_000})
+  void replacedRelay_neitherServesNorClosesALaterSubscriber(int messageBytes) {
+    String script = "return redis.call('PUBLISH', 'c', string.rep('o', " + messageBytes + "))";
     InlineClient publisher = at(gateway(1)).expect("PUBLISH c m", ":0");
 
     for (SimulatedNode member : simulation.nodes) {
       member.setPaused(true);
-      publisher.expect("PUBLISH c old", ":0");
+      publisher.expect("EVAL \"" + script + "\" 0", ":0");
       InlineClient subscriber = subscribe(gateway(0), "c");
       at(gateway(0)).expect("PUBLISH c new", ":1");
       member.setPaused(false);
