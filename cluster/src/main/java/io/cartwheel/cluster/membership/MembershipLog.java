@@ -4,13 +4,17 @@ import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /** What an operator is told of who comes and goes, and at which level. On the control loop. */
 final class MembershipLog {
+  private static final int LASTING_TICKS = 10;
+
   private final Logger log;
   private @Nullable String loggedReason;
+  private long unchangedTicks;
   private @Nullable String reasonAtLastTick;
 
   MembershipLog(Logger log) {
@@ -63,9 +67,11 @@ final class MembershipLog {
     }
   }
 
-  /** Logs why this node does not serve, once that has not changed between two ticks. */
+  /** Logs why this node does not serve, but not each stage that a slow start passes through. */
   void onTick(@Nullable String reason) {
-    if (reason != null && reason.equals(reasonAtLastTick) && !reason.equals(loggedReason)) {
+    unchangedTicks = reason != null && reason.equals(reasonAtLastTick) ? unchangedTicks + 1 : 0;
+    int neededTicks = loggedReason == null ? 1 : LASTING_TICKS;
+    if (unchangedTicks >= neededTicks && !Objects.equals(reason, loggedReason)) {
       log.info("not serving yet: {}", reason);
       loggedReason = reason;
     }
