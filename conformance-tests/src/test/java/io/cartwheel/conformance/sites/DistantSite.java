@@ -64,6 +64,11 @@ public final class DistantSite implements AutoCloseable {
     return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
   }
 
+  /** Prepares a gateway, which is not started yet. */
+  public TestNode addGateway() {
+    return cluster.add("node.role=gateway", "cluster.secret=" + name, "heartbeat.timeout=10s");
+  }
+
   public String ask(String... words) {
     return cluster.node(0).ask(words);
   }
