@@ -35,6 +35,7 @@ final class GatewayRelay {
    */
   void passOn(NodeName from, ClusterEvent.Relayed relayed, IntConsumer done) {
     if (relayed.isFence()) {
+      // A fence must reach the gateways without subscribers too, and must not wait for them.
       broadcaster.whenRoutesAreKnown(
           () -> {
             receiversOf(relayed.notice(), from).forEach(gateway -> streams.tell(gateway, relayed));

@@ -16,7 +16,7 @@ final class RelayReceiver {
   /** Far more shards of gateways than can send at the same time. */
   private static final int MAX_ORIGINS = 4_096;
 
-  /** About 1 MB. */
+  /** Bounds the remembered counts to about 1 MB. */
   private static final int MAX_COUNTS = 12_000;
 
   private record NoticeId(long origin, long number) {}

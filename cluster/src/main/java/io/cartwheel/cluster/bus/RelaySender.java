@@ -56,6 +56,7 @@ final class RelaySender {
     Pending pending =
         new Pending(new ClusterEvent.Relayed(shard.incarnation(), ++number, notice), done);
     unconfirmed.add(pending);
+    // With nothing else in flight, a change of the relay repeats nothing and needs no fence.
     if (relay == null || (unconfirmed.size() == 1 && hasBetterRelayThan(relay))) {
       changeRelay();
     } else {
@@ -64,7 +65,7 @@ final class RelaySender {
     scheduleLagCheck();
   }
 
-  /** Before cluster version 6, a gateway may count no receivers for a duplicate. */
+  /** Hedging needs cluster version 6, because older gateways answer 0 for a duplicate. */
   private void scheduleLagCheck() {
     if (!isLagCheckScheduled && shard.ring().isActive(Feature.BUS_ROUTES)) {
       isLagCheckScheduled = true;
