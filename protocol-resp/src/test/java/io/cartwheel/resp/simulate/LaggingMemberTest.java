@@ -14,6 +14,7 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Commands at a gateway do not wait for a member that is frozen or lastingly slow. */
@@ -81,6 +82,41 @@ class LaggingMemberTest extends GatewayFixture {
         "healthy %d, slow %d, recovered %d, dead %d ms".formatted(healthy, slow, recovered, dead);
     System.out.println(times);
     assertTrue(dead >= 0.7 * slow && recovered <= 1.05 * healthy, times);
+  }
+
+  @Test
+  void scan_doesNotWaitForAMemberThatHasMissedAHeartbeat() {
+    InlineClient client = at(startSteadyWithGateway(3)).expect("SET k v", "+OK");
+    pass(1_000);
+    member(1).setPaused(true);
+    pass(300);
+
+    long millis = millisOf(() -> client.expect("KEYS *", "*1"));
+
+    assertTrue(millis < 100, millis + " ms");
+  }
+
+  /** A scan backs off during the stall, so it can take two doubled replica timeouts. */
+  @ParameterizedTest
+  @CsvSource({"DBSIZE, 200", "RANDOMKEY, 500", "KEYS *, 600"})
+  void commandOnAllKeys_passesOverTheMemberThatStaysFrozen_afterAStallOfAll(
+      String command, long limitMillis) {
+    InlineClient client = at(startSteadyWithGateway(3)).expect("SET k v", "+OK");
+    pass(1_000);
+    String healthy = client.send(command).reply();
+
+    for (SimulatedNode frozen : simulation.nodes) {
+      simulation.nodes.forEach(node -> node.setPaused(true));
+      client.send(command);
+      pass(400);
+      simulation.nodes.forEach(node -> node.setPaused(node == frozen));
+
+      long millis = millisOf(() -> assertEquals(healthy, client.reply()));
+
+      assertTrue(millis < limitMillis, "without " + frozen + " it took " + millis + " ms");
+      frozen.setPaused(false);
+      pass(5_000);
+    }
   }
 
   private long millisOfLoad(InlineClient client) {

@@ -106,18 +106,19 @@ public final class CountOperation extends Operation implements Calls.TimedAnswer
   }
 
   /**
-   * Takes back each open question that other owners can answer; the rest have until the deadline.
+   * Takes back each open question that better owners can answer; the rest have until the deadline.
+   * After a stall all owners are silent, but only one that stays away still lags.
    */
   private void passOverSilentNodes() {
     asked.values().forEach(question -> silent.add(question.node));
     for (long id : List.copyOf(asked.keySet())) {
-      List<Integer> partitions = Objects.requireNonNull(asked.get(id)).partitions;
-      if (partitions.stream()
+      Question question = Objects.requireNonNull(asked.get(id));
+      if (question.partitions.stream()
           .map(this::ownerToAsk)
-          .allMatch(o -> o != null && !silent.contains(o))) {
+          .allMatch(other -> other != null && penaltyOf(other) < penaltyOf(question.node))) {
         closeCall(id);
         asked.remove(id);
-        left.addAll(partitions);
+        left.addAll(question.partitions);
       }
     }
   }
