@@ -45,6 +45,19 @@ class GatewayRepliesTest extends GatewayFixture {
   }
 
   @Test
+  void lastSave_isTheTimeOfTheMembersCheckpoint() throws Exception {
+    OneNode member = member();
+    OneNode gateway = gateway(member);
+    long started = Long.parseLong(ask(gateway, "LASTSAVE"));
+
+    while (Long.parseLong(ask(member, "LASTSAVE")) <= started) {
+      assertEquals("OK", ask(member, "SAVE"));
+    }
+
+    assertEquals(ask(member, "LASTSAVE"), ask(gateway, "LASTSAVE"));
+  }
+
+  @Test
   void clientThatCameBeforeTheMembers_getsTheirLimits() throws Exception {
     int port = OneNode.freePort();
     OneNode gateway =

@@ -80,14 +80,17 @@ public final class Checkpoints {
    * Finds the oldest of the members' latest checkpoints. For a member that does not answer, what it
    * has said before counts.
    *
-   * @param ownMillis as {@link Maker#lastMillis}
+   * @param ownMillis as {@link Maker#lastMillis}; ignored at a node outside the ring, such as a
+   *     gateway
    * @param done told on a loop; {@link #NONE} if any member is not known to have one
    */
   public void oldest(long ownMillis, LongConsumer done) {
     Consumer<Map<NodeName, Long>> judge =
         told -> {
           lastTold.putAll(told);
-          done.accept(oldestOfOthers(lastTold, ownMillis));
+          List<NodeName> all = members.get();
+          boolean countsOwn = all.isEmpty() || all.contains(shard.self());
+          done.accept(oldestOfOthers(lastTold, countsOwn ? ownMillis : Long.MAX_VALUE));
         };
     shard.loop().execute(() -> askPeers(NONE, timeoutMillis, judge));
   }
