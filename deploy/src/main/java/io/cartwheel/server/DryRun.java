@@ -60,9 +60,12 @@ final class DryRun {
             .map(seed -> Objects.requireNonNull(Address.parse(seed.toString())))
             .filter(seed -> isSameHost(seed.host(), own.host()))
             .toList();
+    // An announced port may be forwarded to another, but hardly to one that has moved by itself.
+    boolean hasMoved = settings.number("resp.port") == 0 && settings.number("peer.port") == 0;
+    int announced = hasMoved ? settings.peerPort() : own.port();
     if (onThisHost.isEmpty()
         || onThisHost.stream()
-            .anyMatch(seed -> seed.port() == own.port() || seed.port() == settings.peerPort())) {
+            .anyMatch(seed -> seed.port() == announced || seed.port() == settings.peerPort())) {
       return null;
     }
     return "the seed %s names this host, but this node's peer port is %d; unless another node listens there, set cartwheel.peer.port = %d"

@@ -14,6 +14,7 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -86,5 +87,24 @@ class DryRunTest {
 
     assertEquals(count, warnings.size(), warnings::toString);
     warnings.forEach(text -> assertTrue(text.endsWith("peer.port = 16379"), text));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"6380, 0, 1", "6380, 16379, 0", "6380, 17000, 0", "6379, 0, 0"})
+  void peerPortThatFollowsTheTlsPortAwayFromItsAnnouncement_isAWarning(
+      String tlsPort, String peerPort, int count) {
+    Settings settings =
+        new Settings(
+            Map.of(
+                "resp.port", "0",
+                "tls-port", tlsPort,
+                "tls-cert-file", "node.pem",
+                "tls-key-file", "node.pem",
+                "tls-auth-clients", "no",
+                "peer.port", peerPort,
+                "peer.announce", "127.0.0.1:16379",
+                "cluster.seeds", "127.0.0.1:16379"));
+
+    assertEquals(count, DryRun.warnings(settings).size());
   }
 }
