@@ -63,6 +63,19 @@ class RestoreReportTest extends BackupFixture {
   }
 
   @Test
+  void loweredConsistencyLevel_isNamed() throws IOException {
+    RedisConnection node = node();
+    create(node);
+    run(node, "RING KEYSPACE SET default consistency transactional");
+
+    assertLinesMatch(
+        List.of(
+            "changes of keyspaces (--skip keyspaces leaves them alone):",
+            "  keyspace default is LOWERED from transactional to eventual: .*"),
+        dryRun(node, Mode.REPLACE, ""));
+  }
+
+  @Test
   void prefixThatMatchesNothing_getsAWarning() throws IOException {
     RedisConnection node = node();
     run(node, "SET cart:1 v");

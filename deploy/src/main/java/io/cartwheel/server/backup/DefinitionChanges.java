@@ -3,6 +3,7 @@ package io.cartwheel.server.backup;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.resp.acl.User;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.server.backup.RestoreOptions.Kind;
@@ -25,6 +26,8 @@ import java.util.stream.Collectors;
  */
 final class DefinitionChanges {
   private static final Pattern LIBRARY_NAME = Pattern.compile("(?i)\\A#!.*\\bname=[\"']?(\\w+)");
+
+  private record KeyspaceSettings(Consistency level, String text) {}
 
   private final Definitions backup;
   private final Mode mode;
@@ -52,13 +55,22 @@ final class DefinitionChanges {
         "keyspace",
         settingsByName(present),
         settingsByName(backup.keyspaces()),
-        (from, to) -> "is changed from '" + from + "' to '" + to + "'");
+        DefinitionChanges::describeKeyspace);
   }
 
-  private static Map<String, String> settingsByName(List<String> lines) {
-    Map<String, String> settings = new TreeMap<>();
-    KeyspaceLine.parse(lines)
-        .forEach(line -> settings.put(line.name(), String.join(" ", line.settings())));
+  private static String describeKeyspace(KeyspaceSettings from, KeyspaceSettings to) {
+    String change = "is changed from '" + from.text + "' to '" + to.text + "'";
+    return to.level.compareTo(from.level) >= 0
+        ? change
+        : "is LOWERED from %s to %s: it %s".formatted(from.level.word(), to.level.word(), change);
+  }
+
+  private static Map<String, KeyspaceSettings> settingsByName(List<String> lines) {
+    Map<String, KeyspaceSettings> settings = new TreeMap<>();
+    for (KeyspaceLine line : KeyspaceLine.parse(lines)) {
+      settings.put(
+          line.name(), new KeyspaceSettings(line.consistency(), String.join(" ", line.settings())));
+    }
     return settings;
   }
 

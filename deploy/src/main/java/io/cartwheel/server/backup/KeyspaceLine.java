@@ -45,6 +45,12 @@ record KeyspaceLine(Map<String, String> pairs) {
     return List.of("", Consistency.EVENTUAL.word()).contains(get(KeyspaceOptions.CONSISTENCY));
   }
 
+  Consistency consistency() {
+    return isEventual()
+        ? Consistency.EVENTUAL
+        : Consistency.parse(get(KeyspaceOptions.CONSISTENCY));
+  }
+
   private boolean isOfAllDatabases() {
     return get("db").equals("all");
   }
