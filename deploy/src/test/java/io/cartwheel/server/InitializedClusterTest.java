@@ -108,6 +108,15 @@ class InitializedClusterTest {
   }
 
   @Test
+  void doctorAtAGateway_withoutTheCa_saysHowToReachTheMembers() throws Exception {
+    CliRun run =
+        CliRun.of("doctor", "--url", "redis://default:" + password + "@127.0.0.1:" + gatewayPort);
+
+    assertEquals(1, run.code(), run.out());
+    assertTrue(run.err().matches("(?s).*is a gateway.*requires TLS.*admin.env.*"), run.err());
+  }
+
+  @Test
   void renewedCertificates_areLoaded_andAnAddedMemberJoins() throws Exception {
     init("--renew --days 800");
     long laterMillis = Instant.now().plus(Duration.ofDays(799)).toEpochMilli();

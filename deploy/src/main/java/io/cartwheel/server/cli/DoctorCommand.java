@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
@@ -50,6 +51,13 @@ final class DoctorCommand implements Callable<Integer> {
       survey = Survey.take(node.address(), node::connect);
     } catch (IOException e) {
       throw node.failure(e);
+    }
+    Optional<String> obstacle = survey.obstacleBeyondGateway();
+    if (obstacle.isPresent()) {
+      throw new UserError(
+          UserError.OTHER,
+          "%s is a gateway, and no member could be checked (%s); give a member's --url and --cacert, or load the admin.env of cartwheel init"
+              .formatted(node.address(), obstacle.get()));
     }
     Map<String, List<Finding>> checks = Doctor.examine(survey, clusterWideSettings.get());
     checks.put("keyspaces", checkKeyspaces(survey));

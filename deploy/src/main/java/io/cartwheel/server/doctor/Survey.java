@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -101,6 +102,17 @@ public record Survey(
     } catch (IOException e) {
       throw new IOException(address + ": " + e.getMessage(), e);
     }
+  }
+
+  /** Why a member that is up gave no report, if only a gateway has answered. */
+  public Optional<String> obstacleBeyondGateway() {
+    if (!nodes.get(0).isGateway()) {
+      return Optional.empty();
+    }
+    return ring.stream()
+        .filter(line -> line.text("reachable").equals("yes"))
+        .flatMap(line -> Stream.ofNullable(silent.get(line.text("name"))))
+        .findFirst();
   }
 
   /** One line that says what was examined. */
