@@ -83,7 +83,7 @@ final class PeerGate implements Network.Gate {
     int active = theirs.stored().active();
     // An earlier release would take a gateway for a node that waits to join.
     if (members.self().isGateway() && !Feature.GATEWAYS.isActiveAt(active)) {
-      return "gateways need cluster version %d, but %s is at %d; upgrade all nodes, and send RING UPGRADE FINALIZE"
+      return "gateways need cluster version %d, but %s is at %d; unless its cluster is just forming, upgrade all nodes, and send RING UPGRADE FINALIZE"
           .formatted(Feature.GATEWAYS.version(), peer, active);
     }
     return versions.admit(peer, identity, theirs);
