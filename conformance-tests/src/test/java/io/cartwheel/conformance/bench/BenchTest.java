@@ -275,7 +275,7 @@ class BenchTest {
     Ended ended = run("--only gateway --nodes 1 --delay 25 --keys 300" + briefly());
 
     assertHasRows(ended, "SET");
-    assertEachCallerAwaitsARoundTrip(ended, "transactional, at a gateway", 4);
+    assertEachCallerAwaitsARoundTrip(ended, "transactional, at a gateway", 5);
   }
 
   @Test
