@@ -60,9 +60,9 @@ final class DryRun {
             .map(seed -> Objects.requireNonNull(Address.parse(seed.toString())))
             .filter(seed -> isSameHost(seed.host(), own.host()))
             .toList();
-    // An announced port may be forwarded to another, but hardly to one that has moved by itself.
-    boolean hasMoved = settings.number("resp.port") == 0 && settings.number("peer.port") == 0;
-    int announced = hasMoved ? settings.peerPort() : own.port();
+    // Behind NAT the announced port may differ, but a port that follows tls-port is rarely mapped.
+    boolean followsTlsPort = settings.number("resp.port") == 0 && settings.number("peer.port") == 0;
+    int announced = followsTlsPort ? settings.peerPort() : own.port();
     if (onThisHost.isEmpty()
         || onThisHost.stream()
             .anyMatch(seed -> seed.port() == announced || seed.port() == settings.peerPort())) {

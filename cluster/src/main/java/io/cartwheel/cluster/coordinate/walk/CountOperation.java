@@ -107,7 +107,7 @@ public final class CountOperation extends Operation implements Calls.TimedAnswer
 
   /**
    * Takes back each open question that better owners can answer; the rest have until the deadline.
-   * After a stall all owners are silent, but only one that stays away still lags.
+   * After a cluster-wide stall all owners are silent, so missed heartbeats decide among them.
    */
   private void passOverSilentNodes() {
     asked.values().forEach(question -> silent.add(question.node));
