@@ -114,6 +114,21 @@ class SourceAccessTest extends SourceFixture {
   }
 
   @Test
+  void liveImport_withoutTheRightToReadSettings_warnsAndCopies() throws Exception {
+    try (RealRedis source = source(DEBIAN)) {
+      ask(source.port(), "SET a 1");
+      here("ACL SETUSER tool reset on >pw +ring|import +ring|nodes ~*");
+
+      String warnings = asTool("import --once " + url(source)).expect(0).err();
+
+      assertTrue(warnings.contains("not checked for siblings"), warnings);
+      assertEquals("$1 1", here("GET a"));
+    } finally {
+      here("ACL DELUSER tool", "ACL LOG RESET");
+    }
+  }
+
+  @Test
   void users_areCopied_butNeverWidened_andDoNotLockTheOperatorOut() throws Exception {
     try (RealRedis source = source("valkey-9.1.0")) {
       ask(
