@@ -41,8 +41,9 @@ public final class GrantedLeases {
 
   /**
    * @param currentNanos when the holder was last up to date with the keyspaces
+   * @param knowsRing whether the holder had a partition table at its last heartbeat
    */
-  private record Lease(long renewedNanos, long currentNanos) {}
+  private record Lease(long renewedNanos, long currentNanos, boolean knowsRing) {}
 
   private final RingGossip.Host host;
   private final PeerReports reports;
@@ -140,10 +141,11 @@ public final class GrantedLeases {
     Lease before = leases.get(peer);
     boolean isMember = view.hasMember(peer);
     boolean isCurrent = isMember || hasAcknowledged(peer, view.keyspaceChange());
+    boolean knowsRing = reports.keyspacesOf(peer) != null;
     if (before != null) {
-      leases.put(peer, new Lease(nowNanos, isCurrent ? nowNanos : before.currentNanos));
+      leases.put(peer, new Lease(nowNanos, isCurrent ? nowNanos : before.currentNanos, knowsRing));
     } else if (isMember || (isCurrent && !isSuspended)) {
-      leases.put(peer, new Lease(nowNanos, nowNanos));
+      leases.put(peer, new Lease(nowNanos, nowNanos, knowsRing));
       publish();
       return !isMember;
     }
@@ -158,6 +160,9 @@ public final class GrantedLeases {
       if (!host.view().gateways().contains(holder.name())
           && health.discount(nowNanos - lease.renewedNanos) > leaseNanos) {
         revoke(holder.name(), "its lease has run out");
+      } else if (!lease.knowsRing) {
+        // An empty node that was removed serves nobody, and can acknowledge no change of keyspaces.
+        revoke(holder.name(), "it was removed before it had learned the ring");
       } else if (lease.renewedNanos - lease.currentNanos > MAX_LAG_NANOS) {
         revoke(holder.name(), "it holds up a change of the keyspaces");
       }
