@@ -78,6 +78,12 @@ record ExpressionParser(Lexer lexer, Scope scope) {
     while (lexer.accept("..")) {
       operands.add(above(level));
     }
+    // Lua compiles "a .. (b .. c)" to one instruction, which decides the name and line of an error.
+    if (unwrapped(operands.get(operands.size() - 1)) instanceof Concatenation tail) {
+      operands.remove(operands.size() - 1);
+      operands.addAll(tail.operands());
+      return new Concatenation(operands, tail.line());
+    }
     return new Concatenation(operands, lexer.previousLine());
   }
 
