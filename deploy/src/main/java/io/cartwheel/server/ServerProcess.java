@@ -136,6 +136,11 @@ final class ServerProcess implements NodeProcess, Checkpoints.Maker {
   }
 
   @Override
+  public void runBlocking(String name, Runnable task) {
+    new Thread(task, name).start();
+  }
+
+  @Override
   public synchronized Saves saves() {
     return new Saves(
         copying || awaitedRounds > 0 ? (System.nanoTime() - begunNanos) / NANOS_PER_MILLI : -1,

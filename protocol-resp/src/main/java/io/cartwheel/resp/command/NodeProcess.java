@@ -9,6 +9,9 @@ public interface NodeProcess {
   /** Ends it cleanly, as SIGTERM does. Returns at once. */
   void stop();
 
+  /** Runs a task that may block, as on a file, outside the event loops. Returns at once. */
+  void runBlocking(String name, Runnable task);
+
   /**
    * Copies all that this node stores now to a new directory beside its data, in place of the copy
    * before. Returns at once.

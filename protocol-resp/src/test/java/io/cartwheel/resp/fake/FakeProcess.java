@@ -8,6 +8,7 @@ import io.cartwheel.resp.command.PeerProbe.GatewayReport;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
@@ -21,6 +22,21 @@ public final class FakeProcess implements NodeProcess {
   public volatile String saveAtOnce;
 
   private final Queue<Consumer<String>> saving = new ArrayDeque<>();
+  private final Executor blocking;
+
+  public FakeProcess() {
+    this(task -> new Thread(task).start());
+  }
+
+  /** A simulation passes an executor in virtual time, because a real thread would race it. */
+  public FakeProcess(Executor blocking) {
+    this.blocking = blocking;
+  }
+
+  @Override
+  public void runBlocking(String name, Runnable task) {
+    blocking.execute(task);
+  }
 
   @Override
   public PeerProbe peers() {

@@ -360,7 +360,7 @@ final class SimulatedNode implements LastingFault.Host {
             node.ring(),
             config,
             facts,
-            new FakeProcess(),
+            new FakeProcess(io),
             metrics,
             node.clusterClock(),
             ports.memory());

@@ -189,11 +189,10 @@ final class AclCommands {
       if (file == null) {
         return Plan.answering(NO_FILE);
       }
-      // It waits for the disk, which a loop must not.
       return new Plan.Task(
           done -> {
             Consumer<Outcome> answer = outcome -> done.accept(Failures.orReply(outcome, Reply.OK));
-            new Thread(() -> work.run(acl, file, answer), "acl file").start();
+            call.services().process().runBlocking("acl file", () -> work.run(acl, file, answer));
           });
     };
   }

@@ -124,7 +124,7 @@ final class ConfigCommands {
             .anyMatch(i -> call.services().config().isSlowToSet(name(call, 2 * i)));
     return new Plan.Task(
         isSlow
-            ? done -> new Thread(() -> set(call, done), "config set").start()
+            ? done -> call.services().process().runBlocking("config set", () -> set(call, done))
             : done -> set(call, done));
   }
 
@@ -211,8 +211,9 @@ final class ConfigCommands {
           String failure = config.rewrite();
           reply.accept(failure == null ? Reply.OK : Reply.err(failure));
         };
-    // It waits for the disk, which a loop must not.
-    return new Plan.Task(reply -> new Thread(() -> write.accept(reply), "config rewrite").start());
+    return new Plan.Task(
+        reply ->
+            call.services().process().runBlocking("config rewrite", () -> write.accept(reply)));
   }
 
   private static Reply resetStatistics(Call call) {
