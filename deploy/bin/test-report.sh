@@ -3,7 +3,7 @@
 
 # In files, which all lanes append to. "classes" has a line for each test class: seconds, passed, failed, skipped, name.
 results="$(mktemp -d)" || die 3 "no temporary directory could be made; set TMPDIR to a writable directory"
-touch "$results"/{stages,classes,skips}
+touch "$results"/{stages,classes,skips,failures}
 
 run_stage() { # name, command...
   local started=$SECONDS outcome=ok
@@ -44,6 +44,13 @@ show_progress() { # log of Maven, expected number of classes
   done
 }
 
+# Prints "Class#method: reason" for each failed test. A CI service may keep only the end of a log.
+list_failures() { # Surefire's XML reports...
+  awk -F '"' '
+    /^ *<testcase / { sub(/.*\./, "", $4); test = $4 "#" $2 }
+    /^ *<(failure|error) / { print test ": " substr($2, 1, 300) }' "$@" </dev/null
+}
+
 # Adds the reports of the lane's last run to the results. Fails if a test has failed, or if none has run.
 collect_reports() { # [one word to append to the names]
   local lines
@@ -65,6 +72,7 @@ collect_reports() { # [one word to append to the names]
   fi
   echo "$lines" >>"$results/classes"
   list_skips ./*/target/"lane-$TEST_LANE-reports"/TEST-*.xml >>"$results/skips"
+  list_failures ./*/target/"lane-$TEST_LANE-reports"/TEST-*.xml >>"$results/failures"
   awk '$3 > 0 { exit 1 }' <<<"$lines"
 }
 
@@ -86,6 +94,7 @@ print_summary() { # names of the stages...
 }
 
 print_counts() {
+  head -n 10 "$results/failures"
   awk '
     $3 > 0 { print "FAILED:", $5 }
     { passed += $2; failed += $3; skipped += $4 }

@@ -27,6 +27,7 @@ class TestScriptTest {
       <testsuite name="a.DrainTest" time="1" tests="3" errors="0" skipped="0" failures="${FAILURES:-0}">
       <testcase name="pipes" classname="a.DrainTest">
       ${SKIP:+<skipped message=$SKIP/>}
+      $([ -z "$FAILURES" ] || echo '<failure message="no reply" type="AssertionError"/>')
       END
       """;
   private static final String WITH_SKIP = "SKIP='\"no redis-cli\"' ";
@@ -106,6 +107,7 @@ class TestScriptTest {
   @CsvSource({
     "1, FAILURES=1 deploy/bin/test, FAILED: a.DrainTest",
     "1, FAILURES=1 deploy/bin/test DrainTest, FAILED: a.DrainTest",
+    "1, FAILURES=1 deploy/bin/test, DrainTest#pipes: no reply",
     "1, NO_TEST=1 deploy/bin/test DrainTest#typo, no test has run",
     "2, deploy/bin/test rainTest, no test class or module",
     "2, deploy/bin/test DrainTest KillTest, give one name",
