@@ -275,7 +275,10 @@ final class HintDispatcher {
     underWay.remove(sent);
     bytesUnderWay -= sent.bytes;
     if (sender.isTaken(sent, reply)) {
-      backoff.reset();
+      // Such a head is taken again in every pass, which is no progress.
+      if (!sender.awaitsElements(sent.entry)) {
+        backoff.reset();
+      }
       comeToFill();
     } else {
       restLonger();

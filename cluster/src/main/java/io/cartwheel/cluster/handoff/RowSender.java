@@ -5,6 +5,7 @@ import io.cartwheel.cluster.message.MergeMessages;
 import io.cartwheel.cluster.message.MergeMessages.Merged;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.version.Row;
@@ -181,7 +182,9 @@ final class RowSender {
             List.of(entry),
             rows -> {
               StoredRow stored = rows.get(0);
-              if (!isSame(sent.row, stored.row()) || !ports.hintTable().contains(target, entry)) {
+              if (!isSame(sent.row, stored.row())
+                  || !ports.hintTable().contains(target, entry)
+                  || awaitsElements(entry)) {
                 ports.hints().onBrought(target, entry, sent.addition);
                 return rows;
               }
@@ -194,6 +197,21 @@ final class RowSender {
             },
             Durability.BUFFERED,
             () -> {});
+  }
+
+  /**
+   * Whether the entry is the head of a cached collection whose elements this node still holds as a
+   * fallback. A target with a full disk takes the head and refuses the elements. Without their head
+   * they would count toward the cache's limit here, and eviction could not find them.
+   */
+  boolean awaitsElements(EntryId entry) {
+    if (!(entry instanceof Key)
+        || !ports.ring().isCached(entry)
+        || !ports.ring().isForeign(entry)) {
+      return false;
+    }
+    EntryId next = ports.hintTable().next(target, entry);
+    return next != null && Key.of(next).equals(entry);
   }
 
   /**

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.codahale.metrics.Gauge;
 import io.cartwheel.cluster.environment.DiskSpace;
 import io.cartwheel.cluster.eviction.EvictionMetrics;
+import io.cartwheel.cluster.kit.CacheWrite;
 import io.cartwheel.cluster.kit.LastingFault;
 import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.kit.TestUpdates;
@@ -29,11 +30,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** One node stays reachable, but its disk is full or stalled. The others must do its work. */
 @NullMarked
@@ -46,6 +49,7 @@ class ImpairedNodeTest {
 
   private SimulatedCluster start(int size) {
     SimulatedCluster cluster = new SimulatedCluster(directory, 1, size, 1);
+    cluster.decoder = CacheWrite.besides(new TestUpdates());
     cluster.machine(2).space = () -> new DiskSpace.Reading(isFull ? 0 : 2, 1);
     cluster.startAll();
     cluster.time.advanceMillis(3_000);
@@ -66,10 +70,10 @@ class ImpairedNodeTest {
     cluster.time.advanceMillis(4_000);
   }
 
-  private static void limitCache(SimulatedCluster cluster) {
+  private static void limitCache(SimulatedCluster cluster, int bytes) {
     assertNull(
         cluster.<String>call(
-            done -> SimulatedSites.setOption(cluster, "cache:", "max-size", "" + CACHE_BYTES, done),
+            done -> SimulatedSites.setOption(cluster, "cache:", "max-size", "" + bytes, done),
             "limit"));
     cluster.time.advanceMillis(2_000);
   }
@@ -111,12 +115,43 @@ class ImpairedNodeTest {
   @EnumSource(names = {"FULL_DISK", "STALLED_DISK"})
   void cache_keepsItsLimit(LastingFault fault) {
     try (SimulatedCluster cluster = start(4)) {
-      limitCache(cluster);
+      limitCache(cluster, CACHE_BYTES);
       impair(cluster, fault);
 
       write(cluster, "cache:");
 
       List.of(0, 1, 3).forEach(index -> awaitLimit(cluster, cluster.machine(index)));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 200})
+  void fallback_evictsHashes_whoseFieldsAFullOwnerRefuses(int fields) {
+    try (SimulatedCluster cluster = start(4)) {
+      limitCache(cluster, 10 << 20);
+      impair(cluster, LastingFault.FULL_DISK);
+      for (int i = 0; i < KEYS; i++) {
+        CacheWrite hash = new CacheWrite(fields, 100);
+        assertNull(
+            cluster
+                .write(0, "cache:" + i, Kind.ELEMENT_OVERWRITE, hash, VersionVector.EMPTY)
+                .failure());
+      }
+      // The fallbacks offer their hints meanwhile.
+      cluster.time.advanceMillis(6_000);
+
+      limitCache(cluster, CACHE_BYTES);
+
+      List<Machine> healthy = Stream.of(0, 1, 3).map(cluster::machine).toList();
+      healthy.forEach(machine -> awaitLimit(cluster, machine));
+      isFull = false;
+      cluster.awaitLasting(
+          () ->
+              healthy.stream()
+                  .allMatch(
+                      machine ->
+                          cluster.call(machine.node.ring().hints()::held, "hints").isEmpty()),
+          "delivery of all hints");
     }
   }
 
