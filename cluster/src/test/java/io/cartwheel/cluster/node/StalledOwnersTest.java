@@ -8,6 +8,7 @@ import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.message.ForwardMessages.Write.Kind;
 import io.cartwheel.cluster.message.TransactionMessages.Verdict;
+import io.cartwheel.cluster.message.TransactionMessages.Wound;
 import io.cartwheel.cluster.node.SimulatedCluster.Machine;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.TransactionRun;
@@ -128,6 +129,8 @@ class StalledOwnersTest extends TransactionCluster {
   void restartedWitness_stillRefusesAFencedRecord() {
     start(3, Consistency.TRANSACTIONAL);
     var holder = holdJob(2);
+    // A wounded executor would give up without sending its record.
+    lose((from, to, message) -> message instanceof Wound);
     nodes.get(2).pause();
     run(at(0), move("a", "{a}taken"));
     nodes.get(1).kill();
