@@ -124,6 +124,13 @@ final class ScanBundle {
     }
 
     RowPage read(Part part) {
+      if (keys.isBefore(part.from) && isSpent()) {
+        // Even the way to the part's first key can load several large values.
+        StorageKey until = part.from.pastStart();
+        if (until.compareTo(part.asked.from()) > 0) {
+          return new RowPage(List.of(), until, 0);
+        }
+      }
       rows.clear();
       mismatches = 0;
       OccupiedLeaves occupied = part.filter.occupied();
@@ -145,8 +152,11 @@ final class ScanBundle {
     }
 
     private boolean isFull(Part part) {
-      return rows.size() + mismatches >= part.limit()
-          || bytes >= MAX_BYTES
+      return rows.size() + mismatches >= part.limit() || isSpent();
+    }
+
+    private boolean isSpent() {
+      return bytes >= MAX_BYTES
           || readBytes >= MAX_READ_BYTES
           || skipped >= MAX_SKIPPED
           || nanos.getAsLong() - begunNanos >= MAX_NANOS;

@@ -140,6 +140,11 @@ public final class StorageKey implements Comparable<StorageKey> {
     return order < 0 || (order == 0 && Arrays.compareUnsigned(bytesOf(entry), bytes) < 0);
   }
 
+  /** A later place with no entry in between, if this is the start of a position; else this. */
+  public StorageKey pastStart() {
+    return bytes.length == Long.BYTES ? new StorageKey(Arrays.copyOf(bytes, Long.BYTES + 1)) : this;
+  }
+
   public static StorageKey earlier(StorageKey a, StorageKey b) {
     return a.compareTo(b) <= 0 ? a : b;
   }

@@ -2,6 +2,7 @@ package io.cartwheel.cluster.replica;
 
 import static io.cartwheel.cluster.kit.OneShard.key;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.FakeEngine;
@@ -13,6 +14,7 @@ import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.Message.Overloaded;
 import io.cartwheel.cluster.message.ScanMessages.Scan;
+import io.cartwheel.cluster.message.ScanMessages.ScanLive;
 import io.cartwheel.cluster.message.ScanMessages.Scanned;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.ring.Key;
@@ -165,8 +167,35 @@ class ScanTest {
     assertEquals(3, scan(0, START, StorageKey.END, 1_000).rows().size());
   }
 
+  @Test
+  void spentBundle_doesNotWalkOnToItsOtherPartitions() {
+    StorageKey second = StorageKey.startOf(1, PARTITIONS);
+    try (WriteBatch batch = shard.engine.newBatch()) {
+      byte[] row = RowCodec.encode(shard.overwritten(StoredRow.ABSENT, "v"));
+      for (int i = 0; i < 5; i++) {
+        batch.put(NodeStore.ROWS, longKey(i), row);
+      }
+      batch.put(NodeStore.ROWS, longKey(second.position()), row);
+      shard.engine.write(batch, Durability.BUFFERED);
+    }
+
+    shard.loop.execute(
+        () -> {
+          replica.onMessage(SELF, new ScanLive(new Scan(1, 0, 1, 0, START, second, 10), 0));
+          replica.onMessage(
+              SELF, new ScanLive(new Scan(2, 1, 1, 0, second, StorageKey.END, 10), 0));
+        });
+    shard.time.advanceMillis(10);
+
+    Scanned starved = (Scanned) replies.get(1);
+    assertEquals(List.of(), starved.rows());
+    assertTrue(starved.until().compareTo(second) > 0, "a coordinator demands progress");
+    assertNull(StorageKey.entryAt(starved.until().bytes()), "the walk has reached a key");
+    assertEquals(1, scan(1, starved.until(), StorageKey.END, 10).rows().size());
+  }
+
   /** The stored form of a key that takes a third of a page. */
-  private static byte[] longKey(int position) {
+  private static byte[] longKey(long position) {
     int length = ScanBundle.MAX_BYTES / 3;
     return ByteBuffer.allocate(Long.BYTES + Integer.BYTES + length)
         .putLong(position)

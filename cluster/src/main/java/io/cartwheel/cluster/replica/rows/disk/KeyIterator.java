@@ -81,7 +81,8 @@ public final class KeyIterator implements AutoCloseable {
     }
   }
 
-  private boolean isBefore(StorageKey place) {
+  /** Whether {@link #advanceTo} would have to read on to reach the place. */
+  public boolean isBefore(StorageKey place) {
     return current != null && Arrays.compareUnsigned(current, place.bytes()) < 0;
   }
 
