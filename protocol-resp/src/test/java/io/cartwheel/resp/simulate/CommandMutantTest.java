@@ -11,6 +11,7 @@ import io.cartwheel.cluster.simulate.Mutants;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -107,6 +108,8 @@ class CommandMutantTest {
   @Tag("long")
   void takeover_passesWithPartitions() throws IOException {
     run("takeover", Consistency.EVENTUAL, Fault.ONE_WAY);
+    // Witnesses that stay up tell the outcome of a batch, and then nothing is retried.
+    run("takeover", Consistency.EVENTUAL, Fault.ONE_WAY, Fault.KILL_MANY);
   }
 
   @Test
@@ -127,9 +130,10 @@ class CommandMutantTest {
     run(workload, level, Fault.CUT);
   }
 
-  private void run(String workload, Consistency level, Fault partition) throws IOException {
+  private void run(String workload, Consistency level, Fault partition, Fault... others)
+      throws IOException {
     for (int seed = 0; seed < SEEDS; seed++) {
-      Setup setup = new Setup(seed, Setup.N, 1, Set.of(partition), true);
+      Setup setup = new Setup(seed, Setup.N, 1, EnumSet.of(partition, others), true);
       WorkloadRun.run(
           setup, level, List.of(workload), Files.createTempDirectory(directory, "seed"), false);
     }
