@@ -275,7 +275,7 @@ final class HintDispatcher {
     underWay.remove(sent);
     bytesUnderWay -= sent.bytes;
     if (sender.isTaken(sent, reply)) {
-      // Such a head is taken again in every pass, which is no progress.
+      // A collection's head is resent while its elements are refused, so its ack is no progress.
       if (!sender.awaitsElements(sent.entry)) {
         backoff.reset();
       }

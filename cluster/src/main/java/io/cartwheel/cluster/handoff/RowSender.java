@@ -172,7 +172,7 @@ final class RowSender {
 
   /**
    * The target has the row on its disk: removes the hint, and with the last hint a row that only
-   * others own, unless the row has changed since it was sent.
+   * others own, unless the row has changed since it was sent, or {@link #awaitsElements}.
    */
   private void letGo(Sent sent, List<NodeName> keptThereFor) {
     EntryId entry = sent.entry;

@@ -125,7 +125,8 @@ final class ScanBundle {
 
     RowPage read(Part part) {
       if (keys.isBefore(part.from) && isSpent()) {
-        // Even the way to the part's first key can load several large values.
+        // A seek to the part's first key can load large values, so the page stays empty. Its cursor
+        // must still advance, or the coordinator rejects the page.
         StorageKey until = part.from.pastStart();
         if (until.compareTo(part.asked.from()) > 0) {
           return new RowPage(List.of(), until, 0);

@@ -140,7 +140,10 @@ public final class StorageKey implements Comparable<StorageKey> {
     return order < 0 || (order == 0 && Arrays.compareUnsigned(bytesOf(entry), bytes) < 0);
   }
 
-  /** A later place with no entry in between, if this is the start of a position; else this. */
+  /**
+   * Advances a bound from {@link #startOf} by a zero byte, which skips no entry. Returns any other
+   * bound unchanged, because an entry may lie exactly there.
+   */
   public StorageKey pastStart() {
     return bytes.length == Long.BYTES ? new StorageKey(Arrays.copyOf(bytes, Long.BYTES + 1)) : this;
   }
