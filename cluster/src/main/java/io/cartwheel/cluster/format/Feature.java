@@ -166,7 +166,10 @@ public enum Feature {
    * subscribers.
    */
   BUS_ROUTES(6),
-  ;
+
+// Release 1.6.0.
+
+;
 
   private final int version;
 
