@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * ClusterEvent.Gap}. On the shard's loop only.
  */
 final class EventStream implements Calls.Answer {
+  /** The answer to a notice that reaches no client, which tells it from one that was dropped. */
+  static final int ACKNOWLEDGED = 1;
+
   /** A batch takes no further notice once it is this long. */
   private static final int BATCH_BYTES = 256 << 10;
 
@@ -196,7 +199,7 @@ final class EventStream implements Calls.Answer {
     return new Item(
         missed.report(shard.nanos()),
         answer -> {
-          if (answer == Inbox.ACKNOWLEDGED) {
+          if (answer == ACKNOWLEDGED) {
             missed.onReported(additions);
           }
         });

@@ -21,9 +21,6 @@ import java.util.TreeMap;
  * this node wants. On the loop of the first shard, except for the listener's getter and setter.
  */
 final class Inbox {
-  /** The answer to a notice that reaches no client, which tells it from one that was dropped. */
-  static final int ACKNOWLEDGED = 1;
-
   /**
    * So many streams of a node are remembered: one for each shard that it may have. Those of its
    * earlier processes go first.
@@ -239,7 +236,7 @@ final class Inbox {
     return !isMessage || listener.admitsMessage();
   }
 
-  /** Returns how many clients a message has reached, or {@link #ACKNOWLEDGED}. */
+  /** Returns how many clients a message has reached, or {@link EventStream#ACKNOWLEDGED}. */
   private int take(NodeName from, ClusterEvent notice) {
     if (notice instanceof ClusterEvent.Published published) {
       return listener.onPublished(published.channel(), published.payload(), published.sharded());
@@ -256,13 +253,13 @@ final class Inbox {
       listener.onCalled(called.tickets());
     } else if (notice instanceof ClusterEvent.Interest interest) {
       interests.set(from, interest);
-      return ACKNOWLEDGED;
+      return EventStream.ACKNOWLEDGED;
     } else if (notice instanceof ClusterEvent.Audience audience) {
       interests.setAudience(from, audience.hasSubscribers());
-      return ACKNOWLEDGED;
+      return EventStream.ACKNOWLEDGED;
     } else if (notice instanceof ClusterEvent.Missed missed) {
       subscribers.onMissed(missed);
-      return ACKNOWLEDGED;
+      return EventStream.ACKNOWLEDGED;
     } else {
       // The sender may still hold the interest of this node's previous process.
       hasWanted |= routes.isActive();
@@ -300,7 +297,7 @@ final class Inbox {
           .add(
               interestFor(gateway),
               known -> {
-                if (known < ACKNOWLEDGED) {
+                if (known < EventStream.ACKNOWLEDGED) {
                   remind(gateway);
                 }
               });
@@ -326,7 +323,7 @@ final class Inbox {
               own,
               known -> {
                 listener.onLost();
-                if (known < ACKNOWLEDGED) {
+                if (known < EventStream.ACKNOWLEDGED) {
                   beginAnew(node);
                 }
               });

@@ -154,10 +154,10 @@ final class LocalSubscribers {
         .add(
             new ClusterEvent.Audience(state != State.IDLE),
             answer -> {
-              if (answer < Inbox.ACKNOWLEDGED) {
+              if (answer < EventStream.ACKNOWLEDGED) {
                 tell(peer, hasArrived -> {});
               }
-              done.accept(answer == Inbox.ACKNOWLEDGED);
+              done.accept(answer == EventStream.ACKNOWLEDGED);
             });
   }
 

@@ -73,7 +73,7 @@ public final class MemberProfiles {
     if (!isGateway || host.view().table() == null) {
       return;
     }
-    Set<NodeName> members = Views.namesOf(host.view().members());
+    Set<NodeName> members = host.view().memberNames();
     byMember.keySet().retainAll(members);
     members.forEach(this::update);
     publish(List.copyOf(byMember.values()));

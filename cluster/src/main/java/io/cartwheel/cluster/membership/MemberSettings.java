@@ -86,7 +86,7 @@ public final class MemberSettings {
     MembershipView view = host.view();
     if (view != compared) {
       compared = view;
-      Set<NodeName> members = Views.namesOf(view.members());
+      Set<NodeName> members = view.memberNames();
       peers.keySet().removeIf(peer -> !members.contains(peer) && !connected.contains(peer));
       report(view.members().stream().map(Member::name).flatMap(this::differencesOf).toList());
     }

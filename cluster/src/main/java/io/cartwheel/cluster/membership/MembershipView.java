@@ -43,6 +43,10 @@ public record MembershipView(
     NodeNames gateways,
     boolean isOutside) {
 
+  Set<NodeName> memberNames() {
+    return members.stream().map(Member::name).collect(Collectors.toSet());
+  }
+
   /** Whether there is a ring, and the node is a member of it. */
   boolean hasMember(NodeName node) {
     return table != null
