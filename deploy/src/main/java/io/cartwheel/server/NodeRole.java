@@ -2,7 +2,7 @@ package io.cartwheel.server;
 
 import io.cartwheel.cluster.environment.DiskSpace;
 import io.cartwheel.cluster.format.DataFormat;
-import io.cartwheel.cluster.membership.Build;
+import io.cartwheel.cluster.membership.stored.Build;
 import io.cartwheel.cluster.node.NettyNode;
 import io.cartwheel.resp.server.RespServer;
 import io.cartwheel.server.migration.NodeMigrations;

@@ -3,7 +3,7 @@ package io.cartwheel.server;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cartwheel.cluster.environment.Memory;
-import io.cartwheel.cluster.membership.StoredRing;
+import io.cartwheel.cluster.membership.stored.StoredRing;
 import io.cartwheel.cluster.node.Node;
 import io.cartwheel.cluster.node.SalvageCheck;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;

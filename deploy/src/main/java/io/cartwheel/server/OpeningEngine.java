@@ -1,6 +1,6 @@
 package io.cartwheel.server;
 
-import io.cartwheel.cluster.membership.DirectoryOwner;
+import io.cartwheel.cluster.membership.stored.DirectoryOwner;
 import io.cartwheel.cluster.node.Node;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.server.settings.Settings;

@@ -1,6 +1,6 @@
 package io.cartwheel.server;
 
-import io.cartwheel.cluster.membership.DirectoryOwner;
+import io.cartwheel.cluster.membership.stored.DirectoryOwner;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.transport.loop.Io;

@@ -2,7 +2,7 @@ package io.cartwheel.server;
 
 import com.sun.jna.Function;
 import com.sun.jna.NativeLibrary;
-import io.cartwheel.cluster.membership.StartRefusedException;
+import io.cartwheel.cluster.membership.stored.StartRefusedException;
 import io.cartwheel.cluster.node.SalvageCheck;
 import io.cartwheel.server.support.UserError;
 import io.cartwheel.storage.StorageException;

@@ -1,8 +1,8 @@
 package io.cartwheel.server;
 
 import com.codahale.metrics.MetricRegistry;
-import io.cartwheel.cluster.membership.Restore;
-import io.cartwheel.cluster.membership.StartRefusedException;
+import io.cartwheel.cluster.membership.stored.Restore;
+import io.cartwheel.cluster.membership.stored.StartRefusedException;
 import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.cluster.node.KeyspaceAdmin;
 import io.cartwheel.cluster.node.NettyNode;

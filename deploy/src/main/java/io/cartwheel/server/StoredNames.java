@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
-import io.cartwheel.cluster.membership.DirectoryOwner;
+import io.cartwheel.cluster.membership.stored.DirectoryOwner;
 import io.cartwheel.server.settings.Settings;
 import io.cartwheel.storage.DataDirectory;
 import java.nio.charset.Charset;

@@ -1,7 +1,7 @@
 package io.cartwheel.server;
 
-import io.cartwheel.cluster.membership.ClusterReplacedException;
-import io.cartwheel.cluster.membership.OldCopyException;
+import io.cartwheel.cluster.membership.lease.ClusterReplacedException;
+import io.cartwheel.cluster.membership.stored.OldCopyException;
 import io.cartwheel.cluster.time.ClockAheadException;
 import io.cartwheel.server.settings.Settings;
 import io.cartwheel.server.support.UserError;

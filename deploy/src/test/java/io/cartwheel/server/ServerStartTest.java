@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cartwheel.cluster.membership.DirectoryOwner;
+import io.cartwheel.cluster.membership.stored.DirectoryOwner;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.server.settings.Settings;

@@ -1,6 +1,6 @@
 package io.cartwheel.cluster.antientropy;
 
-import io.cartwheel.cluster.membership.PeerReports;
+import io.cartwheel.cluster.membership.health.PeerReports;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.PartitionTable;

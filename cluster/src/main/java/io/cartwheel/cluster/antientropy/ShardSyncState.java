@@ -1,7 +1,7 @@
 package io.cartwheel.cluster.antientropy;
 
 import io.cartwheel.cluster.environment.Clock;
-import io.cartwheel.cluster.membership.PeerReports;
+import io.cartwheel.cluster.membership.health.PeerReports;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.NodeNames;
 import io.cartwheel.cluster.ring.Ownership;

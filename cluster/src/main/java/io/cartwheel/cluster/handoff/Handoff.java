@@ -1,6 +1,6 @@
 package io.cartwheel.cluster.handoff;
 
-import io.cartwheel.cluster.membership.HeldForOthers;
+import io.cartwheel.cluster.membership.health.HeldForOthers;
 import io.cartwheel.cluster.ring.NodeName;
 import java.util.Arrays;
 import java.util.BitSet;

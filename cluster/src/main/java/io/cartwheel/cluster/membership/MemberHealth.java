@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.membership;
 
+import io.cartwheel.cluster.membership.gossip.MembershipView;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.PeerHealth;

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.membership;
 
 import io.cartwheel.cluster.collection.Completeness;
+import io.cartwheel.cluster.membership.gossip.MembershipView;
 import io.cartwheel.cluster.ring.KeyspaceChange;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.Member;

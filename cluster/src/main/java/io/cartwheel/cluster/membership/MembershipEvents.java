@@ -1,5 +1,7 @@
 package io.cartwheel.cluster.membership;
 
+import io.cartwheel.cluster.membership.gossip.DialledAddresses;
+import io.cartwheel.cluster.membership.health.HeldForOthers;
 import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.message.Control.AskTable;
 import io.cartwheel.cluster.message.Control.Heartbeat;

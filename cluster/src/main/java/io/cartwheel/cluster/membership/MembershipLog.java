@@ -1,5 +1,7 @@
 package io.cartwheel.cluster.membership;
 
+import io.cartwheel.cluster.membership.health.Reachability;
+import io.cartwheel.cluster.membership.stored.PersistedRingState;
 import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.membership;
 
 import io.cartwheel.cluster.environment.Clock;
+import io.cartwheel.cluster.membership.stored.VersionStore;
 import io.cartwheel.cluster.version.HybridClock;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;

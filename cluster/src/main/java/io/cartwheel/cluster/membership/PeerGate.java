@@ -2,6 +2,11 @@ package io.cartwheel.cluster.membership;
 
 import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.format.NodeVersions;
+import io.cartwheel.cluster.membership.gossip.ClusterBootstrap;
+import io.cartwheel.cluster.membership.gossip.Members;
+import io.cartwheel.cluster.membership.gossip.VersionAgreement;
+import io.cartwheel.cluster.membership.lease.ReplacementDetector;
+import io.cartwheel.cluster.membership.stored.Restore;
 import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.MemberState;

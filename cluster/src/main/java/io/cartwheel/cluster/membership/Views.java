@@ -1,6 +1,11 @@
 package io.cartwheel.cluster.membership;
 
 import io.cartwheel.cluster.environment.Clock;
+import io.cartwheel.cluster.membership.gossip.ClusterBootstrap;
+import io.cartwheel.cluster.membership.gossip.MembershipView;
+import io.cartwheel.cluster.membership.gossip.RingDigest;
+import io.cartwheel.cluster.membership.health.Reachability;
+import io.cartwheel.cluster.membership.lease.Leases;
 import io.cartwheel.cluster.ring.KeyspaceChange;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.Member;

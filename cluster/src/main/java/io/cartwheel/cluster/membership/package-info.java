@@ -2,16 +2,16 @@
  * Who is there and who is alive: which peers are admitted, how a cluster gets its id and first
  * partition table, and which peers can be reached now.
  *
- * <p>Three classes decide, without ports or time of their own: {@code Members} (names, addresses,
- * data directories), {@code ClusterBootstrap} (seeds, first table, tables of peers) and {@code
- * Reachability} (connections, heartbeats, own pauses). {@code MembershipParts} assembles them,
- * {@code MembershipEvents} passes events to them, and {@code Liveness} runs the heartbeats. {@code
- * RingGossip} stores what they decide, and the nodes tell each other through it. {@code Views} sums
- * up what is known, and the shards see that through {@code MemberRing} and {@code MemberHealth}.
- * {@code MembershipLog} tells the operator.
+ * <p>The protocols are in five subpackages, each of which may import those before it: {@code
+ * stored} (what the data directory remembers), {@code gossip} (members, table and cluster version),
+ * {@code health} (failure detection), {@code lease} (gateways) and {@code settings} (keyspaces and
+ * shared settings).
  *
- * <p>{@code PeerGate} keeps out nodes of other clusters. A checkpoint does not inherit its cluster:
- * {@code Restore} decides whether it rejoins the original or forms a new one with other copies.
+ * <p>This package joins them. {@code MembershipParts} assembles the protocols, {@code
+ * MembershipEvents} passes events to them, and {@code Liveness} runs the heartbeats. {@code Views}
+ * sums up what is known, and the shards see that through {@code MemberRing} and {@code
+ * MemberHealth}. {@code MembershipLog} tells the operator. {@code PeerGate} keeps out nodes of
+ * other clusters, and {@code CopyDetector} notices an old copy of this node's directory.
  *
  * <p>May import {@code shard}, {@code time}, {@code transport}'s port and the floors below. Start
  * with {@link io.cartwheel.cluster.membership.Membership}.

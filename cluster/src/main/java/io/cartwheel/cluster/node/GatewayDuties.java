@@ -2,7 +2,7 @@ package io.cartwheel.cluster.node;
 
 import io.cartwheel.cluster.coordinate.CoordinatorShard;
 import io.cartwheel.cluster.environment.EventLoop;
-import io.cartwheel.cluster.membership.OwnLease;
+import io.cartwheel.cluster.membership.lease.OwnLease;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.SystemDatabase;
 import java.util.concurrent.atomic.AtomicInteger;

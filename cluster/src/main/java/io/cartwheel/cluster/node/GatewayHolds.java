@@ -3,7 +3,7 @@ package io.cartwheel.cluster.node;
 import io.cartwheel.cluster.coordinate.WriteHold;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.format.Feature;
-import io.cartwheel.cluster.membership.GrantedLeases;
+import io.cartwheel.cluster.membership.lease.GrantedLeases;
 import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;

@@ -5,7 +5,7 @@ import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.environment.DiskSpace;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.inspect.Inspector;
-import io.cartwheel.cluster.membership.Build;
+import io.cartwheel.cluster.membership.stored.Build;
 import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.cluster.request.ClusterBus;
 import io.cartwheel.cluster.request.Coordinator;
@@ -186,8 +186,8 @@ public final class NettyNode implements AutoCloseable {
    * @param storage opens the engine with these tables; the node closes it
    * @param decoder reads the front end's updates
    * @throws io.cartwheel.storage.StorageException if the directory cannot be used
-   * @throws io.cartwheel.cluster.membership.StartRefusedException if the directory belongs to
-   *     another node
+   * @throws io.cartwheel.cluster.membership.stored.StartRefusedException if the directory belongs
+   *     to another node
    * @throws Io.UnavailableException if the loops cannot be made
    */
   public static NettyNode open(

@@ -69,10 +69,10 @@ public final class Node {
    * @param decoder reads the front end's updates
    * @param metrics where this node's are registered
    * @param onBroken called on any thread, when the disk has failed or has turned out to be an
-   *     {@linkplain io.cartwheel.cluster.membership.OldCopyException old copy}, or the node has run
-   *     far ahead in time: the node must end at once, without {@link #stop}
-   * @throws io.cartwheel.cluster.membership.StartRefusedException if the settings contradict what
-   *     the directory remembers
+   *     {@linkplain io.cartwheel.cluster.membership.stored.OldCopyException old copy}, or the node
+   *     has run far ahead in time: the node must end at once, without {@link #stop}
+   * @throws io.cartwheel.cluster.membership.stored.StartRefusedException if the settings contradict
+   *     what the directory remembers
    * @throws io.cartwheel.storage.StorageException if the directory was written by other rules
    */
   public Node(

@@ -2,7 +2,7 @@ package io.cartwheel.cluster.node;
 
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.membership.Membership;
-import io.cartwheel.cluster.membership.MembershipView;
+import io.cartwheel.cluster.membership.gossip.MembershipView;
 import io.cartwheel.cluster.message.Control.KeyspaceReport;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.KeyPolicy;

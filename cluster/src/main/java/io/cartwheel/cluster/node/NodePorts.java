@@ -4,7 +4,7 @@ import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.environment.DiskSpace;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.environment.ReadLimiter;
-import io.cartwheel.cluster.membership.Build;
+import io.cartwheel.cluster.membership.stored.Build;
 import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.site.SitePort;

@@ -9,7 +9,7 @@ import io.cartwheel.cluster.inspect.HotKeysView;
 import io.cartwheel.cluster.inspect.Inspector;
 import io.cartwheel.cluster.inspect.UsageView;
 import io.cartwheel.cluster.membership.Membership;
-import io.cartwheel.cluster.membership.MembershipView;
+import io.cartwheel.cluster.membership.gossip.MembershipView;
 import io.cartwheel.cluster.ring.ClientSettings;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.MemberProfile;

@@ -1,7 +1,7 @@
 package io.cartwheel.cluster.node;
 
 import io.cartwheel.cluster.collection.Pack;
-import io.cartwheel.cluster.membership.Restore;
+import io.cartwheel.cluster.membership.stored.Restore;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;

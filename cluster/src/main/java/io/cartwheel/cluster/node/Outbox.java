@@ -1,7 +1,7 @@
 package io.cartwheel.cluster.node;
 
 import io.cartwheel.cluster.environment.EventLoop;
-import io.cartwheel.cluster.membership.OwnLease;
+import io.cartwheel.cluster.membership.lease.OwnLease;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Share;

@@ -1,7 +1,7 @@
 package io.cartwheel.cluster.node;
 
 import io.cartwheel.cluster.environment.EventLoop;
-import io.cartwheel.cluster.membership.Heartbeats;
+import io.cartwheel.cluster.membership.health.Heartbeats;
 import io.cartwheel.cluster.replica.ReplicaService;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.ring.Load;

@@ -1,7 +1,7 @@
 package io.cartwheel.cluster.node;
 
 import io.cartwheel.cluster.format.Feature;
-import io.cartwheel.cluster.membership.StartRefusedException;
+import io.cartwheel.cluster.membership.stored.StartRefusedException;
 import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.replica.salvage.LostRows;
 import io.cartwheel.cluster.request.SystemDatabase;

@@ -1,6 +1,6 @@
 package io.cartwheel.cluster.node;
 
-import io.cartwheel.cluster.membership.Restore;
+import io.cartwheel.cluster.membership.stored.Restore;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.replica.salvage.SalvageNote;
 import io.cartwheel.storage.Damage;

@@ -1,6 +1,6 @@
 package io.cartwheel.cluster.node;
 
-import io.cartwheel.cluster.membership.StoredRing;
+import io.cartwheel.cluster.membership.stored.StoredRing;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.replica.salvage.LostRows;
 import io.cartwheel.cluster.replica.salvage.SalvageRecovery;

@@ -4,7 +4,7 @@ import com.codahale.metrics.Counter;
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.coordinate.operation.TransactionMetrics;
 import io.cartwheel.cluster.membership.Membership;
-import io.cartwheel.cluster.membership.MembershipView;
+import io.cartwheel.cluster.membership.gossip.MembershipView;
 import io.cartwheel.cluster.replica.salvage.LostRows;
 import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.Member;

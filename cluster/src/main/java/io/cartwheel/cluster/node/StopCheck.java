@@ -1,7 +1,7 @@
 package io.cartwheel.cluster.node;
 
 import io.cartwheel.cluster.membership.Membership;
-import io.cartwheel.cluster.membership.MembershipView;
+import io.cartwheel.cluster.membership.gossip.MembershipView;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;

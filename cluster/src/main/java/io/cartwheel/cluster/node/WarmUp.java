@@ -1,6 +1,6 @@
 package io.cartwheel.cluster.node;
 
-import io.cartwheel.cluster.membership.PeerReports;
+import io.cartwheel.cluster.membership.health.PeerReports;
 import io.cartwheel.cluster.replica.hashtree.HashRoots;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.shard.Ring;

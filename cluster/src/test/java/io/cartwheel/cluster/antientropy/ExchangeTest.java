@@ -8,7 +8,7 @@ import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.kit.FakeFreshness;
 import io.cartwheel.cluster.kit.FakeRing;
 import io.cartwheel.cluster.kit.OneShard;
-import io.cartwheel.cluster.membership.PeerReports;
+import io.cartwheel.cluster.membership.health.PeerReports;
 import io.cartwheel.cluster.message.ExchangeMessages.ChildrenCompared;
 import io.cartwheel.cluster.message.ExchangeMessages.CompareChildren;
 import io.cartwheel.cluster.message.ExchangeMessages.CompareRoots;

@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.kit.Wire;
+import io.cartwheel.cluster.membership.gossip.ClusterBootstrap;
+import io.cartwheel.cluster.membership.stored.StartRefusedException;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;

@@ -11,6 +11,7 @@ import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.kit.Wire;
 import io.cartwheel.cluster.membership.SimulatedMember.MapMemory;
+import io.cartwheel.cluster.membership.stored.StartRefusedException;
 import io.cartwheel.cluster.ring.Member;
 import java.util.List;
 import java.util.SplittableRandom;

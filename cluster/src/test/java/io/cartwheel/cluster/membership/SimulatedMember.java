@@ -5,6 +5,11 @@ import io.cartwheel.cluster.kit.FakeEventLoop;
 import io.cartwheel.cluster.kit.MachineClock;
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.kit.VirtualNetwork;
+import io.cartwheel.cluster.membership.health.HeldForOthers;
+import io.cartwheel.cluster.membership.stored.Build;
+import io.cartwheel.cluster.membership.stored.DirectoryOwner;
+import io.cartwheel.cluster.membership.stored.Restore;
+import io.cartwheel.cluster.membership.stored.VersionStore;
 import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.Keyspace;
@@ -23,10 +28,10 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /** One node reduced to its membership, in virtual time, with a memory that survives its process. */
-final class SimulatedMember {
+public final class SimulatedMember {
   static final int PARTITIONS = 16;
   static final int COPIES = 3;
-  static final Keyspaces KEYSPACES =
+  public static final Keyspaces KEYSPACES =
       new Keyspaces(
           List.of(
               new Keyspace("", COPIES, 2, 2, Keyspace.Conflicts.SIBLINGS, 0, Keyspace.Fsync.NO)));

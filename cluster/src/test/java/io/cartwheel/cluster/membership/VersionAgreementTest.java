@@ -8,6 +8,8 @@ import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.format.StoredVersion;
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.kit.VirtualNetwork;
+import io.cartwheel.cluster.membership.stored.Build;
+import io.cartwheel.cluster.membership.stored.VersionStore;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -9,7 +9,7 @@ import com.codahale.metrics.Gauge;
 import io.cartwheel.cluster.kit.CacheWrite;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.kit.VirtualNetwork;
-import io.cartwheel.cluster.membership.Restore;
+import io.cartwheel.cluster.membership.stored.Restore;
 import io.cartwheel.cluster.message.CacheMessage;
 import io.cartwheel.cluster.message.ForwardMessages;
 import io.cartwheel.cluster.message.Message;

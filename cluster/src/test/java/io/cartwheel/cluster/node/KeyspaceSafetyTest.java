@@ -10,7 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.cluster.format.VersionRange;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.kit.VirtualNetwork;
-import io.cartwheel.cluster.membership.StartRefusedException;
+import io.cartwheel.cluster.membership.stored.StartRefusedException;
 import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.node.SimulatedCluster.Machine;
 import io.cartwheel.cluster.request.Failure;

@@ -3,7 +3,7 @@ package io.cartwheel.cluster.node;
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.environment.DiskSpace;
 import io.cartwheel.cluster.kit.TestUpdates;
-import io.cartwheel.cluster.membership.Build;
+import io.cartwheel.cluster.membership.stored.Build;
 import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.cluster.message.ForwardMessages.Write.Kind;
 import io.cartwheel.cluster.request.Coordinator.GetRequest;

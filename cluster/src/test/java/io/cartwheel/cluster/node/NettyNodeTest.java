@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.sun.management.ThreadMXBean;
 import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.kit.TestUpdates;
-import io.cartwheel.cluster.membership.StartRefusedException;
+import io.cartwheel.cluster.membership.stored.StartRefusedException;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.GetRequest;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;

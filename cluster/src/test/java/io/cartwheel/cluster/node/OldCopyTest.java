@@ -10,8 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.format.VersionRange;
 import io.cartwheel.cluster.kit.DiskImage;
-import io.cartwheel.cluster.membership.OldCopyException;
-import io.cartwheel.cluster.membership.StartRefusedException;
+import io.cartwheel.cluster.membership.stored.OldCopyException;
+import io.cartwheel.cluster.membership.stored.StartRefusedException;
 import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.node.SimulatedCluster.Machine;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import io.cartwheel.cluster.membership.Restore;
+import io.cartwheel.cluster.membership.stored.Restore;
 import io.cartwheel.cluster.request.Failure;
 import java.nio.file.Path;
 import java.util.List;

@@ -9,8 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.Salvages;
 import io.cartwheel.cluster.kit.TestUpdates;
-import io.cartwheel.cluster.membership.StartRefusedException;
-import io.cartwheel.cluster.membership.StoredRing;
+import io.cartwheel.cluster.membership.stored.StartRefusedException;
+import io.cartwheel.cluster.membership.stored.StoredRing;
 import io.cartwheel.cluster.message.StreamMessages.FetchPage;
 import io.cartwheel.cluster.node.SimulatedCluster.Machine;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;

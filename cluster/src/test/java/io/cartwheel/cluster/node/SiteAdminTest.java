@@ -21,7 +21,7 @@ import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.kit.LastingFault;
 import io.cartwheel.cluster.kit.TestUpdates;
-import io.cartwheel.cluster.membership.Restore;
+import io.cartwheel.cluster.membership.stored.Restore;
 import io.cartwheel.cluster.message.SiteMessages;
 import io.cartwheel.cluster.message.StreamMessages;
 import io.cartwheel.cluster.message.SystemMessages;

@@ -4,7 +4,7 @@ import io.cartwheel.cluster.kit.ClockFaults;
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.kit.Stalls;
 import io.cartwheel.cluster.kit.VirtualNetwork;
-import io.cartwheel.cluster.membership.StartRefusedException;
+import io.cartwheel.cluster.membership.stored.StartRefusedException;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.StreamMessages;
 import io.cartwheel.cluster.message.TransactionMessages;

@@ -2,7 +2,7 @@ package io.cartwheel.cluster.simulate;
 
 import io.cartwheel.cluster.environment.Memory;
 import io.cartwheel.cluster.format.StoredVersion;
-import io.cartwheel.cluster.membership.VersionStore;
+import io.cartwheel.cluster.membership.stored.VersionStore;
 import io.cartwheel.storage.Table;
 import java.util.List;
 import java.util.stream.Stream;

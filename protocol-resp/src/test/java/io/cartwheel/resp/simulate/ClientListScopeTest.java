@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.format.VersionRange;
-import io.cartwheel.cluster.membership.Build;
+import io.cartwheel.cluster.membership.stored.Build;
 import io.cartwheel.cluster.ring.Consistency;
 import java.util.List;
 import java.util.Map;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.format.VersionRange;
-import io.cartwheel.cluster.membership.Build;
+import io.cartwheel.cluster.membership.stored.Build;
 import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.resp.fake.FakeConfig;
 import io.cartwheel.resp.push.EventFilter;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.format.VersionRange;
-import io.cartwheel.cluster.membership.Build;
+import io.cartwheel.cluster.membership.stored.Build;
 import io.cartwheel.cluster.node.NodeProbe;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.ring.Consistency;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.cluster.format.StoredVersion;
 import io.cartwheel.cluster.format.VersionRange;
 import io.cartwheel.cluster.kit.VirtualNetwork;
-import io.cartwheel.cluster.membership.Build;
+import io.cartwheel.cluster.membership.stored.Build;
 import io.cartwheel.cluster.message.ClusterEvent;
 import io.cartwheel.cluster.message.EventMessages;
 import io.cartwheel.cluster.message.Message;

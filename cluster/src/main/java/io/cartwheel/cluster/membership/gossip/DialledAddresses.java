@@ -1,0 +1,101 @@
+package io.cartwheel.cluster.membership.gossip;
+
+import io.cartwheel.cluster.message.Control;
+import io.cartwheel.cluster.ring.MemberState;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.Share;
+import io.cartwheel.cluster.transport.Network;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.SortedSet;
+
+/**
+ * The addresses that a node dials: those of the seeds and of all members. A member that has moved
+ * dials the others; but two that have both moved find each other only through a third. On the
+ * control loop.
+ */
+public final class DialledAddresses {
+  /** While members are missing, one peer is asked for them in so many ticks. */
+  private static final int TICKS_PER_QUESTION = 10;
+
+  private final NodeName self;
+  private final List<String> addresses;
+  private long ticks;
+
+  public DialledAddresses(NodeName self, List<String> seeds) {
+    this.self = self;
+    this.addresses = new ArrayList<>(seeds);
+  }
+
+  public void addAll(Collection<String> more) {
+    addresses.addAll(more);
+  }
+
+  /** At the start. */
+  public void dialAll(Network.Links links) {
+    addresses.forEach(links::dial);
+  }
+
+  /**
+   * The ring has changed. Those who have joined may not know this node's address; those who are
+   * gone need not be dialled any more.
+   */
+  public void onRing(List<MemberState> seats, Network.Links links) {
+    for (MemberState state : seats) {
+      String address = state.member().peerAddress();
+      if (state.status() == MemberState.Status.GONE && !isOfMember(address, seats)) {
+        if (addresses.remove(address)) {
+          links.forget(address);
+        }
+      } else if (state.isMember() && state.member().hasAddresses() && !state.name().equals(self)) {
+        dial(address, links);
+      }
+    }
+  }
+
+  /** Now and then asks a peer, each in turn, where the members are that are not connected. */
+  public void onTick(List<MemberState> seats, SortedSet<NodeName> connected, Network.Links links) {
+    ticks++;
+    if (ticks % TICKS_PER_QUESTION != 0 || connected.isEmpty()) {
+      return;
+    }
+    List<NodeName> missing =
+        seats.stream()
+            .filter(MemberState::isMember)
+            .map(MemberState::name)
+            .filter(name -> !name.equals(self) && !connected.contains(name))
+            .toList();
+    if (!missing.isEmpty()) {
+      NodeName peer =
+          List.copyOf(connected).get((int) (ticks / TICKS_PER_QUESTION % connected.size()));
+      links.send(Share.CONTROL, peer, new Control.AskAddresses(missing));
+    }
+  }
+
+  public static Control.TellAddresses answer(
+      Control.AskAddresses asked, List<MemberState> seats, SortedSet<NodeName> connected) {
+    return new Control.TellAddresses(
+        seats.stream()
+            .filter(
+                state -> connected.contains(state.name()) && asked.members().contains(state.name()))
+            .toList());
+  }
+
+  /** Nothing is believed: whoever answers there says who it is. */
+  public void onTold(Control.TellAddresses told, Network.Links links) {
+    told.seats().forEach(state -> dial(state.member().peerAddress(), links));
+  }
+
+  private void dial(String address, Network.Links links) {
+    if (!addresses.contains(address)) {
+      addresses.add(address);
+      links.dial(address);
+    }
+  }
+
+  private static boolean isOfMember(String address, List<MemberState> seats) {
+    return seats.stream()
+        .anyMatch(state -> state.isMember() && state.member().peerAddress().equals(address));
+  }
+}

@@ -1,0 +1,65 @@
+package io.cartwheel.cluster.membership.stored;
+
+import io.cartwheel.cluster.environment.Memory;
+import io.cartwheel.cluster.format.DataFormat;
+import io.cartwheel.cluster.format.NodeVersions;
+import io.cartwheel.cluster.format.StoredVersion;
+import io.cartwheel.cluster.message.VersionCodec;
+import io.cartwheel.cluster.version.ByteReader;
+import io.cartwheel.cluster.version.ByteWriter;
+
+/** Keeps the cluster version in the data directory. Its calls may wait for the disk. */
+public final class VersionStore {
+  private static final String MEMORY_NAME = "cluster-version";
+  private static final StoredVersion UNRECORDED = StoredVersion.at(DataFormat.FIRST_VERSION);
+
+  private final Memory memory;
+  private final Build build;
+  private final StoredVersion initial;
+
+  /**
+   * Changes nothing.
+   *
+   * @throws StartRefusedException if the build does not support the directory's version
+   */
+  public VersionStore(Memory memory, Build build) {
+    this.memory = memory;
+    this.build = build;
+    boolean isEmpty = memory.get(MEMORY_NAME) == null && !RingNotes.exists(memory);
+    this.initial = isEmpty ? StoredVersion.at(build.supported().oldest()) : read(memory);
+    String refusal = initial.refusal(build.supported());
+    if (refusal != null) {
+      throw new StartRefusedException(refusal);
+    }
+  }
+
+  /** The cluster version of a directory that has been used. */
+  public static StoredVersion read(Memory memory) {
+    byte[] bytes = memory.get(MEMORY_NAME);
+    return bytes == null ? UNRECORDED : VersionCodec.readStored(new ByteReader(bytes));
+  }
+
+  /** Records the version with which the node starts, once the start can no longer be refused. */
+  public void claim() {
+    // A node must start on a full disk. Without the mark, the constructor's check still holds.
+    boolean unused = build.tryMark().test(initial);
+    if (!initial.equals(read(memory))) {
+      memory.put(MEMORY_NAME, encode(initial));
+    }
+  }
+
+  public NodeVersions initial() {
+    return new NodeVersions(build.supported(), initial);
+  }
+
+  /** Returns false if the disk does not take it now. The mark is never behind the engine. */
+  public boolean tryWrite(StoredVersion version) {
+    return build.tryMark().test(version) && memory.tryPut(MEMORY_NAME, encode(version));
+  }
+
+  private static byte[] encode(StoredVersion version) {
+    ByteWriter out = new ByteWriter();
+    VersionCodec.write(out, version);
+    return out.toByteArray();
+  }
+}
