@@ -1,6 +1,17 @@
 package io.cartwheel.cluster.bus;
 
 import com.codahale.metrics.Counter;
+import io.cartwheel.cluster.bus.delivery.Broadcaster;
+import io.cartwheel.cluster.bus.delivery.EventStream;
+import io.cartwheel.cluster.bus.delivery.EventStreams;
+import io.cartwheel.cluster.bus.delivery.GatewayRelay;
+import io.cartwheel.cluster.bus.delivery.Interests;
+import io.cartwheel.cluster.bus.delivery.LocalSubscribers;
+import io.cartwheel.cluster.bus.delivery.RelayReceiver;
+import io.cartwheel.cluster.bus.route.Router;
+import io.cartwheel.cluster.bus.route.Routes;
+import io.cartwheel.cluster.bus.tracking.ChangeBursts;
+import io.cartwheel.cluster.bus.tracking.Changes;
 import io.cartwheel.cluster.message.ClusterEvent;
 import io.cartwheel.cluster.message.EventMessages;
 import io.cartwheel.cluster.message.Message;

@@ -1,6 +1,22 @@
 package io.cartwheel.cluster.bus;
 
 import com.codahale.metrics.MetricRegistry;
+import io.cartwheel.cluster.bus.blocking.BlockedClients;
+import io.cartwheel.cluster.bus.blocking.RemotePlaces;
+import io.cartwheel.cluster.bus.delivery.Broadcaster;
+import io.cartwheel.cluster.bus.delivery.BusMetrics;
+import io.cartwheel.cluster.bus.delivery.EventStreams;
+import io.cartwheel.cluster.bus.delivery.Interests;
+import io.cartwheel.cluster.bus.order.Expiries;
+import io.cartwheel.cluster.bus.order.KeyEvents;
+import io.cartwheel.cluster.bus.order.Publications;
+import io.cartwheel.cluster.bus.order.Publisher;
+import io.cartwheel.cluster.bus.order.Reservations;
+import io.cartwheel.cluster.bus.route.RouteMonitor;
+import io.cartwheel.cluster.bus.route.Router;
+import io.cartwheel.cluster.bus.route.Routes;
+import io.cartwheel.cluster.bus.tracking.TrackOperation;
+import io.cartwheel.cluster.bus.tracking.TrackedKeys;
 import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.memory.MemoryAccount;
 import io.cartwheel.cluster.memory.MemoryUse;

@@ -4,7 +4,7 @@ import static io.cartwheel.cluster.metric.Metric.Unit.MILLISECONDS;
 import static io.cartwheel.cluster.metric.Metric.gauge;
 
 import io.cartwheel.cluster.antientropy.RepairMetrics;
-import io.cartwheel.cluster.bus.BusMetrics;
+import io.cartwheel.cluster.bus.delivery.BusMetrics;
 import io.cartwheel.cluster.coordinate.operation.CoordinatorMetrics;
 import io.cartwheel.cluster.coordinate.operation.TransactionMetrics;
 import io.cartwheel.cluster.eviction.EvictionMetrics;

@@ -1,0 +1,64 @@
+package io.cartwheel.cluster.bus.delivery;
+
+import io.cartwheel.cluster.message.ClusterEvent;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Sums up, in bounded memory, what a stream has dropped for a node's subscribers. For one thread.
+ */
+@NullMarked
+final class MissedMessages {
+  /** If the channels' names take more, all subscribers count as affected. */
+  private static final int MAX_BYTES = 16 << 10;
+
+  private final SortedSet<byte[]> channels = new TreeSet<>(Arrays::compare);
+  private long sizeBytes;
+  private boolean hasEvents;
+  private long latestNanos;
+
+  /** Counts the additions, so that a report can tell whether it is still complete. */
+  private long additions;
+
+  void add(ClusterEvent.ForSubscribers notice, long nowNanos) {
+    additions++;
+    latestNanos = nowNanos;
+    if (!(notice instanceof ClusterEvent.Published message)) {
+      hasEvents = true;
+    } else if (!isOverflowing() && channels.add(message.channel())) {
+      sizeBytes += (long) ClusterEvent.OVERHEAD_BYTES + message.channel().length;
+      if (isOverflowing()) {
+        channels.clear();
+      }
+    }
+  }
+
+  private boolean isOverflowing() {
+    return sizeBytes > MAX_BYTES;
+  }
+
+  boolean isEmpty() {
+    return sizeBytes == 0 && !hasEvents;
+  }
+
+  long additions() {
+    return additions;
+  }
+
+  ClusterEvent.Missed report(long nowNanos) {
+    return new ClusterEvent.Missed(
+        List.copyOf(channels), isOverflowing(), hasEvents, nowNanos - latestNanos);
+  }
+
+  /** The node has got the report that was made after so many {@link #additions}. */
+  void onReported(long reportedAdditions) {
+    if (reportedAdditions == additions) {
+      channels.clear();
+      sizeBytes = 0;
+      hasEvents = false;
+    }
+  }
+}

@@ -1,0 +1,107 @@
+package io.cartwheel.cluster.bus.order;
+
+import io.cartwheel.cluster.bus.delivery.EventStreams;
+import io.cartwheel.cluster.bus.delivery.Interests;
+import io.cartwheel.cluster.bus.route.Router;
+import io.cartwheel.cluster.format.Feature;
+import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.OrderMessages;
+import io.cartwheel.cluster.request.ChannelMessage;
+import io.cartwheel.cluster.request.Publication;
+import io.cartwheel.cluster.request.Receipt;
+import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.shard.Shard;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Publishes the messages and keyspace events of one shard's writes and transactions. They leave
+ * when their write has ended, so that a subscriber can read it, and in the order of the changes to
+ * each key. See {@code docs/internals/message-order.md}. On the shard's loop only.
+ */
+@NullMarked
+public final class Publications {
+  private final Shard shard;
+  private final Router router;
+  private final KeyLines lines = new KeyLines();
+  private final Receipts receipts;
+  private final Publisher publisher;
+  private final Reservations reservations;
+  private final AttemptPublications attempts;
+
+  public Publications(
+      Router router,
+      Interests interests,
+      EventStreams streams,
+      LongFunction<Reservations.KeyShard> shardOfPosition) {
+    this.shard = router.shard();
+    this.router = router;
+    this.receipts = new Receipts(router);
+    this.publisher = new Publisher(router, interests, streams, receipts, lines);
+    this.reservations = new Reservations(router, shardOfPosition);
+    this.attempts = new AttemptPublications(router);
+  }
+
+  public Publisher publisher() {
+    return publisher;
+  }
+
+  public KeyLines lines() {
+    return lines;
+  }
+
+  private boolean isOrdering() {
+    return shard.ring().isActive(Feature.ORDERED_MESSAGES);
+  }
+
+  @Nullable Receipt newReceipt() {
+    return isOrdering() ? new Receipt(shard.self(), receipts.newTicket()) : null;
+  }
+
+  /** Only changed keys count: through a key that is only read, the lines could form a cycle. */
+  Publication ofStep(Publisher.Held held, int slot, List<? extends EntryId> changed) {
+    List<Long> keys = new ArrayList<>(changed.size() + 1);
+    changed.forEach(key -> keys.add(key.position()));
+    if (held.hasEvents()) {
+      // The slot's number names one more line, which orders the events of all its single steps.
+      keys.add((long) slot);
+    }
+    return publisher.enter(held, keys);
+  }
+
+  Publication ofAttempt(Publisher.Held held, List<Publication.ChangedKey> changed) {
+    return attempts.begin(receipts.newTicket(), held, isOrdering() ? changed : List.of());
+  }
+
+  /**
+   * A reply that travels with a write's rows can succeed without its coordinator hearing of it. The
+   * client's node then publishes the messages itself.
+   */
+  public void await(
+      Receipt receipt, List<ChannelMessage> messages, Consumer<Result<List<Integer>>> done) {
+    new DeliveryCall(router, receipt, counts -> publisher.publishAll(messages, counts), done)
+        .start();
+  }
+
+  public void onMessage(NodeName from, Message.AboutPublication message) {
+    if (message instanceof OrderMessages.Reserve asked) {
+      reservations.onReserve(from, asked);
+    } else if (message instanceof OrderMessages.Placed told) {
+      attempts.onPlaced(from, told);
+    } else if (message instanceof OrderMessages.Release) {
+      reservations.release(message.ticket());
+    } else if (message instanceof OrderMessages.AwaitDelivery asked) {
+      receipts.onAsked(from, asked);
+    }
+  }
+
+  boolean isIdle() {
+    return lines.isEmpty() && attempts.isEmpty() && !receipts.isAnyOpen();
+  }
+}

@@ -1,0 +1,13 @@
+/**
+ * Publishes the events and messages of writes in the order of each key's changes.
+ *
+ * <p>{@code Publications} wait in {@code KeyLines} at the coordinators of their keys, and a {@code
+ * Publisher} sends them. A transaction reserves its places there ({@code AttemptPublications},
+ * {@code Reservations}). The client's node learns of the arrival through {@code Receipts}. The
+ * first owner tells that a key has expired ({@code Expiries}). See {@code
+ * docs/internals/message-order.md}.
+ *
+ * <p>May import {@code delivery} and {@code route}. Start with {@link
+ * io.cartwheel.cluster.bus.order.Publications}.
+ */
+package io.cartwheel.cluster.bus.order;

@@ -1,0 +1,70 @@
+package io.cartwheel.cluster.bus.route;
+
+import io.cartwheel.cluster.environment.Backoff;
+import io.cartwheel.cluster.message.EventMessages;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.shard.Question;
+import io.cartwheel.cluster.shard.RepeatedCall;
+import io.cartwheel.cluster.shard.Shard;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Tells a member's peers to which nodes it can forward, whenever that changes. They must know it
+ * before one of their own links fails. On the first shard's loop only.
+ */
+@NullMarked
+final class LinkReports {
+  private static final int FIRST_REPEAT_MILLIS = 50;
+  private static final int MAX_REPEAT_MILLIS = 400;
+
+  private record Sent(List<NodeName> peers, RepeatedCall call) {}
+
+  private final Shard shard;
+  private final Map<NodeName, Sent> latest = new TreeMap<>();
+  private long number;
+
+  LinkReports(Shard shard) {
+    this.shard = shard;
+  }
+
+  /** Sends a report to each peer whose latest one is out of date. */
+  void update() {
+    if (shard.ring().isOutside()) {
+      List.copyOf(latest.keySet()).forEach(this::reset);
+      return;
+    }
+    List<NodeName> members = List.copyOf(shard.health().reachable());
+    List<NodeName> all = List.copyOf(shard.health().servingPeers());
+    // Gateways reach each other through a relay, so they need not hear of each other.
+    all.forEach(peer -> report(peer, members.contains(peer) ? all : members));
+  }
+
+  private void report(NodeName to, List<NodeName> peers) {
+    Sent last = latest.get(to);
+    if (last != null && last.peers.equals(peers)) {
+      return;
+    }
+    reset(to);
+    long next = ++number;
+    RepeatedCall call =
+        new RepeatedCall(shard, new Backoff(FIRST_REPEAT_MILLIS, MAX_REPEAT_MILLIS), failure -> {});
+    latest.put(to, new Sent(peers, call));
+    call.ask(
+        new Question<>(
+            to,
+            EventMessages.Notified.class,
+            id -> new EventMessages.LinkState(id, shard.incarnation(), next, peers)),
+        acknowledgement -> {});
+  }
+
+  /** Forgets what a peer was told, because its link has failed or is new. */
+  void reset(NodeName peer) {
+    Sent last = latest.remove(peer);
+    if (last != null) {
+      last.call.close();
+    }
+  }
+}

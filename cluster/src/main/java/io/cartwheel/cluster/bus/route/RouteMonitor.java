@@ -1,0 +1,130 @@
+package io.cartwheel.cluster.bus.route;
+
+import io.cartwheel.cluster.message.EventMessages;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.shard.Shard;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Keeps the {@link Routes} up to date, and tells the bus which nodes come and go. A node whose link
+ * fails is not lost while a member still reaches it. On the first shard's loop only.
+ */
+@NullMarked
+public final class RouteMonitor {
+  /** A node outside the ring is forgotten when there has been no route to it for this long. */
+  public static final long FORGET_MILLIS = 30_000;
+
+  private static final long VERSION_POLL_MILLIS = 200;
+
+  public interface Listener {
+    /** The node has got a route, a new link or another role, and may have restarted. */
+    void onFound(NodeName node);
+
+    void onLost(NodeName node, boolean wasGateway);
+
+    /** The route to the node has another first hop. */
+    void onRerouted(NodeName node);
+
+    /** A member has left the ring, and goes on as a gateway. */
+    void onMemberLeft();
+
+    void onForgotten(NodeName node);
+
+    /** The cluster's version allows routes from now on. */
+    void onActivated();
+  }
+
+  private record Route(NodeName hop, boolean isGateway) {}
+
+  private final Shard shard;
+  private final Routes routes;
+  private final Listener listener;
+  private final LinkReports reports;
+  private final Map<NodeName, Route> current = new TreeMap<>();
+  private final Map<NodeName, Long> lostNanos = new TreeMap<>();
+
+  public RouteMonitor(Shard shard, Routes routes, Listener listener) {
+    this.shard = shard;
+    this.routes = routes;
+    this.listener = listener;
+    this.reports = new LinkReports(shard);
+  }
+
+  /** Waits for the cluster version that has routes. */
+  public void start() {
+    if (routes.isActive()) {
+      review();
+      listener.onActivated();
+    } else {
+      shard.loop().schedule(VERSION_POLL_MILLIS, this::start);
+    }
+  }
+
+  public void onReport(NodeName member, EventMessages.LinkState state) {
+    routes.onReport(member, state);
+    review();
+    shard.send(member, new EventMessages.Notified(state.id(), List.of()));
+  }
+
+  /** The direct link to a member or gateway has come up, or has failed. */
+  public void onLink(NodeName peer, boolean isUp) {
+    reports.reset(peer);
+    if (!isUp) {
+      routes.onLinkLost(peer);
+    }
+    review(peer, isUp);
+    review();
+  }
+
+  public void review() {
+    routes.reviewCut();
+    SortedSet<NodeName> nodes = routes.reachablePeers();
+    nodes.addAll(current.keySet());
+    nodes.forEach(node -> review(node, false));
+    List<NodeName> forgotten = lostNanos.keySet().stream().filter(this::isToForget).toList();
+    forgotten.forEach(lostNanos::remove);
+    if (routes.isActive()) {
+      nodes.addAll(lostNanos.keySet());
+      nodes.addAll(shard.ring().members());
+      routes.setKnown(nodes);
+      reports.update();
+    }
+    forgotten.forEach(routes::forget);
+    forgotten.forEach(listener::onForgotten);
+  }
+
+  private void review(NodeName node, boolean hasNewLink) {
+    NodeName hop = routes.nextHop(node);
+    if (hop == null) {
+      Route lost = current.remove(node);
+      if (lost != null) {
+        lostNanos.put(node, shard.nanos());
+        shard.loop().schedule(FORGET_MILLIS + 1, this::review);
+        listener.onLost(node, lost.isGateway);
+      }
+      return;
+    }
+    Route route = new Route(hop, routes.isGateway(node));
+    Route before = current.put(node, route);
+    lostNanos.remove(node);
+    if (before != null && route.isGateway && !before.isGateway) {
+      listener.onMemberLeft();
+    }
+    if (before == null || hasNewLink || before.isGateway != route.isGateway) {
+      listener.onFound(node);
+    } else if (!before.equals(route)) {
+      listener.onRerouted(node);
+    }
+  }
+
+  private boolean isToForget(NodeName node) {
+    long absentNanos = shard.nanos() - Objects.requireNonNull(lostNanos.get(node));
+    return !routes.isMember(node) && TimeUnit.NANOSECONDS.toMillis(absentNanos) >= FORGET_MILLIS;
+  }
+}

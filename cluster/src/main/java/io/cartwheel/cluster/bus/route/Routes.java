@@ -1,0 +1,174 @@
+package io.cartwheel.cluster.bus.route;
+
+import io.cartwheel.cluster.environment.Clock;
+import io.cartwheel.cluster.format.Feature;
+import io.cartwheel.cluster.message.EventMessages;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.NodeNames;
+import io.cartwheel.cluster.shard.Ring;
+import java.util.Collection;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The routing table of the bus. A node is reached over its own link, or else through one member
+ * that has reported a link to it (link-state routing, limited to two hops). {@link RouteMonitor}
+ * changes the table on the first shard's loop, and all shards read it.
+ */
+@NullMarked
+public final class Routes {
+  /** The front end sends the clients of a node that is cut off away for the same time. */
+  private static final long RECENT_CUT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /** Publishers wait at most this long for the first report of a node that has found its peers. */
+  private static final long LEARNING_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /**
+   * @param isCurrent false if the link to its sender has failed since it came
+   */
+  private record Report(long process, long number, NodeNames peers, boolean isCurrent) {}
+
+  private final Ring ring;
+  private final Clock clock;
+  private volatile Map<NodeName, Report> reports = Map.of();
+  private volatile NodeNames known = NodeNames.NONE;
+  private volatile @Nullable Long cutNanos;
+
+  public Routes(Ring ring, Clock clock) {
+    this.ring = ring;
+    this.clock = clock;
+  }
+
+  /** Whether the cluster's version has indirect routes, and notices of missed messages. */
+  public boolean isActive() {
+    return ring.isActive(Feature.BUS_ROUTES);
+  }
+
+  /** The node itself, the member that forwards to it, or null if there is no route. */
+  public @Nullable NodeName nextHop(NodeName node) {
+    if (ring.health().mayBeServing(node)) {
+      return node;
+    } else if (ring.isOutside() && !isMember(node)) {
+      return null;
+    }
+    for (NodeName member : ring.health().reachable()) {
+      Report report = reports.get(member);
+      if (report != null && report.peers.contains(node)) {
+        return member;
+      }
+    }
+    return null;
+  }
+
+  public boolean reaches(NodeName node) {
+    return nextHop(node) != null;
+  }
+
+  public boolean isMember(NodeName node) {
+    return ring.isMember(node);
+  }
+
+  /** Whether this node is a member, and the other one is a gateway or has left the ring. */
+  public boolean isGateway(NodeName node) {
+    return isMember(ring.self()) && !isMember(node);
+  }
+
+  /** The other nodes to which there is a route; the set is the caller's. */
+  public SortedSet<NodeName> reachablePeers() {
+    SortedSet<NodeName> nodes = knownPeers();
+    nodes.removeIf(node -> !reaches(node));
+    return nodes;
+  }
+
+  /**
+   * The other nodes that may have subscribers; the set is the caller's. It includes those without a
+   * route, so that their streams note what they miss.
+   */
+  public SortedSet<NodeName> knownPeers() {
+    SortedSet<NodeName> nodes = ring.health().servingPeers();
+    nodes.addAll(known.inOrder());
+    return nodes;
+  }
+
+  /** The gateways among the {@link #knownPeers}. */
+  public SortedSet<NodeName> knownGateways() {
+    SortedSet<NodeName> nodes = knownPeers();
+    nodes.removeIf(node -> !isGateway(node));
+    return nodes;
+  }
+
+  /**
+   * Whether this node reaches no member, and so is probably the one that has failed. One of only
+   * two members cannot tell.
+   */
+  public boolean isCutOff() {
+    return ring.health().reachable().isEmpty() && (ring.isOutside() || ring.members().size() > 2);
+  }
+
+  /**
+   * Whether this node has just been cut off. It then fails its own publishers, instead of closing
+   * the subscribers of all other nodes later. A node that stays alone may be the last survivor.
+   */
+  public boolean isRecentlyCutOff() {
+    Long since = cutNanos;
+    return isActive()
+        && isCutOff()
+        && (since == null || clock.monotonicNanos() - since < RECENT_CUT_NANOS);
+  }
+
+  /** Whether this node has just found a member, and has yet to hear which other nodes exist. */
+  public boolean isLearning() {
+    long metNanos = ring.health().metNanos();
+    return isActive()
+        && metNanos != Long.MIN_VALUE
+        && clock.monotonicNanos() - metNanos < LEARNING_NANOS
+        && reports.values().stream().noneMatch(Report::isCurrent);
+  }
+
+  void onReport(NodeName member, EventMessages.LinkState state) {
+    Report last = reports.get(member);
+    if (last == null || last.process != state.process() || last.number < state.number()) {
+      // A publisher that sees the report must find its nodes among the known ones.
+      Collection<NodeName> nodes = knownPeers();
+      state.peers().stream().filter(peer -> isMember(peer) || isGateway(peer)).forEach(nodes::add);
+      setKnown(nodes);
+      setReport(
+          member, new Report(state.process(), state.number(), new NodeNames(state.peers()), true));
+    }
+  }
+
+  /** The report stays, because a member that has not noticed the failure sends no new one. */
+  void onLinkLost(NodeName member) {
+    Report last = reports.get(member);
+    if (last != null) {
+      setReport(member, new Report(last.process, last.number, last.peers, false));
+    }
+  }
+
+  void setKnown(Collection<NodeName> nodes) {
+    known = new NodeNames(nodes.stream().filter(node -> !node.equals(ring.self())).toList());
+  }
+
+  /** Notes the time at which this node has lost its last member. */
+  void reviewCut() {
+    if (!ring.health().reachable().isEmpty()) {
+      cutNanos = null;
+    } else if (cutNanos == null) {
+      cutNanos = clock.monotonicNanos();
+    }
+  }
+
+  void forget(NodeName node) {
+    setReport(node, null);
+  }
+
+  private void setReport(NodeName member, @Nullable Report report) {
+    Map<NodeName, Report> next = new TreeMap<>(reports);
+    next.compute(member, (name, last) -> report);
+    reports = next;
+  }
+}
