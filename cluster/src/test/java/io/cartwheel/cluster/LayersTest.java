@@ -42,6 +42,7 @@ import java.util.WeakHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -199,6 +200,24 @@ class LayersTest {
     only("metric").check(CLASSES);
     only("state").check(CLASSES);
     only("memory", "environment", "metric").check(CLASSES);
+  }
+
+  @Test
+  void membershipIsLayered() {
+    within("membership", "stored").check(CLASSES);
+    within("membership", "gossip", "stored").check(CLASSES);
+    within("membership", "health", "gossip", "stored").check(CLASSES);
+    within("membership", "lease", "health", "gossip", "stored").check(CLASSES);
+    within("membership", "settings", "lease", "health", "gossip", "stored").check(CLASSES);
+  }
+
+  @Test
+  void theBusIsLayered() {
+    within("bus", "route").check(CLASSES);
+    within("bus", "delivery", "route").check(CLASSES);
+    within("bus", "order", "delivery", "route").check(CLASSES);
+    within("bus", "tracking", "delivery", "route").check(CLASSES);
+    within("bus", "blocking", "route").check(CLASSES);
   }
 
   @Test
@@ -387,6 +406,20 @@ class LayersTest {
         .should()
         .onlyDependOnClassesThat(
             resideOutsideOfPackage("io.cartwheel..").or(resideInAnyPackage(allowed)));
+  }
+
+  /** Of its parent package, the subpackage uses only itself and the subpackages below it. */
+  private static ArchRule within(String parent, String subpackage, String... below) {
+    String prefix = "io.cartwheel.cluster." + parent + ".";
+    String[] allowed =
+        Stream.concat(Stream.of(subpackage), Stream.of(below))
+            .map(name -> prefix + name + "..")
+            .toArray(String[]::new);
+    return classes()
+        .that(resideInAPackage(allowed[0]))
+        .should()
+        .onlyDependOnClassesThat(
+            resideOutsideOfPackage(prefix + ".").or(resideInAnyPackage(allowed)));
   }
 
   /** All that the simulator runs; {@code NettyNode} joins it to the threads of a real process. */
