@@ -167,9 +167,11 @@ public enum Feature {
    */
   BUS_ROUTES(6),
 
-// Release 1.6.0.
+  // Release 1.6.0.
 
-;
+  /** Nodes tell each other on which machines they run. */
+  MACHINE_IDS(7),
+  ;
 
   private final int version;
 

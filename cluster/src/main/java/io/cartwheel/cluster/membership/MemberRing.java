@@ -52,6 +52,11 @@ public final class MemberRing implements Ring {
   }
 
   @Override
+  public int proximity(NodeName one, NodeName other) {
+    return membership.machines().proximity(one, other);
+  }
+
+  @Override
   public LeaseStatus lease() {
     return membership.leases().own();
   }

@@ -176,6 +176,10 @@ public final class Membership {
     return parts.members.directoryOf(node);
   }
 
+  Machines machines() {
+    return parts.machines;
+  }
+
   String rack() {
     return parts.members.self().rack();
   }

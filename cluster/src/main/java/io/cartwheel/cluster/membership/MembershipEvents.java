@@ -84,6 +84,7 @@ public final class MembershipEvents {
     }
     parts.links.send(peer.name(), parts.gossip.greeting());
     parts.memberSettings.onConnected(peer.name());
+    parts.machines.onConnected(peer);
     parts.offer.onConnected(peer);
     parts.profiles.onLinkChanged(peer.name());
     parts.configured.onConnected(peer.name());
@@ -97,6 +98,7 @@ public final class MembershipEvents {
     parts.bootstrap.onDisconnected(peer);
     parts.leases.onDisconnected(peer, parts.clock.monotonicNanos());
     parts.liveness.onDisconnected(peer);
+    parts.machines.onDisconnected(peer);
     parts.offer.onDisconnected(peer);
     parts.profiles.onLinkChanged(peer);
     formIfPossible();
@@ -130,6 +132,8 @@ public final class MembershipEvents {
     } else if (message instanceof Control.TellSettings told) {
       parts.memberSettings.onTold(from, told);
       parts.profiles.review();
+    } else if (message instanceof Control.TellMachine told) {
+      parts.machines.onTold(from, told);
     } else if (message instanceof Control.OfferSettings offer) {
       parts.profiles.onOffer(from, offer);
     } else if (message instanceof Control.SettingsReceived received) {
@@ -181,6 +185,7 @@ public final class MembershipEvents {
     parts.proposals.onTick();
     parts.versions.onTick();
     parts.memberSettings.onTick(connected);
+    parts.machines.onTick();
     parts.offer.onTick();
     parts.configured.onTick(connected);
     parts.addresses.onTick(parts.views.current().seats(), connected, parts.links.opened());

@@ -3,6 +3,7 @@ package io.cartwheel.cluster.membership;
 import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.environment.Memory;
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.membership.gossip.ClusterBootstrap;
 import io.cartwheel.cluster.membership.gossip.DialledAddresses;
 import io.cartwheel.cluster.membership.gossip.Members;
@@ -67,6 +68,7 @@ final class MembershipParts {
   final KeyspaceProposals proposals;
   final VersionAgreement versions;
   final MemberSettings memberSettings;
+  final Machines machines;
   final SettingsOffer offer;
   final MemberProfiles profiles;
   final DialledAddresses addresses;
@@ -152,6 +154,12 @@ final class MembershipParts {
             self.name(), machine.versions(), bootstrap, new GossipHost(), loop, machine.io());
     this.memberSettings =
         new MemberSettings(self.name(), settings.shared(), new GossipHost(), versions);
+    this.machines =
+        new Machines(
+            self,
+            settings.machine(),
+            () -> Feature.MACHINE_IDS.isActiveAt(versions.own().stored().active()),
+            links::send);
     this.offer = new SettingsOffer(new GossipHost(), versions, loop);
     this.profiles =
         new MemberProfiles(self.isGateway(), new GossipHost(), versions, memberSettings);

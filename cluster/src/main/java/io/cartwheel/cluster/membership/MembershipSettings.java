@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.membership;
 
 import io.cartwheel.cluster.ring.Keyspaces;
+import io.cartwheel.cluster.ring.MachineIdentity;
 import io.cartwheel.cluster.ring.SharedSettings;
 import java.util.List;
 
@@ -19,4 +20,5 @@ public record MembershipSettings(
     int heartbeatTimeoutMillis,
     long clockToleranceMillis,
     long clockStepDelayMillis,
-    SharedSettings shared) {}
+    SharedSettings shared,
+    MachineIdentity machine) {}

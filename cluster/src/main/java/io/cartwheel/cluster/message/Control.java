@@ -93,6 +93,13 @@ public sealed interface Control extends Message {
    */
   record TellSettings(SharedSettings settings, boolean wantsAnswer) implements Control {}
 
+  /**
+   * The ID of the sender's machine; empty if it knows none.
+   *
+   * @param wantsAnswer whether the receiver is to tell its own
+   */
+  record TellMachine(String id, boolean wantsAnswer) implements Control {}
+
   /** Precedes each heartbeat to a gateway from a member that cannot reach these members. */
   record MissingPeers(List<NodeName> peers) implements Control {}
 

@@ -161,6 +161,12 @@ final class NodeFormats {
                   in -> new Control.TellSettings(readSettings(in), in.readBoolean()))
               .since(Feature.SHARED_SETTINGS),
           new Format<>(
+                  247,
+                  Control.TellMachine.class,
+                  (out, m) -> out.writeString(m.id()).writeBoolean(m.wantsAnswer()),
+                  in -> new Control.TellMachine(in.readString(), in.readBoolean()))
+              .since(Feature.MACHINE_IDS),
+          new Format<>(
               18,
               Heartbeat.class,
               (out, m) -> writeHeartbeat(out, m, IN_SYNC),

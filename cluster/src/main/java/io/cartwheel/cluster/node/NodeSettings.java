@@ -3,6 +3,7 @@ package io.cartwheel.cluster.node;
 import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.membership.stored.Restore;
 import io.cartwheel.cluster.ring.Keyspaces;
+import io.cartwheel.cluster.ring.MachineIdentity;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Position;
@@ -105,6 +106,7 @@ public record NodeSettings(
    * @param clusterAnnounce {@code host:port} at which clients of Redis Cluster reach it, perhaps
    *     the same
    * @param tlsAnnounce the same two for clients that use TLS
+   * @param machine on which it runs
    */
   public record Self(
       NodeName name,
@@ -113,8 +115,9 @@ public record NodeSettings(
       String peerAnnounce,
       String respAnnounce,
       String clusterAnnounce,
-      Member.TlsAddresses tlsAnnounce) {
-    /** A node without a TLS port. */
+      Member.TlsAddresses tlsAnnounce,
+      MachineIdentity machine) {
+    /** A node without a TLS port, on an unknown machine. */
     public Self(
         NodeName name,
         String rack,
@@ -129,7 +132,13 @@ public record NodeSettings(
           peerAnnounce,
           respAnnounce,
           clusterAnnounce,
-          Member.TlsAddresses.NONE);
+          Member.TlsAddresses.NONE,
+          MachineIdentity.UNKNOWN);
+    }
+
+    public Self on(MachineIdentity other) {
+      return new Self(
+          name, rack, weight, peerAnnounce, respAnnounce, clusterAnnounce, tlsAnnounce, other);
     }
 
     public Self {

@@ -24,6 +24,12 @@ public interface Ring {
   /** This node's rack, which the table does not have for a gateway; empty for none. */
   String rack();
 
+  /**
+   * How many of two signs say that these nodes run on one machine, and so fail together: a common
+   * host address, and a common machine ID. Each node is a member or this one.
+   */
+  int proximity(NodeName one, NodeName other);
+
   LeaseStatus lease();
 
   /** Which nodes can be reached, and are fit for work; always the same object. */

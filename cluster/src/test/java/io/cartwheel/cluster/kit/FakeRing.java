@@ -266,6 +266,11 @@ public class FakeRing implements Ring, PeerHealth, LeaseStatus {
   }
 
   @Override
+  public int proximity(NodeName one, NodeName other) {
+    return 0;
+  }
+
+  @Override
   public String rack() {
     return "";
   }

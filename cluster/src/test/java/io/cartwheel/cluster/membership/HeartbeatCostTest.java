@@ -14,6 +14,7 @@ import io.cartwheel.cluster.membership.stored.PersistedRingState;
 import io.cartwheel.cluster.membership.stored.Restore;
 import io.cartwheel.cluster.membership.stored.VersionStore;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.ring.MachineIdentity;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
@@ -94,7 +95,8 @@ class HeartbeatCostTest {
             1_000,
             5_000,
             30_000,
-            SharedSettings.UNSPECIFIED),
+            SharedSettings.UNSPECIFIED,
+            MachineIdentity.UNKNOWN),
         self,
         memory,
         restore,

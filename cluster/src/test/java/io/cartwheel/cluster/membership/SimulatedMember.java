@@ -14,6 +14,7 @@ import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
+import io.cartwheel.cluster.ring.MachineIdentity;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
@@ -118,7 +119,8 @@ public final class SimulatedMember {
                 1_000,
                 5_000,
                 30_000,
-                SharedSettings.UNSPECIFIED),
+                SharedSettings.UNSPECIFIED,
+                MachineIdentity.UNKNOWN),
             self,
             memory,
             restore,

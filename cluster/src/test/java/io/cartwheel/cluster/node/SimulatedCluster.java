@@ -28,6 +28,7 @@ import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
+import io.cartwheel.cluster.ring.MachineIdentity;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.Ownership;
@@ -161,6 +162,9 @@ final class SimulatedCluster implements AutoCloseable {
 
     String rack = "";
 
+    /** Nodes with the same name here run on one machine; empty for a machine of its own. */
+    String machine = "";
+
     int loopCount = shards;
     VersionRange build = DataFormat.SUPPORTED;
 
@@ -250,7 +254,8 @@ final class SimulatedCluster implements AutoCloseable {
                   partitions,
                   keyspaces,
                   new NodeSettings.Self(
-                      name(), rack, weight, address(), address() + "0", address() + "1"),
+                          name(), rack, weight, address(), address() + "0", address() + "1")
+                      .on(MachineIdentity.of(machine)),
                   new NodeSettings.Peering(List.of(), 0, seeds, ""),
                   NodeSettings.Timeouts.DEFAULTS,
                   limits,

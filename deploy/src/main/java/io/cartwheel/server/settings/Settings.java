@@ -281,7 +281,8 @@ public final class Settings {
             peerAnnounce(),
             respAnnounce(),
             clusterAnnounce(),
-            tlsAnnounce()),
+            tlsAnnounce(),
+            LocalMachine.identity()),
         new NodeSettings.Peering(
             isGateway() ? List.of() : hosts("peer"), peerPort(), seeds, security),
         new NodeSettings.Timeouts(

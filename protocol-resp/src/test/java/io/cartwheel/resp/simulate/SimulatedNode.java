@@ -20,6 +20,7 @@ import io.cartwheel.cluster.node.RingAdmin;
 import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
+import io.cartwheel.cluster.ring.MachineIdentity;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.site.SitePort;
 import io.cartwheel.resp.command.ServerFacts;
@@ -73,6 +74,9 @@ final class SimulatedNode implements LastingFault.Host {
 
   /** Empty for none; for its next start. */
   String rack = "";
+
+  /** Nodes with the same name here share a machine; empty for its own. For its next start. */
+  String machine = "";
 
   /** How many of the first nodes found the cluster. The others wait to join. */
   int founders;
@@ -381,7 +385,8 @@ final class SimulatedNode implements LastingFault.Host {
         "simulated",
         PARTITIONS,
         keyspaces,
-        new NodeSettings.Self(new NodeName(name), rack, 1, address, address + "0", address + "1"),
+        new NodeSettings.Self(new NodeName(name), rack, 1, address, address + "0", address + "1")
+            .on(MachineIdentity.of(machine)),
         new NodeSettings.Peering(List.of(), 0, seeds, ""),
         NodeSettings.Timeouts.DEFAULTS,
         nodeLimits,

@@ -11,13 +11,17 @@ import java.util.Objects;
 
 /**
  * Chooses the witnesses of an attempt. Its outcome stays known while at most one of the executor
- * and the two witnesses fails, so the three should be in different racks.
+ * and the two witnesses fails, so the three should be on different machines, and in different
+ * racks.
  */
 final class WitnessChoice {
   static final int WITNESSES = 2;
 
-  // What counts against a candidate. Each penalty outweighs all smaller ones together.
-  private static final int UNREACHABLE = 16;
+  // What counts against a candidate. Each penalty outweighs all smaller ones together. Those for
+  // machines count once for each sign, so they are the same for all nodes of a single machine.
+  private static final int UNREACHABLE = 256;
+  private static final int ON_EXECUTORS_MACHINE = 64;
+  private static final int ON_WITNESS_MACHINE = 16;
   private static final int IN_EXECUTORS_RACK = 8;
   private static final int IN_WITNESS_RACK = 4;
   private static final int ABOUT_TO_GO = 2;
@@ -89,7 +93,9 @@ final class WitnessChoice {
     Ownership ownership = Objects.requireNonNull(ring.ownership());
     boolean isFit =
         !ring.health().isStopping(node) && !ring.isToGo(node) && !ring.health().isImpaired(node);
-    return (ownership.isInRack(node, ring.rack()) ? IN_EXECUTORS_RACK : 0)
+    return ring.proximity(node, ring.self()) * ON_EXECUTORS_MACHINE
+        + (chosen.isEmpty() ? 0 : ring.proximity(node, chosen.get(0)) * ON_WITNESS_MACHINE)
+        + (ownership.isInRack(node, ring.rack()) ? IN_EXECUTORS_RACK : 0)
         + (!chosen.isEmpty() && ownership.shareRack(node, chosen.get(0)) ? IN_WITNESS_RACK : 0)
         + (ring.health().isReachable(node) ? 0 : UNREACHABLE)
         + (ring.health().isLagging(node) ? LAGGING : 0)

@@ -1,0 +1,25 @@
+package io.cartwheel.cluster.ring;
+
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * What a process knows of the machine on which it runs.
+ *
+ * @param id the same for all processes on the machine, also in containers; empty if unknown
+ * @param addresses the IP addresses of its network interfaces other than loopback, spelled as in
+ *     {@code host:port}
+ */
+@NullMarked
+public record MachineIdentity(String id, Set<String> addresses) {
+  public static final MachineIdentity UNKNOWN = of("");
+
+  public MachineIdentity {
+    addresses = Set.copyOf(addresses);
+  }
+
+  /** A machine whose addresses are not known. */
+  public static MachineIdentity of(String id) {
+    return new MachineIdentity(id, Set.of());
+  }
+}
