@@ -1,6 +1,7 @@
 package io.cartwheel.server.cli;
 
 import io.cartwheel.server.migration.file.ScratchNode;
+import io.cartwheel.server.settings.SettingSources;
 import io.cartwheel.server.support.UserError;
 import io.cartwheel.server.support.Version;
 import java.io.PrintStream;
@@ -22,7 +23,7 @@ import picocli.CommandLine.ParseResult;
 /** Runs the subcommand that the arguments name. A user's error is one line and an exit code. */
 public final class Cli {
   /** Begins the environment variables that give the tools their connection options. */
-  public static final String VARIABLE_PREFIX = "CARTWHEEL_CLI_";
+  public static final String VARIABLE_PREFIX = SettingSources.TOOL_VARIABLE_PREFIX;
 
   private static final int HELP_COLUMNS = 100;
 

@@ -46,12 +46,7 @@ final class DoctorCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    Survey survey;
-    try {
-      survey = Survey.take(node.address(), node::connect);
-    } catch (IOException e) {
-      throw node.failure(e);
-    }
+    Survey survey = takeSurvey();
     Optional<String> obstacle = survey.obstacleBeyondGateway();
     if (obstacle.isPresent()) {
       throw new UserError(
@@ -63,6 +58,18 @@ final class DoctorCommand implements Callable<Integer> {
     checks.put("keyspaces", checkKeyspaces(survey));
     System.out.println(isJson ? json(checks) : survey.summary() + "\n\n" + text(checks, survey));
     return count(checks, Severity.FAILURE) == 0 ? 0 : UserError.OTHER;
+  }
+
+  private Survey takeSurvey() throws InterruptedException {
+    while (true) {
+      try {
+        return Survey.take(node.address(), node::connect);
+      } catch (IOException e) {
+        if (!node.failOver(e)) {
+          throw node.failure(e);
+        }
+      }
+    }
   }
 
   /** A scan can time out in a cluster with faults, whose other findings matter more. */

@@ -44,6 +44,9 @@ final class ManPageCommand implements Callable<Integer> {
       .BI CARTWHEEL_CLI_ OPTION
       The default of a connection option: URL, HOST, PORT, USER, TLS, CACERT, CERT or KEY.
       .TP
+      .B CARTWHEEL_CLI_MEMBERS
+      The members, as HOST:PORT,..., that can stand in for the one in CARTWHEEL_CLI_URL.
+      .TP
       .B JAVA_HOME
       The Java to run, version 17 or later. Default: that on the PATH.
       .TP

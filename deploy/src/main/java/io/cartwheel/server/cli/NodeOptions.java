@@ -6,14 +6,20 @@ import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.LinkException;
 import io.cartwheel.server.client.NodeClient;
 import io.cartwheel.server.client.ServerUrl;
+import io.cartwheel.server.setup.InstalledSettings;
 import io.cartwheel.server.support.Address;
 import io.cartwheel.server.support.UserError;
 import io.cartwheel.server.tls.ClientTls;
 import io.cartwheel.server.tls.PemFile;
 import io.cartwheel.server.tls.TlsFileException;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
@@ -27,7 +33,11 @@ import picocli.CommandLine.TypeConversionException;
 final class NodeOptions {
   private static final String PASSWORD_VARIABLE = "REDISCLI_AUTH";
   static final String PASSWORD_HELP =
-      "The password, if any, is read from the environment variable REDISCLI_AUTH.";
+      "The password, if any, is read from the environment variable REDISCLI_AUTH. On a machine"
+          + " with settings from cartwheel init, root needs neither that nor a connection option.";
+
+  /** The system property with which tests replace the directory of the installed settings. */
+  private static final String SETTINGS_PROPERTY = "cartwheel-settings-dir";
 
   static final List<String> NAMES =
       List.of("--url", "--host", "--port", "--user", "--tls", "--cacert", "--cert", "--key");
@@ -46,7 +56,7 @@ final class NodeOptions {
       names = {"-h", "--host"},
       paramLabel = "HOST",
       converter = Host.class,
-      description = "Host of a node. Default: 127.0.0.1.")
+      description = "Host of a node. Default: a member from the installed settings, or 127.0.0.1.")
   private @Nullable String host;
 
   @Option(
@@ -84,14 +94,18 @@ final class NodeOptions {
   private @Nullable String key;
 
   private final Map<String, String> environment;
-  private @Nullable ServerUrl resolved;
+  private final Path settingsDirectory;
+  private @Nullable MemberChoice choice;
+  private boolean isAboutOneNode;
+  private boolean usesInstalledSettings;
 
   NodeOptions() {
-    this(System.getenv());
+    this(System.getenv(), Path.of(System.getProperty(SETTINGS_PROPERTY, "/etc/cartwheel")));
   }
 
-  NodeOptions(Map<String, String> environment) {
+  NodeOptions(Map<String, String> environment, Path settingsDirectory) {
     this.environment = environment;
+    this.settingsDirectory = settingsDirectory;
   }
 
   /**
@@ -108,6 +122,16 @@ final class NodeOptions {
     }
   }
 
+  /** Makes sure that no other member stands in for the node. Must precede all other calls. */
+  synchronized void pinToOneNode() {
+    isAboutOneNode = true;
+  }
+
+  /** Turns to another member after a failed read. Returns false if none can do better. */
+  boolean failOver(IOException cause) {
+    return !(cause instanceof ErrorReplyException) && choice().abandon(cause);
+  }
+
   Address address() {
     return new Address(seed().host(), seed().port());
   }
@@ -117,29 +141,113 @@ final class NodeOptions {
     return seed().at(node.host(), node.port());
   }
 
-  private synchronized ServerUrl seed() {
-    resolved = resolved == null ? resolve() : resolved;
-    return resolved;
+  private ServerUrl seed() {
+    return choice().current();
+  }
+
+  private synchronized MemberChoice choice() {
+    if (choice == null) {
+      choice = new MemberChoice(candidates(), note -> System.err.println("note: " + note));
+    }
+    return choice;
+  }
+
+  private List<ServerUrl> candidates() {
+    if (!namesOneNode() && variable("URL") == null) {
+      Optional<InstalledSettings> installed =
+          InstalledSettings.find(
+              settingsDirectory, warning -> System.err.println("warning: " + warning));
+      if (installed.isPresent()) {
+        usesInstalledSettings = true;
+        return installedMembers(installed.get());
+      }
+    }
+    ServerUrl named = namedNode();
+    return namesOneNode() || isAboutOneNode ? List.of(named) : withOtherMembers(named);
+  }
+
+  private boolean namesOneNode() {
+    return Stream.of(url, host, port, variable("HOST"), variable("PORT"))
+        .anyMatch(Objects::nonNull);
+  }
+
+  /** A URL that is not among the listed members belongs to another cluster than the list. */
+  private List<ServerUrl> withOtherMembers(ServerUrl first) {
+    List<Address> members = converted("MEMBERS", NodeOptions::addresses, List.of());
+    Address named = new Address(first.host(), first.port());
+    if (!members.contains(named)) {
+      return List.of(first);
+    }
+    return Stream.concat(Stream.of(named), members.stream())
+        .distinct()
+        .map(member -> first.at(member.host(), member.port()))
+        .toList();
+  }
+
+  private static List<Address> addresses(String text) {
+    List<Address> addresses = new ArrayList<>();
+    for (String item : text.split(",", -1)) {
+      Address address = Address.parse(item.strip());
+      if (address == null || item.contains("@")) {
+        throw new TypeConversionException("allowed: HOST:PORT,HOST:PORT,...");
+      }
+      addresses.add(address);
+    }
+    return addresses;
+  }
+
+  private List<ServerUrl> installedMembers(InstalledSettings installed) {
+    List<Address> members =
+        isAboutOneNode ? Stream.ofNullable(installed.ownMember()).toList() : installed.members();
+    if (members.isEmpty()) {
+      throw UserError.usage(
+          "this command concerns one member, and this machine has only a gateway; run it on the"
+              + " member's machine");
+    }
+    String name = or(user, variable("USER"));
+    String given = environment.getOrDefault(PASSWORD_VARIABLE, "");
+    try {
+      PemFile trusted = givenAuthorities();
+      // Another CA could vouch for another server at a member's address.
+      boolean mayUsePassword =
+          (name == null || name.equals("default"))
+              && (trusted == null || trusted.text().equals(installed.authorities().text()));
+      String password = !given.isEmpty() ? given : mayUsePassword ? installed.password() : null;
+      SSLSocketFactory tls =
+          trusted == null && certificate == null && key == null && variable("CERT") == null
+              ? installed.tls()
+              : tls(trusted == null ? installed.authorities() : trusted);
+      return members.stream().map(member -> signedIn(member, name, password).withTls(tls)).toList();
+    } catch (TlsFileException e) {
+      throw UserError.usage(String.valueOf(e.getMessage()));
+    }
   }
 
   /** Single options override {@code --url}, which overrides the environment. */
-  private ServerUrl resolve() {
+  private ServerUrl namedNode() {
     ServerUrl base = url == null ? urlOfEnvironment() : parse("option --url", url);
     String name = or(user, or(base.user(), variable("USER")));
     // The URL's password belongs to the URL's user.
     boolean isOtherUser = base.user() != null && !base.user().equals(name);
     String password = or(isOtherUser ? null : base.password(), environment.get(PASSWORD_VARIABLE));
-    ServerUrl plain =
-        new ServerUrl(
-                requireNonNullElse(host, base.host()),
-                requireNonNullElse(port, base.port()),
-                // A user without a password still has to sign in.
-                name != null && password == null ? "" : password)
-            .withUser(name);
+    Address node =
+        new Address(requireNonNullElse(host, base.host()), requireNonNullElse(port, base.port()));
+    ServerUrl plain = signedIn(node, name, password);
     boolean hasTlsOption = usesTls || authorities != null || certificate != null || key != null;
-    return hasTlsOption || base.usesTls() || (url == null && environmentAsksForTls())
-        ? plain.withTls(tls())
-        : plain;
+    try {
+      return hasTlsOption || base.usesTls() || (url == null && environmentAsksForTls())
+          ? plain.withTls(tls(givenAuthorities()))
+          : plain;
+    } catch (TlsFileException e) {
+      throw UserError.usage(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** A user without a password still has to sign in. */
+  private static ServerUrl signedIn(
+      Address node, @Nullable String user, @Nullable String password) {
+    return new ServerUrl(node.host(), node.port(), user != null && password == null ? "" : password)
+        .withUser(user);
   }
 
   private ServerUrl urlOfEnvironment() {
@@ -194,21 +302,18 @@ final class NodeOptions {
     return first != null ? first : second;
   }
 
-  private SSLSocketFactory tls() {
+  private @Nullable PemFile givenAuthorities() throws TlsFileException {
+    return read("--cacert", or(authorities, variable("CACERT")));
+  }
+
+  private SSLSocketFactory tls(@Nullable PemFile trusted) throws TlsFileException {
     String certificateFile = or(certificate, variable("CERT"));
     // The environment's key belongs to the environment's certificate.
     String keyFile = or(key, certificate == null ? variable("KEY") : null);
     if (keyFile != null && certificateFile == null) {
       throw UserError.usage("option --key needs --cert");
     }
-    try {
-      return ClientTls.of(
-          read("--cacert", or(authorities, variable("CACERT"))),
-          read("--cert", certificateFile),
-          read("--key", keyFile));
-    } catch (TlsFileException e) {
-      throw UserError.usage(String.valueOf(e.getMessage()));
-    }
+    return ClientTls.of(trusted, read("--cert", certificateFile), read("--key", keyFile));
   }
 
   private static @Nullable PemFile read(String option, @Nullable String path)
@@ -242,15 +347,26 @@ final class NodeOptions {
           "no TLS with %s: %s; see --cacert, --cert and --key"
               .formatted(address(), LinkException.describe(cause)));
     }
-    return new UserError(
-        UserError.OTHER,
+    String text =
         cause instanceof ErrorReplyException error
             ? "the node answers: " + error.text() + passwordAdvice(error)
-            : "no answer from %s (%s); is a node running there? see --host and --port%s"
-                .formatted(
-                    address(),
-                    cause.getMessage(),
-                    seed().usesTls() ? ", which must be its tls-port, and --cert" : ""));
+            : "no answer from %s (%s); is a node running there?%s"
+                .formatted(address(), cause.getMessage(), addressAdvice());
+    return new UserError(UserError.OTHER, text + sudoAdvice());
+  }
+
+  private synchronized String addressAdvice() {
+    return usesInstalledSettings
+        ? " see the settings in " + settingsDirectory
+        : " see --host and --port"
+            + (seed().usesTls() ? ", which must be its tls-port, and --cert" : "");
+  }
+
+  private String sudoAdvice() {
+    boolean isShutOut = Files.exists(settingsDirectory) && !Files.isReadable(settingsDirectory);
+    return isShutOut && !namesOneNode() && variable("URL") == null
+        ? "; with sudo, the tools read the settings of cartwheel init in " + settingsDirectory
+        : "";
   }
 
   private String passwordAdvice(ErrorReplyException error) {

@@ -96,23 +96,48 @@ final class RingCommand implements Callable<Integer> {
       // Picocli takes a negative number for a word.
       throw UsageErrors.unknown(words.get(0), spec);
     }
-    try (NodeClient client = node.connect()) {
-      if (waits && words.get(0).equalsIgnoreCase("oktostop")) {
-        System.out.println(awaitSafety(client));
-        return 0;
-      }
-      System.out.println(answer(client));
-      KeyspaceNotes.afterChange(node, words);
-      if (waits) {
-        if (words.get(0).equalsIgnoreCase("keyspace")) {
-          awaitKeyspaces(client);
-        }
-        awaitMoves(client);
-      }
-    } catch (IOException e) {
-      throw node.failure(e);
+    if (!RingWords.concernCluster(words)) {
+      node.pinToOneNode();
     }
-    return 0;
+    while (true) {
+      try (NodeClient client = node.connect()) {
+        run(client);
+        return 0;
+      } catch (IOException e) {
+        if (!RingWords.onlyRead(words) || !node.failOver(e)) {
+          throw node.failure(e);
+        }
+      }
+    }
+  }
+
+  private void run(NodeClient client) throws IOException {
+    if (waits && words.get(0).equalsIgnoreCase("oktostop")) {
+      System.out.println(awaitSafety(client));
+      return;
+    }
+    System.out.println(RingWords.onlyRead(words) ? answer(client) : answerToChange(client));
+    KeyspaceNotes.afterChange(node, words);
+    // Only the member that has taken a change is sure to know of it, so no other is asked.
+    if (waits) {
+      if (words.get(0).equalsIgnoreCase("keyspace")) {
+        awaitKeyspaces(client);
+      }
+      awaitMoves(client);
+    }
+  }
+
+  private String answerToChange(NodeClient client) throws IOException {
+    try {
+      return answer(client);
+    } catch (ErrorReplyException refusal) {
+      throw refusal;
+    } catch (IOException e) {
+      throw new UserError(
+          UserError.OTHER,
+          node.failure(e).getMessage()
+              + "; the command may have taken effect, so check before you repeat it");
+    }
   }
 
   private String answer(NodeClient client) throws IOException {

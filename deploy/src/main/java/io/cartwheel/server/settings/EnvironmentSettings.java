@@ -1,7 +1,6 @@
 package io.cartwheel.server.settings;
 
 import com.typesafe.config.ConfigUtil;
-import io.cartwheel.server.cli.Cli;
 import io.cartwheel.server.support.UserError;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class EnvironmentSettings {
   private static final String PREFIX = "CARTWHEEL_";
+
+  static final String TOOL_PREFIX = "CARTWHEEL_CLI_";
 
   /** Read by the launcher. */
   private static final String JAVA_OPTS = "CARTWHEEL_JAVA_OPTS";
@@ -45,9 +46,7 @@ final class EnvironmentSettings {
     List<String> injected = new ArrayList<>();
     for (Map.Entry<String, String> variable : new TreeMap<>(environment).entrySet()) {
       String name = variable.getKey();
-      if (!name.startsWith(PREFIX)
-          || name.equals(JAVA_OPTS)
-          || name.startsWith(Cli.VARIABLE_PREFIX)) {
+      if (!name.startsWith(PREFIX) || name.equals(JAVA_OPTS) || name.startsWith(TOOL_PREFIX)) {
         continue;
       }
       String path = pathOf(name);

@@ -14,6 +14,9 @@ import java.util.TreeMap;
  * subcommand; the later win. Gives texts by path; what they mean is {@link Settings}' business.
  */
 public final class SettingSources {
+  /** Begins the environment variables that are no settings, because the tools read them. */
+  public static final String TOOL_VARIABLE_PREFIX = EnvironmentSettings.TOOL_PREFIX;
+
   private final Map<String, String> texts = new TreeMap<>();
   private final List<String> warnings = new ArrayList<>();
 

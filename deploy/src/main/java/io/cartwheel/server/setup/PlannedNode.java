@@ -50,7 +50,7 @@ public record PlannedNode(Role role, String host, int port, String rack) {
   private static final String ALL_ADDRESSES = "0.0.0.0 -::";
   private static final int CLUSTER_OFFSET = 1_000;
   private static final int HTTP_OFFSET = 2_000;
-  private static final int PEER_OFFSET = 10_000;
+  static final int PEER_OFFSET = 10_000;
 
   /** Leaves room for the suffix of a gateway's node name. */
   private static final int MAX_HOST_LENGTH = 240;

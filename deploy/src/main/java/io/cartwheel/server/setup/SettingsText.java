@@ -21,12 +21,18 @@ final class SettingsText {
   static String of(PlannedNode node, ClusterPlan plan, List<PlannedNode> seeds) {
     String own = node.isMember() ? member(node, plan) : gateway(node);
     return """
-        # A Cartwheel %s. This file holds secrets. CARTWHEEL_CONFIG_DIR stands for its directory.
+        %s
         cartwheel {
         %s
         %s}
         """
-        .formatted(node.role().word(), indented(own), indented(common(plan, seeds)));
+        .formatted(heading(node.role()), indented(own), indented(common(plan, seeds)));
+  }
+
+  /** The tools recognize an installed file by this line, so it must stay as it is. */
+  static String heading(PlannedNode.Role role) {
+    return "# A Cartwheel %s. This file holds secrets. CARTWHEEL_CONFIG_DIR stands for its directory."
+        .formatted(role.word());
   }
 
   private static String member(PlannedNode node, ClusterPlan plan) {

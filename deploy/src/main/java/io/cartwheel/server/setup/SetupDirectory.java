@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -109,13 +110,18 @@ public final class SetupDirectory {
   private String environment(ClusterPlan plan) {
     return """
         # Source this file, and cartwheel doctor, ring, backup and import need no options.
-        # While this member is down, name another with --host. If you move the directory, edit the path.
+        # While the URL's member is down, they use another. If you move the directory, edit the path.
         export CARTWHEEL_CLI_URL=%s
+        export CARTWHEEL_CLI_MEMBERS=%s
         export CARTWHEEL_CLI_CACERT=%s
         export REDISCLI_AUTH=%s
         """
         .formatted(
             Shell.quote("rediss://" + plan.members().get(0).address()),
+            Shell.quote(
+                plan.members().stream()
+                    .map(member -> member.address().toString())
+                    .collect(Collectors.joining(","))),
             Shell.quote(root.resolve(CA_FILE).toString()),
             Shell.quote(plan.password()));
   }
