@@ -40,7 +40,7 @@ final class ReadReports {
 
   /** From any thread. */
   void onRead(long position) {
-    if (!home.health().reachable().isEmpty() || home.ring().sites().isLinked()) {
+    if (!home.health().isAlone() || home.ring().sites().isLinked()) {
       add(position);
     }
   }

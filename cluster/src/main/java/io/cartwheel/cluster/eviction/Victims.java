@@ -78,7 +78,7 @@ final class Victims {
     Ring ring = home.ring();
     Map<NodeName, List<Victim>> byCoordinator = new TreeMap<>();
     for (Victim victim : victims) {
-      NodeName node = ring.coordinatorOf(ring.ownersOf(victim.key()));
+      NodeName node = ring.choice().evictor(ring.ownersOf(victim.key()));
       byCoordinator.computeIfAbsent(node, any -> new ArrayList<>()).add(victim);
     }
     FanOut.of(home, EvictEnded.class, result -> onEvicted(result, done))

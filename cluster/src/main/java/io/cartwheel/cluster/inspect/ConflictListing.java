@@ -53,8 +53,7 @@ final class ConflictListing {
   private void askFor(BitSet partitions) {
     SortedMap<NodeName, BitSet> plan = new TreeMap<>();
     for (int partition : partitions.stream().toArray()) {
-      NodeName owner =
-          shard.ring().owners(partition).head(this::mayAnswer, shard.health()::isImpaired);
+      NodeName owner = shard.ring().choice().head(shard.ring().owners(partition), this::mayAnswer);
       if (!mayAnswer(owner)) {
         long waitedMillis = (shard.nanos() - begunNanos) / 1_000_000;
         done.accept(new Result<>(null, new Failure.NoQuorum(0, 1, waitedMillis, false)));

@@ -111,7 +111,7 @@ public final class Inspector implements ConflictsView, HotKeysView, FlushesView,
     if (ownership == null) {
       return 0;
     }
-    IntPredicate headed = p -> ring.headOf(ownership.of(p)).equals(ring.self());
+    IntPredicate headed = p -> ring.choice().head(ownership.of(p)).equals(ring.self());
     return indexes.stream().mapToLong(index -> index.count(headed)).sum();
   }
 

@@ -11,6 +11,7 @@ import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.shard.LeaseStatus;
 import io.cartwheel.cluster.shard.LinkedSites;
+import io.cartwheel.cluster.shard.OwnerChoice;
 import io.cartwheel.cluster.shard.PeerHealth;
 import io.cartwheel.cluster.shard.Ring;
 import java.util.List;
@@ -23,6 +24,7 @@ public final class MemberRing implements Ring {
   private final Membership membership;
   private final LinkedSites sites;
   private final PeerHealth health;
+  private final OwnerChoice choice;
 
   private volatile @Nullable Learned learned;
 
@@ -34,11 +36,17 @@ public final class MemberRing implements Ring {
     this.self = self;
     this.membership = membership;
     this.health = new MemberHealth(self, membership, this::isGone);
+    this.choice = new OwnerChoice(self, health);
   }
 
   @Override
   public PeerHealth health() {
     return health;
+  }
+
+  @Override
+  public OwnerChoice choice() {
+    return choice;
   }
 
   @Override

@@ -230,7 +230,7 @@ final class Backlogs {
     Backlog backlog = new Backlog(Objects.hash(left, fetchedBytes()));
     if (control.siteView.isWaitingToJoin()) {
       // Only the first partition's coordinator may fetch the directory.
-      NodeName fetcher = ring.owners(0).head(ring.health()::isReachable, ring.health()::isDrained);
+      NodeName fetcher = ring.choice().master(ring.owners(0));
       backlog.blockers().put(fetcher.value(), "has reached no site that has added this cluster");
       faults.require(backlog, fetcher, Need.ANSWERS);
     }

@@ -168,7 +168,7 @@ final class NodeDrain implements DrainAdmin {
   }
 
   private void settle() {
-    int millis = parts.ring.health().reachable().isEmpty() ? 0 : SETTLE_MILLIS;
+    int millis = parts.ring.health().isAlone() ? 0 : SETTLE_MILLIS;
     ports
         .control()
         .schedule(

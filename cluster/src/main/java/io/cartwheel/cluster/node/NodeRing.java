@@ -160,7 +160,6 @@ final class NodeRing implements RingView {
     upkeep.scrub.run();
   }
 
-  /** Allocates nothing, because the front end asks for every command. */
   @Override
   public boolean isInMinority() {
     MembershipView view = membership.view();

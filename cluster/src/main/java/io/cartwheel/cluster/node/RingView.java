@@ -14,6 +14,7 @@ import io.cartwheel.cluster.ring.MemberProfile;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.ring.PartitionSet;
+import io.cartwheel.cluster.shard.OwnerChoice;
 import io.cartwheel.cluster.state.Condition;
 import io.cartwheel.cluster.state.NodeState;
 import java.util.HashSet;
@@ -58,11 +59,11 @@ public interface RingView {
     return members().stream().anyMatch(peer -> peer.member().name().equals(self()));
   }
 
-  /** Whether this node can use fewer than half of the members, itself included if it is one. */
-  default boolean isInMinority() {
-    List<Peer> all = members();
-    return 2 * all.stream().filter(Peer::reachable).count() < all.size();
-  }
+  /**
+   * Whether this node can use fewer than half of the members, itself included if it is one, or
+   * {@link #lacksLease}; cheap enough for every command.
+   */
+  boolean isInMinority();
 
   /**
    * Whether this member, or former member, lacks a quorum that the unreachable ones may have, so
@@ -114,7 +115,7 @@ public interface RingView {
     DrainAdmin drain = admin().drain();
     return PartitionSet.of(
         now.partitions(),
-        p -> now.of(p).head(reachable::contains, drain::isDrained).equals(self()));
+        p -> OwnerChoice.master(now.of(p), reachable::contains, drain::isDrained).equals(self()));
   }
 
   /** Sets what this member's gateways inherit. They wait for the first offer before they serve. */

@@ -130,22 +130,6 @@ public final class Owners {
     return committed.get(0);
   }
 
-  /**
-   * The node that answers for the partition if only one is to: the first reachable owner, or the
-   * first of all if none is reachable.
-   */
-  public NodeName head(Predicate<NodeName> reachable) {
-    return committed.stream().filter(reachable).findFirst().orElse(first());
-  }
-
-  /** As {@link #head(Predicate)}, but an avoided owner only if no other one is reachable. */
-  public NodeName head(Predicate<NodeName> reachable, Predicate<NodeName> avoided) {
-    return committed.stream()
-        .filter(reachable.and(avoided.negate()))
-        .findFirst()
-        .orElseGet(() -> head(reachable));
-  }
-
   /** The present and the future owners of the partition. */
   public List<NodeName> keepers() {
     return keepers;

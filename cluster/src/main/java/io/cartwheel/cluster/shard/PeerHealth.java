@@ -21,6 +21,11 @@ public interface PeerHealth {
   /** The peers that can be reached now, in order of their names. */
   SortedSet<NodeName> reachable();
 
+  /** Whether no peer can be reached. That is no fault in a cluster of one. */
+  default boolean isAlone() {
+    return reachable().isEmpty();
+  }
+
   /**
    * Since when some peer or other can be reached, by this process's monotonic clock; {@link
    * Long#MIN_VALUE} while none can.

@@ -35,6 +35,9 @@ public interface Ring {
   /** Which nodes can be reached, and are fit for work; always the same object. */
   PeerHealth health();
 
+  /** Whom to ask among the owners, by that health; always the same object. */
+  OwnerChoice choice();
+
   /** The effective policy of every key; the same object until it changes. */
   Keyspaces keyspaces();
 
@@ -184,31 +187,9 @@ public interface Ring {
     return table() != null && !ownersOf(entry).isSelfKeeper();
   }
 
-  /**
-   * The owner that speaks for a partition's contents: the first reachable one, but an impaired one,
-   * which lacks the latest rows, only if there is no other.
-   */
-  default NodeName headOf(Owners owners) {
-    return owners.head(health()::isReachable, health()::isImpaired);
-  }
-
-  /** Whether this node is the {@linkplain #headOf head} of the entry's owners. */
+  /** Whether this node is the {@linkplain OwnerChoice#head(Owners) head} of the entry's owners. */
   default boolean heads(EntryId entry) {
-    return table() != null && headOf(ownersOf(entry)).equals(self());
-  }
-
-  /**
-   * The node that coordinates background writes: as {@link #headOf} but avoiding a drained owner,
-   * or else a fallback.
-   */
-  default NodeName coordinatorOf(Owners owners) {
-    NodeName head =
-        owners.head(
-            node -> health().isReachable(node) && !health().isDrained(node), health()::isImpaired);
-    head = health().isReachable(head) ? head : headOf(owners);
-    return health().isReachable(head)
-        ? head
-        : owners.fallbacks().stream().filter(health()::isReachable).findFirst().orElse(self());
+    return table() != null && choice().head(ownersOf(entry)).equals(self());
   }
 
   /** The answer to a request if this node and the asker know different entries, else null. */

@@ -4,7 +4,8 @@
  * coordination, the replica, the count of keys, hinted handoff, anti-entropy, reaping. {@link
  * io.cartwheel.cluster.shard.Shards} hands each message to the part that takes it. The parts learn
  * who owns what from {@link io.cartwheel.cluster.shard.Ring} and who is alive from {@link
- * io.cartwheel.cluster.shard.PeerHealth}, and ask their peers through {@link
+ * io.cartwheel.cluster.shard.PeerHealth}, choose among owners with {@link
+ * io.cartwheel.cluster.shard.OwnerChoice}, and ask their peers through {@link
  * io.cartwheel.cluster.shard.Calls}: one node with a {@code CallGroup}, several with a {@code
  * FanOut}, and until it answers with a {@code RepeatedCall}. {@link
  * io.cartwheel.cluster.shard.Batcher} joins what a turn has for one peer into one message.

@@ -51,9 +51,7 @@ public record ShardPorts(
   boolean coordinates(int partition) {
     Ring ring = shard.ring();
     return canCompare(partition)
-        && ring.owners(partition)
-            .head(ring.health()::isReachable, ring.health()::isDrained)
-            .equals(ring.self());
+        && ring.choice().master(ring.owners(partition)).equals(ring.self());
   }
 
   /** Whether this node owns the partition, and has built its hash trees. */

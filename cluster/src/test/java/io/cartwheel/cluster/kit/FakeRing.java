@@ -11,6 +11,7 @@ import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.shard.LeaseStatus;
 import io.cartwheel.cluster.shard.LinkedSites;
+import io.cartwheel.cluster.shard.OwnerChoice;
 import io.cartwheel.cluster.shard.PeerHealth;
 import io.cartwheel.cluster.shard.Ring;
 import java.util.ArrayList;
@@ -45,10 +46,12 @@ public class FakeRing implements Ring, PeerHealth, LeaseStatus {
   public final List<NodeName> asked = new ArrayList<>();
 
   private final NodeName self;
+  private final OwnerChoice choice;
   private final Keyspaces keyspaces;
 
   public FakeRing(NodeName self, PartitionTable table, Keyspaces keyspaces) {
     this.self = self;
+    this.choice = new OwnerChoice(self, this);
     this.table = table;
     this.keyspaces = keyspaces;
   }
@@ -121,7 +124,7 @@ public class FakeRing implements Ring, PeerHealth, LeaseStatus {
   }
 
   @Override
-  public final boolean isDiskLow(NodeName node) {
+  public boolean isDiskLow(NodeName node) {
     return isDiskLow && node.equals(self);
   }
 
@@ -151,7 +154,7 @@ public class FakeRing implements Ring, PeerHealth, LeaseStatus {
   }
 
   @Override
-  public final boolean isStopping(NodeName peer) {
+  public boolean isStopping(NodeName peer) {
     return false;
   }
 
@@ -168,6 +171,11 @@ public class FakeRing implements Ring, PeerHealth, LeaseStatus {
   @Override
   public final PeerHealth health() {
     return this;
+  }
+
+  @Override
+  public final OwnerChoice choice() {
+    return choice;
   }
 
   @Override

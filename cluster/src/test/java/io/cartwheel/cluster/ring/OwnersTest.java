@@ -64,14 +64,6 @@ class OwnersTest {
   }
 
   @Test
-  void head_isTheFirstOwnerThatCanBeReached_orElseTheFirst() {
-    Owners owners = seenBy(E, 3);
-    assertEquals(A, owners.head(ANY));
-    assertEquals(C, owners.head(node -> !node.equals(A) && !node.equals(B)));
-    assertEquals(A, owners.head(node -> node.equals(D)));
-  }
-
-  @Test
   void twoOwners_shareTheRowsThatAreKeptInEnoughCopies() {
     Owners owners = seenBy(B, 3);
     assertEquals(2, owners.leastCopiesWith(A));

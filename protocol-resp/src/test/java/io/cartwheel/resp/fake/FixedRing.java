@@ -93,6 +93,12 @@ public final class FixedRing implements RingView {
   }
 
   @Override
+  public boolean isInMinority() {
+    List<Peer> all = members();
+    return 2 * all.stream().filter(Peer::reachable).count() < all.size();
+  }
+
+  @Override
   public String clusterName() {
     return "test";
   }

@@ -129,7 +129,7 @@ public final class LocalSubscribers {
   }
 
   private void checkAbsence() {
-    if (state == State.SUBSCRIBED && !shard.health().reachable().isEmpty()) {
+    if (state == State.SUBSCRIBED && !shard.health().isAlone()) {
       long nowMillis = shard.clock().wallMillis();
       if (shard.ring().isOutside() && nowMillis - contactMillis > MAX_ABSENCE_MILLIS) {
         closed.inc(listener.get().onMissed(List.of(), true, true));

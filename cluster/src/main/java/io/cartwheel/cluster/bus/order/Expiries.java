@@ -76,7 +76,7 @@ public final class Expiries {
     boolean wasReplaced = replacedFromMillis < expiryMillis && expiryMillis < replacedUntilMillis;
     // An earlier owner behind a broken link still publishes, so it is not replaced.
     return ring.heads(key)
-        && ring.ownersOf(key).head(routes::reaches, ring.health()::isImpaired).equals(ring.self())
+        && ring.choice().head(ring.ownersOf(key), routes::reaches).equals(ring.self())
         && !(wasReplaced
             && !Collections.disjoint(ring.health().reachable(), ring.ownersOf(key).committed()));
   }

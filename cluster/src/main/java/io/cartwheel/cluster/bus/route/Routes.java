@@ -106,7 +106,7 @@ public final class Routes {
    * two members cannot tell.
    */
   public boolean isCutOff() {
-    return ring.health().reachable().isEmpty() && (ring.isOutside() || ring.members().size() > 2);
+    return ring.health().isAlone() && (ring.isOutside() || ring.members().size() > 2);
   }
 
   /**
@@ -155,7 +155,7 @@ public final class Routes {
 
   /** Notes the time at which this node has lost its last member. */
   void reviewCut() {
-    if (!ring.health().reachable().isEmpty()) {
+    if (!ring.health().isAlone()) {
       cutNanos = null;
     } else if (cutNanos == null) {
       cutNanos = clock.monotonicNanos();

@@ -75,7 +75,7 @@ public abstract class CoordinatorCall extends Operation implements Calls.TimedAn
 
   /** The next node to ask after this one, or null. */
   protected @Nullable NodeName coordinatorAfter(@Nullable NodeName last) {
-    return route.owners().coordinatorAfter(last, shard.coordinators(route.owners()));
+    return route.owners().coordinatorAfter(last, shard.choice().coordinators(route.owners()));
   }
 
   public void start() {

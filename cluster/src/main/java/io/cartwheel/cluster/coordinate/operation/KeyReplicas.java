@@ -141,6 +141,17 @@ public record KeyReplicas(EntryId entry, Keyspace keyspace, Owners owners, Quoru
     return Durability.BUFFERED;
   }
 
+  /**
+   * Whether the key is safe without a lock at its first owner. Blind writes of eventual keys ask no
+   * other node, and neither do the watermarks for linked sites.
+   */
+  public boolean isAnyQuorumEnough(Ring ring) {
+    return keyspace.consistency().isTransactional()
+        && owners.isSettled()
+        && !ring.keyspaceChange().isUnderWay()
+        && !ring.sites().isLinked();
+  }
+
   public int partition() {
     return owners.partition();
   }

@@ -19,6 +19,7 @@ import io.cartwheel.cluster.shard.InSyncState;
 import io.cartwheel.cluster.shard.KeyLocks;
 import io.cartwheel.cluster.shard.LocalElements;
 import io.cartwheel.cluster.shard.LocalRows;
+import io.cartwheel.cluster.shard.OwnerChoice;
 import io.cartwheel.cluster.shard.PeerHealth;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
@@ -44,7 +45,7 @@ public final class RequestShard {
   private final InFlightRequests underWay;
   private final ReplicaReports reports;
   private final Predicate<NodeName> isReachable;
-  private final Predicate<NodeName> mayCoordinate;
+
   private final PeerReplies replies;
   private final MergeOutbox merges;
 
@@ -69,7 +70,6 @@ public final class RequestShard {
     this.replies = new PeerReplies(shard, settings);
     this.merges = new MergeOutbox(shard);
     this.isReachable = health()::isReachable;
-    this.mayCoordinate = node -> health().takesValues(node) && !health().isStopping(node);
   }
 
   public EventLoop loop() {
@@ -86,6 +86,10 @@ public final class RequestShard {
 
   public PeerHealth health() {
     return shard.health();
+  }
+
+  public OwnerChoice choice() {
+    return ring().choice();
   }
 
   public Calls calls() {
@@ -131,7 +135,7 @@ public final class RequestShard {
    * end.
    */
   public boolean hasLostAllMembers() {
-    return ring().lease().isMissing() && health().reachable().isEmpty();
+    return ring().lease().isMissing() && health().isAlone();
   }
 
   private boolean countsOnlyOwners(EntryId key) {
@@ -335,21 +339,11 @@ public final class RequestShard {
   }
 
   /**
-   * Which nodes may coordinate writes: all reachable ones that have free disk space, and are not
-   * about to end. If there is none, all reachable ones, so that deletes can go on.
-   */
-  public Predicate<NodeName> coordinators(Owners owners) {
-    return owners.coordinatorAfter(null, mayCoordinate) == null ? isReachable : mayCoordinate;
-  }
-
-  /**
    * Whether this node is drained, or nearly so, and another can coordinate the writes of these
    * owners.
    */
   public boolean leavesWritesToOthers(Owners owners) {
-    return ring().holdsWrites()
-        && owners.coordinatorAfter(null, node -> !node.equals(self()) && mayCoordinate.test(node))
-            != null;
+    return ring().holdsWrites() && choice().hasOtherCoordinator(owners);
   }
 
   /** Whether this shard has started, or woken from a long pause, only a moment ago. */

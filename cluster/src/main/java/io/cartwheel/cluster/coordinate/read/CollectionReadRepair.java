@@ -3,7 +3,6 @@ package io.cartwheel.cluster.coordinate.read;
 import io.cartwheel.cluster.collection.tree.CacheMiss;
 import io.cartwheel.cluster.coordinate.operation.FallbackRule;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
-import io.cartwheel.cluster.coordinate.operation.OwnerChoice;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.ReadMessages;
@@ -62,7 +61,7 @@ public final class CollectionReadRepair extends QuorumRead {
         shard,
         replicas.owners(),
         locker == null
-            ? OwnerChoice.askingOrder(replicas.owners(), shard.health()::isLagging)
+            ? shard.choice().askingOrder(replicas.owners())
             : lockable(shard, replicas.owners()),
         plan,
         new FallbackRule(shard, replicas.keyspace().consistency(), locker != null));
@@ -74,8 +73,7 @@ public final class CollectionReadRepair extends QuorumRead {
   /** The nodes that the executor is going to unlock. Any other would be left to lock recovery. */
   private static List<NodeName> lockable(RequestShard shard, Owners owners) {
     List<NodeName> nodes =
-        new ArrayList<>(
-            OwnerChoice.askingOrder(owners, shard.health()::isLagging).subList(0, owners.copies()));
+        new ArrayList<>(shard.choice().askingOrder(owners).subList(0, owners.copies()));
     nodes.addAll(owners.fallbacksInUse(shard.health()::isReachable));
     return nodes;
   }

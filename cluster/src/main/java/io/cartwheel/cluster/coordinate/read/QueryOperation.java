@@ -3,7 +3,6 @@ package io.cartwheel.cluster.coordinate.read;
 import com.codahale.metrics.Histogram;
 import io.cartwheel.cluster.coordinate.operation.AttemptResult;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
-import io.cartwheel.cluster.coordinate.operation.OwnerChoice;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.operation.UpdateCall;
 import io.cartwheel.cluster.coordinate.read.Queries.Route;
@@ -103,8 +102,8 @@ public final class QueryOperation<R> extends UpdateCall<R> {
       NodeName usual = super.coordinatorAfter(last);
       boolean hasChoice =
           last == null && request.place() == QueryRequest.ANY_OWNER && request.keys().size() == 1;
-      return usual != null && hasChoice
-          ? OwnerChoice.coordinator(shard.ring(), route, usual, shard.coordinators(route.owners()))
+      return usual != null && hasChoice && route.isAnyQuorumEnough(shard.ring())
+          ? shard.choice().promptQueryCoordinator(route.owners(), route.policy(), usual)
           : usual;
     }
     List<NodeName> nodes = route.owners().preferenceList();

@@ -11,7 +11,6 @@ import io.cartwheel.cluster.ring.KeyCount;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.cluster.shard.Calls;
-import io.cartwheel.cluster.shard.Ring;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -20,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +43,8 @@ public final class CountOperation extends Operation implements Calls.TimedAnswer
   /** Nodes that did not answer within a timeout; they are asked only if no other owner is left. */
   private final Set<NodeName> silent = new HashSet<>();
 
+  private final Predicate<NodeName> isExcluded =
+      node -> failed.contains(node) || counting.contains(node);
   private final List<Integer> left = new ArrayList<>();
   private final List<KeyCount> counts = new ArrayList<>();
   private boolean stillCounting;
@@ -82,27 +84,11 @@ public final class CountOperation extends Operation implements Calls.TimedAnswer
   }
 
   private @Nullable NodeName ownerToAsk(int partition) {
-    Ring ring = shard.ring();
-    NodeName best = null;
-    for (NodeName owner : ring.owners(partition).committed()) {
-      if (!ring.health().isReachable(owner) || failed.contains(owner) || counting.contains(owner)) {
-        continue;
-      } else if (penaltyOf(owner) == 0) {
-        return owner;
-      }
-      best = best == null || penaltyOf(owner) < penaltyOf(best) ? owner : best;
-    }
-    return best;
+    return shard.choice().keyCounter(shard.ring().owners(partition), isExcluded, silent);
   }
 
-  /**
-   * A silent owner is a worse choice than one that misses writes, and that is worse than one that
-   * lags.
-   */
   private int penaltyOf(NodeName owner) {
-    return (silent.contains(owner) ? 4 : 0)
-        + (shard.ring().health().isImpaired(owner) ? 2 : 0)
-        + (shard.health().isLagging(owner) ? 1 : 0);
+    return shard.choice().countPenalty(owner, silent);
   }
 
   /**

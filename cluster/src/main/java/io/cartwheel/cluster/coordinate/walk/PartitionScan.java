@@ -1,6 +1,5 @@
 package io.cartwheel.cluster.coordinate.walk;
 
-import io.cartwheel.cluster.coordinate.operation.OwnerChoice;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.read.QuorumRead;
 import io.cartwheel.cluster.format.Feature;
@@ -66,11 +65,7 @@ final class PartitionScan extends QuorumRead {
   private @Nullable End end;
 
   PartitionScan(RequestShard shard, Owners owners, Plan plan, Range range, Runnable done) {
-    super(
-        shard,
-        owners,
-        OwnerChoice.askingOrder(owners, shard.health()::isLagging).subList(0, owners.copies()),
-        plan);
+    super(shard, owners, shard.choice().askingOrder(owners).subList(0, owners.copies()), plan);
     this.range = range;
     this.done = done;
     this.wasHinted = isHinted();

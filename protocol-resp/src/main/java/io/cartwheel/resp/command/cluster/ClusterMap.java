@@ -8,6 +8,7 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.ring.Position;
+import io.cartwheel.cluster.shard.OwnerChoice;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
@@ -40,8 +41,7 @@ final class ClusterMap {
    * Adjacent slots of one master, both ends included. Their other owners are not shown as replicas:
    * they are masters of other slots, and clients give each node only one role.
    *
-   * @param master the first owner that is reachable and not drained; failing that the first
-   *     reachable one, or the first of all
+   * @param master as {@link OwnerChoice#master(Owners)}
    */
   record Run(int firstSlot, int lastSlot, Node master) {}
 
@@ -84,7 +84,9 @@ final class ClusterMap {
     }
     for (Owners owners : partitions) {
       Node head =
-          nodes.get(owners.head(name -> isReachable(name) != disownsSlots, drained::contains));
+          nodes.get(
+              OwnerChoice.master(
+                  owners, name -> isReachable(name) != disownsSlots, drained::contains));
       if (head != null) {
         append(owners.partition(), head);
       }

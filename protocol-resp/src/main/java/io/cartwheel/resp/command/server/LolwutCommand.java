@@ -63,7 +63,7 @@ final class LolwutCommand {
         return '.';
       }
       int partition = (int) (turn * ownership.partitions());
-      int holder = members.indexOf(ownership.of(partition).head(node -> true));
+      int holder = members.indexOf(ownership.of(partition).first());
       return holder < 0 ? '?' : LETTERS.charAt(holder % LETTERS.length());
     }
     double spoke = turn * 8;

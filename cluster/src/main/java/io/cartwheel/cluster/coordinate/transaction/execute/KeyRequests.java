@@ -4,7 +4,6 @@ import io.cartwheel.cluster.coordinate.operation.AttemptResult;
 import io.cartwheel.cluster.coordinate.operation.CoordinatorCall;
 import io.cartwheel.cluster.coordinate.operation.Deadline;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
-import io.cartwheel.cluster.coordinate.operation.OwnerChoice;
 import io.cartwheel.cluster.coordinate.operation.ReachableQuorum;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.format.Feature;
@@ -154,7 +153,7 @@ final class KeyRequests {
      */
     private boolean mayBypassTarget() {
       long ageMillis = shard.hybrid().nowMillis() - HybridClock.millisOf(scope.attempt().age());
-      return OwnerChoice.isAnyQuorumEnough(shard.ring(), route)
+      return route.isAnyQuorumEnough(shard.ring())
           && ageMillis < shard.settings().requestTimeoutMillis();
     }
 

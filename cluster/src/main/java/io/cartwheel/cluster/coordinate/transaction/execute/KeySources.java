@@ -5,13 +5,13 @@ import io.cartwheel.cluster.collection.PackBase;
 import io.cartwheel.cluster.collection.PackRecord;
 import io.cartwheel.cluster.collection.SharedSnapshot;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
-import io.cartwheel.cluster.coordinate.operation.OwnerChoice;
 import io.cartwheel.cluster.coordinate.transaction.execute.WorkspaceKey.Source;
 import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.Attempt;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
+import io.cartwheel.cluster.shard.OwnerChoice;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.version.Dot;
 import io.cartwheel.cluster.version.ErasedValues;
@@ -19,7 +19,6 @@ import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,15 +63,9 @@ record KeySources(
         : Source.QUORUM;
   }
 
-  /** As for a write; but a fallback only if no owner is left, and a suspect only if no other is. */
+  /** As {@link OwnerChoice#lockCoordinator}. */
   NodeName coordinatorOf(Owners owners) {
-    Predicate<NodeName> mayCoordinate = executor.shard().coordinators(owners);
-    NodeName trusted =
-        owners.coordinatorAfter(
-            null,
-            node -> owners.include(node) && mayCoordinate.test(node) && !suspects.contains(node));
-    NodeName any = trusted != null ? trusted : owners.coordinatorAfter(null, mayCoordinate);
-    return any != null ? any : owners.first();
+    return executor.shard().choice().lockCoordinator(owners, suspects);
   }
 
   /** As {@link #coordinatorOf}, but another owner in place of one that lags, where that is safe. */
@@ -83,8 +76,9 @@ record KeySources(
       return usual;
     }
     Ring ring = executor.shard().ring();
-    return OwnerChoice.coordinator(
-        ring, key, usual, node -> !suspects.contains(node) && !ring.health().isStopping(node));
+    return key.isAnyQuorumEnough(ring)
+        ? ring.choice().promptLockCoordinator(key.owners(), key.policy(), usual, suspects)
+        : usual;
   }
 
   /**
@@ -96,16 +90,9 @@ record KeySources(
     return mayBeBypassed ? coordinatorOf(key.replicas().owners()) : key.coordinator();
   }
 
-  /** A reachable owner, and no suspect, to coordinate in place of a blocked one; or null. */
+  /** As {@link OwnerChoice#lockCoordinatorBesides}. */
   @Nullable NodeName coordinatorBesides(Owners owners, NodeName blocked) {
-    Ring ring = executor.shard().ring();
-    return owners.coordinatorAfter(
-        null,
-        node ->
-            owners.include(node)
-                && !node.equals(blocked)
-                && ring.health().isReachable(node)
-                && !suspects.contains(node));
+    return executor.shard().choice().lockCoordinatorBesides(owners, blocked, suspects);
   }
 
   /** Loads the key if it can be read from this node's memory at once. */

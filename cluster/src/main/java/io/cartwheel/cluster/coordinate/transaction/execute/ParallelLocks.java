@@ -1,7 +1,6 @@
 package io.cartwheel.cluster.coordinate.transaction.execute;
 
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
-import io.cartwheel.cluster.coordinate.operation.OwnerChoice;
 import io.cartwheel.cluster.coordinate.transaction.execute.LockRound.Item;
 import io.cartwheel.cluster.message.BulkMessages.Role;
 import io.cartwheel.cluster.ring.NodeName;
@@ -24,8 +23,7 @@ final class ParallelLocks {
   }
 
   static boolean arePossible(Ring ring, KeyReplicas key) {
-    return OwnerChoice.isAnyQuorumEnough(ring, key)
-        && OwnerChoice.areAllPrompt(ring.health(), key.owners());
+    return key.isAnyQuorumEnough(ring) && ring.choice().areAllPrompt(key.owners());
   }
 
   /** The coordinator gets a claim too, because its snapshot does not say whether it is in sync. */

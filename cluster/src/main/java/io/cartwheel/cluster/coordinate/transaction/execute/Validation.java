@@ -1,6 +1,5 @@
 package io.cartwheel.cluster.coordinate.transaction.execute;
 
-import io.cartwheel.cluster.coordinate.operation.OwnerChoice;
 import io.cartwheel.cluster.coordinate.transaction.execute.LockRound.Item;
 import io.cartwheel.cluster.message.BulkMessages.Role;
 import io.cartwheel.cluster.ring.NodeName;
@@ -50,8 +49,7 @@ final class Validation {
     if (!isCoordinator) {
       (missing > 0 ? last : peers).add(new Item(coordinator, key, Role.VALIDATING_COORDINATOR));
     }
-    List<NodeName> owners =
-        OwnerChoice.askingOrder(key.replicas().owners(), ring.health()::isLagging);
+    List<NodeName> owners = ring.choice().askingOrder(key.replicas().owners());
     for (int i = 0; i < key.replicas().owners().copies() && missing > 0; i++) {
       NodeName owner = owners.get(i);
       if (!owner.equals(coordinator)

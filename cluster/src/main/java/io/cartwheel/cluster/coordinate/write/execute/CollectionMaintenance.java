@@ -173,11 +173,6 @@ public final class CollectionMaintenance {
 
   private boolean isCoordinator(EntryId key) {
     Ring ring = shard.ring();
-    return ring.table() != null
-        && ring.ownersOf(key)
-            .head(
-                node -> ring.health().isReachable(node) && !ring.health().isDrained(node),
-                ring.health()::isImpaired)
-            .equals(ring.self());
+    return ring.table() != null && ring.choice().maintainer(ring.ownersOf(key)).equals(ring.self());
   }
 }

@@ -79,7 +79,7 @@ public final class EvictionWrites {
     KeyReplicas replicas = KeyReplicas.of(ring, key);
     // The asker may have no link to the owner that this node would choose.
     return (replicas.owners().ownPlace() >= 0
-            || ring.coordinatorOf(replicas.owners()).equals(ring.self()))
+            || ring.choice().evictor(replicas.owners()).equals(ring.self()))
         // The former level can apply until the change to a cache is done.
         && !ring.keyspaces().of(key).consistency().isTransactional()
         && shard.hybrid().expiry().source() != TimeSource.NONE

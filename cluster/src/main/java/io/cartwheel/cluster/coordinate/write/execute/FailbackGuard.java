@@ -43,7 +43,7 @@ public final class FailbackGuard {
     if (owners.ownPlace() == 0) {
       return false;
     }
-    Predicate<NodeName> mayCoordinate = shard.coordinators(owners);
+    Predicate<NodeName> mayCoordinate = shard.choice().coordinators(owners);
     // In this order: a peer ceases to be the former only when it has become the latter.
     return owners.reachableBefore(
             node -> shard.health().isAboutToBeReachable(node) || mayCoordinate.test(node))

@@ -139,7 +139,7 @@ public final class ForwardedWrites {
     boolean isForFirst = !forward.write().retry();
     NodeName earlier =
         isForFirst && owners.ownPlace() != 0
-            ? owners.reachableBefore(shard.coordinators(owners))
+            ? owners.reachableBefore(shard.choice().coordinators(owners))
             : null;
     PendingWrite write =
         new PendingWrite(
