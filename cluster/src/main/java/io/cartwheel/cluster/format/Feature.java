@@ -171,6 +171,9 @@ public enum Feature {
 
   /** Nodes tell each other on which machines they run. */
   MACHINE_IDS(7),
+
+  /** The question which members and gateways a member reaches, if its release supports it. */
+  LINK_REPORTS(7),
   ;
 
   private final int version;

@@ -3,6 +3,7 @@ package io.cartwheel.cluster.inspect;
 import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.AdminMessages;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.RingCodec;
 import io.cartwheel.cluster.replica.ReplicaService;
 import io.cartwheel.cluster.replica.conflicts.ConflictIndex;
 import io.cartwheel.cluster.replica.hints.HintTable;
@@ -23,6 +24,7 @@ import io.cartwheel.cluster.version.MalformedException;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -182,6 +184,15 @@ public final class Inspector implements ConflictsView, HotKeysView, FlushesView,
         done);
   }
 
+  /** Collects the members and gateways that each of these members reaches, if it answers. */
+  public void links(List<NodeName> members, Consumer<SortedMap<NodeName, Set<NodeName>>> done) {
+    ask(
+        members,
+        Topic.LINKS.question(out -> {}),
+        in -> new TreeSet<>(in.readList(RingCodec::readName)),
+        done);
+  }
+
   @Override
   public KeySample sample() {
     return sample;
@@ -275,6 +286,9 @@ public final class Inspector implements ConflictsView, HotKeysView, FlushesView,
       reporter.report(question.readString(), reply);
     } else if (topic == Topic.CREDENTIALS.code) {
       credentials.accept(question.readBytes(), reply);
+    } else if (topic == Topic.LINKS.code) {
+      List<NodeName> reached = List.copyOf(home.health().servingPeers());
+      reply.accept(new ByteWriter().writeList(reached, RingCodec::writeName).finish());
     } else if (topic == Topic.FLUSHES.code) {
       flushes.inspect(question.readBoolean(), own -> reply.accept(own.encode()));
     } else if (topic == Topic.KEYSPACES.code) {

@@ -30,6 +30,9 @@ enum Topic {
   KEYSPACES(6),
   /** Whether a gateway could connect to the asker after a change of secrets or certificates. */
   CREDENTIALS(12),
+
+  /** The members and gateways that a member reaches. */
+  LINKS(14),
   /** The subscriptions of the node's clients, as part of a {@link Census}. */
   SUBSCRIPTIONS(20),
   /** The node's clients, likewise. The question can also close one. */

@@ -79,6 +79,16 @@ public final class Membership {
         .toList();
   }
 
+  /** As {@link ClusterBootstrap#mayBeFounder}. */
+  public boolean mayBeFounder() {
+    return parts.bootstrap.mayBeFounder();
+  }
+
+  /** As {@link ClusterBootstrap#hasMetFounder}. */
+  public boolean hasMetFounder() {
+    return parts.bootstrap.hasMetFounder();
+  }
+
   /** Decides which peers may connect. */
   public Network.Gate gate() {
     return parts.gate;

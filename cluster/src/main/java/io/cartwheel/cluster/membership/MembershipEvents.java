@@ -141,7 +141,11 @@ public final class MembershipEvents {
     } else if (message instanceof Control.AskAddresses asked) {
       parts.links.send(
           from,
-          DialledAddresses.answer(asked, parts.bootstrap.seats(), parts.reachability.connected()));
+          DialledAddresses.answer(
+              asked,
+              parts.bootstrap.seats(),
+              parts.reachability.connected(),
+              parts.links.opened()));
     } else if (message instanceof Control.TellAddresses told) {
       parts.addresses.onTold(told, parts.links.opened());
     } else {

@@ -31,7 +31,10 @@ public sealed interface Control extends Message {
   /** Asks where these members are, to which the sender has no connection. */
   record AskAddresses(List<NodeName> members) implements Control {}
 
-  /** Those of them to which the sender is connected, as they have introduced themselves there. */
+  /**
+   * Those of them to which the sender is connected, as they have introduced themselves there. One
+   * that announces a host name comes once more, with the IP address at which the sender sees it.
+   */
   record TellAddresses(List<MemberState> seats) implements Control {}
 
   /** Asks for the entry of one partition. */

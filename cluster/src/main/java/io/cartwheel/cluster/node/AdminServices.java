@@ -53,7 +53,8 @@ final class AdminServices {
                 services.requests.coordinators,
                 data.freshness,
                 new DrainMark(control.store, ports.io()),
-                warmUp));
+                warmUp,
+                new StopCheck(control.ring, membership, data.freshness, inspector)));
     this.checkpoints = new Checkpoints(data.shards.get(0), requestMillis, control::memberNames);
     SiteAdmin sites = services.sites == null ? null : services.sites.admin();
     UpgradeAdmin upgrade =

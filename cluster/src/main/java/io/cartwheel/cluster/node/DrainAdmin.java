@@ -2,6 +2,7 @@ package io.cartwheel.cluster.node;
 
 import io.cartwheel.cluster.ring.NodeName;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** Prepares a node for maintenance. Safe for use by all threads. */
 public interface DrainAdmin {
@@ -34,6 +35,14 @@ public interface DrainAdmin {
   /** Whether a member, perhaps this node, has said that it is drained. */
   boolean isDrained(NodeName member);
 
-  /** Why it is not safe to stop a node now, one line for each reason; empty if it is safe. */
+  /** Why the last heartbeats forbid stopping a node, one line for each reason. */
   List<String> obstaclesToStopping(NodeName node);
+
+  /**
+   * Asks the members for their links, and adds the obstacles that those show to {@link
+   * #obstaclesToStopping}.
+   *
+   * @param done gets an empty list if it is safe to stop the node; once, on any thread
+   */
+  void checkStop(NodeName node, Consumer<List<String>> done);
 }

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,7 +43,8 @@ final class NodeDrain implements DrainAdmin {
       List<CoordinatorShard> coordinators,
       ReplicaSyncState sync,
       DrainMark mark,
-      WarmUp warmUp) {}
+      WarmUp warmUp,
+      StopCheck stops) {}
 
   private final NodePorts ports;
   private final NodeSettings.Timeouts timeouts;
@@ -128,7 +130,12 @@ final class NodeDrain implements DrainAdmin {
 
   @Override
   public List<String> obstaclesToStopping(NodeName node) {
-    return StopCheck.obstacles(node, parts.ring, parts.membership);
+    return parts.stops.obstacles(node);
+  }
+
+  @Override
+  public void checkStop(NodeName node, Consumer<List<String>> done) {
+    parts.stops.check(node, done);
   }
 
   private void want(boolean drained, Runnable done) {

@@ -1,5 +1,9 @@
 package io.cartwheel.cluster.node;
 
+import io.cartwheel.cluster.antientropy.ReplicaSyncState;
+import io.cartwheel.cluster.format.Feature;
+import io.cartwheel.cluster.format.NodeVersions;
+import io.cartwheel.cluster.inspect.Inspector;
 import io.cartwheel.cluster.membership.Membership;
 import io.cartwheel.cluster.membership.gossip.MembershipView;
 import io.cartwheel.cluster.ring.Keyspace;
@@ -9,23 +13,68 @@ import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.shard.Ring;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Whether the cluster can do without one node for a while, by the members' last heartbeats. */
-final class StopCheck {
-  private StopCheck() {}
+/**
+ * Whether the cluster can do without one node for a while, by the members' last heartbeats and
+ * their links. Safe for use by all threads.
+ */
+record StopCheck(Ring ring, Membership membership, ReplicaSyncState sync, Inspector inspector) {
+  /** As {@link DrainAdmin#checkStop}. */
+  void check(NodeName stopped, Consumer<List<String>> done) {
+    Ownership ownership = ring.ownership();
+    List<NodeName> members = members();
+    if (ownership == null || !members.contains(stopped)) {
+      done.accept(obstacles(stopped));
+      return;
+    }
+    List<NodeName> asked = members.stream().filter(this::canReportLinks).toList();
+    inspector.links(
+        asked,
+        reports -> {
+          List<String> obstacles = new ArrayList<>(obstacles(stopped));
+          for (NodeName member : asked) {
+            if (!reports.containsKey(member) && !member.equals(stopped) && canReportLinks(member)) {
+              obstacles.add(member + " does not answer");
+            }
+          }
+          obstacles.addAll(
+              new LinkCheck(ownership, ring.keyspaces().all(), reports)
+                  .obstacles(stopped, members));
+          done.accept(obstacles);
+        });
+  }
 
-  /** As {@link DrainAdmin#obstaclesToStopping}; from any thread. */
-  static List<String> obstacles(NodeName stopped, Ring ring, Membership membership) {
+  /** An earlier release would ignore the question until it times out. */
+  private boolean canReportLinks(NodeName member) {
+    NodeVersions versions = membership.versions().of(member);
+    return ring.health().isReachable(member)
+        && versions != null
+        && Feature.LINK_REPORTS.isActiveAt(versions.supported().newest());
+  }
+
+  private List<NodeName> members() {
+    return membership.view().members().stream().map(Member::name).toList();
+  }
+
+  /** As {@link DrainAdmin#obstaclesToStopping}. */
+  List<String> obstacles(NodeName stopped) {
     MembershipView view = membership.view();
     Ownership ownership = ring.ownership();
-    List<NodeName> members = view.members().stream().map(Member::name).toList();
+    List<NodeName> members = members();
     List<String> obstacles = new ArrayList<>();
-    if (ownership == null || !members.contains(stopped)) {
+    if (ownership == null) {
+      // The other seeds cannot form the ring without this node.
+      return membership.mayBeFounder() ? List.of("the ring has not formed") : obstacles;
+    } else if (!members.contains(stopped)) {
       return obstacles;
     }
+    if (stopped.equals(ring.self()) && membership.hasMetFounder() && !sync.isFilled()) {
+      obstacles.add("the new cluster has not finished its first sync");
+    }
     for (NodeName member : members) {
-      String trouble = member.equals(stopped) ? null : troubleOf(member, ring, membership);
+      String trouble = member.equals(stopped) ? null : troubleOf(member);
       if (trouble != null) {
         obstacles.add(member + " " + trouble);
       }
@@ -48,7 +97,7 @@ final class StopCheck {
     return obstacles;
   }
 
-  private static @Nullable String troubleOf(NodeName member, Ring ring, Membership membership) {
+  private @Nullable String troubleOf(NodeName member) {
     int unscanned = membership.heartbeats().unscannedOf(member);
     if (!ring.health().isReachable(member)) {
       return "is unreachable";

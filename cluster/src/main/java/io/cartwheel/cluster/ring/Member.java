@@ -76,6 +76,11 @@ public record Member(
     return peerAddress.endsWith(":0") && hasAddresses();
   }
 
+  /** The same node, as reached at another address. */
+  public Member withPeerAddress(String other) {
+    return new Member(name, dataId, other, respAddress, clusterAddress, rack, weight, tls);
+  }
+
   Member withWeight(int other) {
     return weight == other
         ? this

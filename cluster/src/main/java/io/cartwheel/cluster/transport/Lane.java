@@ -18,6 +18,7 @@ import io.cartwheel.cluster.version.MalformedException;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.socket.DuplexChannel;
+import java.net.SocketAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -179,6 +180,10 @@ final class Lane implements PeerChannel.Conversation {
 
   NettyEventLoop loop() {
     return loop;
+  }
+
+  @Nullable SocketAddress remoteAddress() {
+    return channel.channel().remoteAddress();
   }
 
   /** Lets messages flow both ways; only on the loop. */

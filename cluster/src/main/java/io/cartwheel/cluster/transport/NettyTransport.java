@@ -34,6 +34,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.util.NetUtil;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -267,6 +268,18 @@ final class NettyTransport implements Network.Links {
   public long silentNanos(NodeName peer) {
     Link link = table.get(peer);
     return link != null && link.isUp() ? link.silentNanos() : Long.MAX_VALUE;
+  }
+
+  @Override
+  public @Nullable String observedAddress(NodeName peer) {
+    Link link = table.get(peer);
+    if (link == null || !link.isUp() || !Addresses.isHostName(link.member().peerAddress())) {
+      return null;
+    }
+    int port = Addresses.portOf(link.member().peerAddress());
+    return link.laneOf(Share.CONTROL).remoteAddress() instanceof InetSocketAddress remote
+        ? NetUtil.toSocketAddressString(NetUtil.toAddressString(remote.getAddress()), port)
+        : null;
   }
 
   @Override

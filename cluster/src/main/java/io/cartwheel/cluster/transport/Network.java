@@ -85,6 +85,14 @@ public interface Network {
     long silentNanos(NodeName peer);
 
     /**
+     * The IP address from which a connected member talks, with the port that it announces, as
+     * {@code ip:port}. Null unless it announces a host name. On the control loop.
+     */
+    default @Nullable String observedAddress(NodeName peer) {
+      return null;
+    }
+
+    /**
      * Closes the connections to a peer, as if they were lost; it is dialled again. From any thread.
      *
      * @param reason for the log, in a few words

@@ -2,6 +2,7 @@ package io.cartwheel.cluster.transport;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -80,6 +81,23 @@ class HostNamesTest {
     SocketNode b = nodes.start(node("b", "127.0.0.1").announced("b.test:" + port));
     b.links.dial(a.config.address());
     SocketNode.awaitLinked(a, b);
+  }
+
+  @Test
+  void peerWithAHostName_isObservedAtItsIpAddress_whicheverSideHasDialled() {
+    SocketNode a = nodes.start(node("a", "127.0.0.1").announced("a.test:" + port));
+    SocketNode b = nodes.start(node("b", "127.0.0.12").announced("b.test:" + port));
+    SocketNode c = nodes.start(node("c", "127.0.0.13"));
+    assertNull(a.links.observedAddress(b.name));
+
+    a.links.dial(b.config.address());
+    a.links.dial(c.config.address());
+    SocketNode.awaitLinked(a, b);
+    SocketNode.awaitLinked(a, c);
+
+    assertEquals(b.config.address(), a.links.observedAddress(b.name));
+    assertEquals(a.config.address(), b.links.observedAddress(a.name));
+    assertNull(a.links.observedAddress(c.name));
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.cartwheel.resp.fake;
 import io.cartwheel.cluster.node.DrainAdmin;
 import io.cartwheel.cluster.ring.NodeName;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** Node a drains at once, and nobody else may stop meanwhile. */
 final class FixedDrain implements DrainAdmin {
@@ -28,5 +29,10 @@ final class FixedDrain implements DrainAdmin {
   @Override
   public List<String> obstaclesToStopping(NodeName node) {
     return isDrained && !isDrained(node) ? List.of("a is drained or stopping") : List.of();
+  }
+
+  @Override
+  public void checkStop(NodeName node, Consumer<List<String>> done) {
+    done.accept(obstaclesToStopping(node));
   }
 }

@@ -66,7 +66,9 @@ public final class ClusterBootstrap {
   private List<String> ringSeeds;
 
   /** What a node waits for that has met a ring without it. */
-  private @Nullable String waiting;
+  private volatile @Nullable String waiting;
+
+  private volatile boolean hasMetFounder;
 
   /**
    * @param seeds {@code host:port} of all members, with or without this node
@@ -207,6 +209,9 @@ public final class ClusterBootstrap {
     if (theirTable == null) {
       if (table == null) {
         saidNoTable.add(from);
+        if (connected.containsKey(from)) {
+          hasMetFounder = true;
+        }
       }
       return Told.NOTHING;
     }
@@ -424,6 +429,19 @@ public final class ClusterBootstrap {
 
   public boolean isGateway() {
     return self.isGateway();
+  }
+
+  /** False for a gateway, and for a node that has met a ring without it; from any thread. */
+  public boolean mayBeFounder() {
+    return !self.isGateway() && waiting == null;
+  }
+
+  /**
+   * Whether this process has met another node while neither had a ring, as the first members of a
+   * cluster do; from any thread.
+   */
+  public boolean hasMetFounder() {
+    return hasMetFounder;
   }
 
   private @Nullable String obstacle() {

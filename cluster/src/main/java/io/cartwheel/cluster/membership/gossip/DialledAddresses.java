@@ -8,12 +8,18 @@ import io.cartwheel.cluster.transport.Network;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The addresses that a node dials: those of the seeds and of all members. A member that has moved
- * dials the others; but two that have both moved find each other only through a third. On the
- * control loop.
+ * dials the others; but two that have both moved find each other only through a third. So does a
+ * gateway, which nobody can dial, while DNS gives it a member's former IP address. On the control
+ * loop.
  */
 public final class DialledAddresses {
   /** While members are missing, one peer is asked for them in so many ticks. */
@@ -21,6 +27,10 @@ public final class DialledAddresses {
 
   private final NodeName self;
   private final List<String> addresses;
+
+  /** Where peers see the missing members. Another machine may get such an IP address later. */
+  private final Map<NodeName, String> observed = new TreeMap<>();
+
   private long ticks;
 
   public DialledAddresses(NodeName self, List<String> seeds) {
@@ -66,6 +76,11 @@ public final class DialledAddresses {
             .map(MemberState::name)
             .filter(name -> !name.equals(self) && !connected.contains(name))
             .toList();
+    for (NodeName member : List.copyOf(observed.keySet())) {
+      if (!missing.contains(member)) {
+        forgetUnlessNeeded(observed.remove(member), links);
+      }
+    }
     if (!missing.isEmpty()) {
       NodeName peer =
           List.copyOf(connected).get((int) (ticks / TICKS_PER_QUESTION % connected.size()));
@@ -74,17 +89,41 @@ public final class DialledAddresses {
   }
 
   public static Control.TellAddresses answer(
-      Control.AskAddresses asked, List<MemberState> seats, SortedSet<NodeName> connected) {
-    return new Control.TellAddresses(
-        seats.stream()
-            .filter(
-                state -> connected.contains(state.name()) && asked.members().contains(state.name()))
-            .toList());
+      Control.AskAddresses asked,
+      List<MemberState> seats,
+      SortedSet<NodeName> connected,
+      Network.Links links) {
+    List<MemberState> told = new ArrayList<>();
+    for (MemberState seat : seats) {
+      if (connected.contains(seat.name()) && asked.members().contains(seat.name())) {
+        told.add(seat);
+        String address = links.observedAddress(seat.name());
+        if (address != null) {
+          told.add(MemberState.of(seat.member().withPeerAddress(address), seat.status()));
+        }
+      }
+    }
+    return new Control.TellAddresses(told);
   }
 
   /** Nothing is believed: whoever answers there says who it is. */
   public void onTold(Control.TellAddresses told, Network.Links links) {
-    told.seats().forEach(state -> dial(state.member().peerAddress(), links));
+    Set<NodeName> named = new TreeSet<>();
+    for (MemberState seat : told.seats()) {
+      String address = seat.member().peerAddress();
+      if (named.add(seat.name())) {
+        dial(address, links);
+      } else if (!address.equals(observed.get(seat.name()))) {
+        forgetUnlessNeeded(observed.put(seat.name(), address), links);
+        links.dial(address);
+      }
+    }
+  }
+
+  private void forgetUnlessNeeded(@Nullable String address, Network.Links links) {
+    if (address != null && !addresses.contains(address) && !observed.containsValue(address)) {
+      links.forget(address);
+    }
   }
 
   private void dial(String address, Network.Links links) {

@@ -7,10 +7,10 @@ import io.cartwheel.resp.command.PeerProbe;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
-import io.cartwheel.resp.command.plan.ReportPlans;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** RING DRAIN, UNDRAIN and OKTOSTOP: taking a node down without failing requests at the others. */
 final class DrainCommands {
@@ -41,19 +41,28 @@ final class DrainCommands {
     RingView ring = call.services().ring();
     NodeName node = call.argc() == 3 ? Members.named(ring, call.arg(2)) : ring.self();
     if (node.equals(ring.self())) {
-      return new Plan.Local(() -> verdict(ring, node, call.services().config().hasUnsavedSecret()));
+      boolean isUnsaved = call.services().config().hasUnsavedSecret();
+      return new Plan.Task(done -> judge(ring, node, isUnsaved, done));
     }
     PeerProbe peers = call.services().process().peers();
-    return ReportPlans.<Boolean>of(
-        to -> peers.hasUnsavedSecret(node, to), isUnsaved -> verdict(ring, node, isUnsaved));
+    return new Plan.Task(
+        done -> peers.hasUnsavedSecret(node, isUnsaved -> judge(ring, node, isUnsaved, done)));
   }
 
-  private static Reply verdict(RingView ring, NodeName node, boolean hasUnsavedSecret) {
+  private static void judge(
+      RingView ring, NodeName node, boolean hasUnsavedSecret, Consumer<Reply> done) {
+    Consumer<List<String>> answer = found -> done.accept(verdict(node, found, hasUnsavedSecret));
     // A node without a ring can only speak for itself.
     String notReady = node.equals(ring.self()) ? null : ring.notReadyReason();
-    List<String> obstacles =
-        new ArrayList<>(
-            notReady == null ? ring.admin().drain().obstaclesToStopping(node) : List.of(notReady));
+    if (notReady == null) {
+      ring.admin().drain().checkStop(node, answer);
+    } else {
+      answer.accept(List.of(notReady));
+    }
+  }
+
+  private static Reply verdict(NodeName node, List<String> found, boolean hasUnsavedSecret) {
+    List<String> obstacles = new ArrayList<>(found);
     if (hasUnsavedSecret) {
       obstacles.add(
           node
