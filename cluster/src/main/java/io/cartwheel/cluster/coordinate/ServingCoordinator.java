@@ -212,18 +212,17 @@ public final class ServingCoordinator implements Coordinator {
       done.accept(new Result<>(null, new Failure.ReadOnly(readOnly)));
       return;
     }
-    // Only a transaction can refuse a request by the keys that it turns out to change.
-    boolean isTransactional =
-        readOnly != null
-            || node.ring().keyspaces().consistencyOf(request.entries()).isTransactional();
-    if (!isTransactional && !WriteHold.appliesTo(request)) {
+    boolean isStep =
+        SingleStep.canWrite(
+            request.entries(), request.update(), node.ring().keyspaces(), readOnly != null);
+    if (isStep && !WriteHold.appliesTo(request)) {
       behind.write(request, done);
     } else if (!hold.tryBegin()) {
       hold.defer(() -> beginWrite(request, done));
-    } else if (isTransactional || !SingleStep.canRun(request.entries(), request.update())) {
-      transactions.write(request, counted(done));
-    } else {
+    } else if (isStep) {
       behind.write(request, counted(done));
+    } else {
+      transactions.write(request, counted(done));
     }
   }
 

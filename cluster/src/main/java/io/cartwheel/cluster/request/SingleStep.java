@@ -1,13 +1,19 @@
 package io.cartwheel.cluster.request;
 
 import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.Position;
 import java.util.List;
 
 /**
  * Decides whether a request runs as a single step at one coordinator, or needs a transaction, which
- * locks its keys. Front ends and the {@link Coordinator} all ask here, so that they cannot
- * disagree.
+ * locks its keys.
+ *
+ * <p>{@link #canRun} judges a request's keys and size. Front ends ask it before they hand a request
+ * to the {@link Coordinator} as a write or a query. {@link #canWrite} has the last word on a write:
+ * {@code ServingCoordinator.beginWrite} asks it, and so turns even a plain SET of a transactional
+ * key into a transaction. If the key's level rises after that, {@code ForwardOperation.attempt}
+ * does.
  */
 public final class SingleStep {
   /** A message between nodes always holds so many of the longest values. */
@@ -18,7 +24,20 @@ public final class SingleStep {
 
   private SingleStep() {}
 
-  /** Whether an update on these keys can be a single step. */
+  /**
+   * Whether a write is a single step. Only eventual keys are written without locks.
+   *
+   * @param isAnyReadOnly whether this site may not change one of the keys. Only a transaction can
+   *     refuse a request by the keys that it turns out to change
+   */
+  public static boolean canWrite(
+      List<? extends EntryId> keys, Update<?> update, Keyspaces keyspaces, boolean isAnyReadOnly) {
+    return !isAnyReadOnly
+        && !keyspaces.consistencyOf(keys).isTransactional()
+        && canRun(keys, update);
+  }
+
+  /** Whether an update on these keys fits into a single step, whatever their level. */
   public static boolean canRun(List<? extends EntryId> keys, Update<?> update) {
     return shareCoordinator(keys) && !update.traits().has(Trait.USES_UNDECLARED_KEYS);
   }

@@ -1,14 +1,19 @@
 package io.cartwheel.cluster.node;
 
 import io.cartwheel.cluster.kit.TestUpdates;
+import io.cartwheel.cluster.message.BulkMessages;
 import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.message.EventMessages;
 import io.cartwheel.cluster.message.ForwardMessages;
 import io.cartwheel.cluster.message.MergeMessages;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.ReadMessages;
+import io.cartwheel.cluster.message.TransactionMessages;
 import io.cartwheel.cluster.replica.RowProbe;
+import io.cartwheel.cluster.replica.rows.disk.NodeStore;
+import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.shard.Promise;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.cluster.version.VersionVector;
@@ -17,6 +22,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Tells what nodes do, in lines that a person can follow. A row is its context and its siblings,
@@ -65,8 +72,19 @@ final class Narrator {
       } else if (operation.table().equals(RowProbe.HINTS)) {
         String hint = RowProbe.hint(operation.key());
         add(at + (operation.value() == null ? " no longer keeps " : " keeps ") + hint);
+      } else if (operation.table().equals(NodeStore.RECORDS)) {
+        add(at + " " + recordWords(operation.value()));
       }
     }
+  }
+
+  private static String recordWords(byte[] stored) {
+    if (stored == null) {
+      return "deletes the commit record";
+    }
+    return Promise.isOne(stored)
+        ? "stores a " + Promise.decode(stored).kind().name().toLowerCase(java.util.Locale.ROOT)
+        : "stores the commit record";
   }
 
   private String words(Message message) {
@@ -107,7 +125,57 @@ final class Narrator {
     } else if (message instanceof MergeMessages.PassedOver) {
       return "a write has passed you over";
     }
+    return transactionWords(message);
+  }
+
+  private String transactionWords(Message message) {
+    if (message instanceof TransactionMessages.Open open) {
+      return "lock and fetch " + text(open.key());
+    } else if (message instanceof TransactionMessages.Granted granted) {
+      return "locked, it is "
+          + words(granted.head())
+          + ", write "
+          + dot(granted.dot().actor(), granted.dot().counter());
+    } else if (message instanceof BulkMessages.LockAll all) {
+      return "lock " + join(all.claims().stream().map(claim -> text(claim.key())));
+    } else if (message instanceof BulkMessages.LockedAll all) {
+      return join(all.results().stream().map(Narrator::words));
+    } else if (message instanceof TransactionMessages.StoreRecord record) {
+      return "store the commit record" + (record.merge() == null ? "" : ", then merge its rows");
+    } else if (message instanceof TransactionMessages.Apply apply) {
+      return words(apply.slice());
+    } else if (message instanceof BulkMessages.AppliedAll all) {
+      return all.refused().isEmpty() ? "merged" : "not merged";
+    } else if (message instanceof TransactionMessages.Inquire inquiry) {
+      return inquiry.fences()
+          ? "deliver the commit record, or fence it"
+          : "are you at work on the transaction?";
+    } else if (message instanceof TransactionMessages.Verdict verdict) {
+      return verdict.yes() ? "yes" : "no";
+    } else if (message instanceof TransactionMessages.ForgetRecord) {
+      return "forget the commit record";
+    }
     return unfold(message.getClass().getSimpleName());
+  }
+
+  private static String words(BulkMessages.ClaimResult result) {
+    return result.status() == BulkMessages.Status.HELD
+        ? "locked, with a digest"
+        : "not locked: " + result.status();
+  }
+
+  private String words(TransactionMessages.Slice slice) {
+    Stream<String> merges =
+        slice.allRows().stream().map(one -> "merge " + text(one.entry()) + " " + words(one.row()));
+    return join(Stream.concat(merges, slice.isLast() ? Stream.of("unlock") : Stream.empty()));
+  }
+
+  private static String text(EntryId entry) {
+    return TestUpdates.text(entry.key());
+  }
+
+  private static String join(Stream<String> parts) {
+    return parts.collect(Collectors.joining(", "));
   }
 
   /** {@code CompareRoots} as {@code compare roots}. */

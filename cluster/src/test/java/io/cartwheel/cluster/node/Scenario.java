@@ -4,9 +4,13 @@ import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.message.ForwardMessages.Write.Kind;
+import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.request.Coordinator.GetRequest;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.ring.ClientSettings;
+import io.cartwheel.cluster.ring.Consistency;
+import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.VersionVector;
@@ -14,6 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -25,12 +30,15 @@ import java.util.stream.Collectors;
  *
  * <pre>
  * start N [grace=MS floor=MS] [hints=none]   N nodes, until all are connected and current
+ * start N level=transactional                the same, with keys of that consistency level
+ * gateway                                    starts the gateway g0, until it serves
  * owners KEY                                 who keeps a key, in order
  * set n0 KEY VALUE                           a client's plain SET at that node
  * delete n0 KEY                              a client's DEL
  * get n0 KEY                                 a client's GET; the next merge uses its token
  * merge n0 KEY VALUE                         a SET with the token of the last GET
  * kill n0, start n0                          as by kill -9, and back again
+ * kill n0 before TYPE                        it dies when such a message is on its way to it
  * cut n0 n1, heal                            no connection between the two, and all well again
  * lose TYPE n0                               messages of this type to the node are lost, until heal
  * wait MS                                    time passes
@@ -56,6 +64,11 @@ final class Scenario implements AutoCloseable {
   private final List<String> lost = new ArrayList<>();
   private final Map<String, VersionVector> tokens = new TreeMap<>();
   private SimulatedCluster cluster;
+  private SimulatedCluster.Machine gateway;
+
+  /** The type of a message and the name of its receiver, which is to die before it arrives. */
+  private String fatal;
+
   private int awaited;
 
   Scenario(Path directory) {
@@ -83,7 +96,8 @@ final class Scenario implements AutoCloseable {
       case "delete" -> write(words[1], words[2], Kind.PLAIN, TestUpdates.delete());
       case "merge" -> write(words[1], words[2], Kind.CONTEXT, TestUpdates.set(words[3]));
       case "get" -> get(words[1], words[2]);
-      case "kill" -> machine(words[1]).kill();
+      case "gateway" -> startGateway();
+      case "kill" -> kill(words);
       case "cut" -> cluster.network.cut(machine(words[1]).address(), machine(words[2]).address());
       case "lose" -> lost.add(words[1] + " " + machine(words[2]).address());
       case "heal" -> {
@@ -116,16 +130,61 @@ final class Scenario implements AutoCloseable {
     cluster.startAll();
     cluster.await(this::areAllCurrent, "current replicas");
     cluster.time.advanceMillis(SETTLING_MILLIS);
-    cluster.network.observe(narrator::onSent);
+    cluster.network.observe(this::onSent);
     for (int i = 0; i < cluster.size(); i++) {
       listen(cluster.machine(i));
     }
+  }
+
+  private void startGateway() {
+    // A member's front end would do this, and a gateway waits for it.
+    for (int i = 0; i < cluster.size(); i++) {
+      cluster
+          .machine(i)
+          .node
+          .ring()
+          .offerToGateways(new ClientSettings(new TreeMap<>(), new byte[0]));
+    }
+    gateway = cluster.addGateway();
+    gateway.start();
+    RingView ring = gateway.node.ring();
+    cluster.await(() -> ring.ownership() != null && !ring.lacksLease(), "lease");
+    cluster.time.advanceMillis(SETTLING_MILLIS);
+    narrator.clear();
+  }
+
+  private void kill(String[] words) {
+    if (words.length == 2) {
+      machine(words[1]).kill();
+    } else {
+      fatal = words[3] + " " + words[1];
+    }
+  }
+
+  private void onSent(NodeName from, NodeName to, Message message, boolean arrives) {
+    narrator.onSent(from, to, message, arrives);
+    if ((message.getClass().getSimpleName() + " " + to).equals(fatal)) {
+      fatal = null;
+      cluster.time.afterMillis(0, () -> dieUnanswered(to));
+    }
+  }
+
+  private void dieUnanswered(NodeName name) {
+    machine(name.value()).kill();
+    narrator.add(name + " dies");
+    awaited = 0;
   }
 
   private void set(String setting) {
     String[] parts = setting.split("=", -1);
     NodeSettings.Repair repair = cluster.repair;
     switch (parts[0]) {
+      case "level" ->
+          cluster.keyspaces =
+              new Keyspaces(
+                  List.of(
+                      SimulatedCluster.keyspace("", 3, 2, 2)
+                          .atLevel(Consistency.valueOf(parts[1].toUpperCase(Locale.ROOT)))));
       case "grace" ->
           cluster.limits =
               new NodeSettings.Limits(1 << 20, 10, 100, Long.parseLong(parts[1]), 300, 0);
@@ -161,7 +220,7 @@ final class Scenario implements AutoCloseable {
   }
 
   private SimulatedCluster.Machine machine(String name) {
-    return cluster.machine(Integer.parseInt(name.substring(1)));
+    return name.equals("g0") ? gateway : cluster.machine(Integer.parseInt(name.substring(1)));
   }
 
   private String owners(String key) {

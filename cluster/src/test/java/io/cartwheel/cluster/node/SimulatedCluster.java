@@ -50,6 +50,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Whole nodes in one thread under virtual time: real protocols, real message codec, memory engines;
@@ -85,6 +86,7 @@ final class SimulatedCluster implements AutoCloseable {
   private final int shards;
 
   private final List<Machine> machines = new ArrayList<>();
+  private final List<Machine> gateways = new ArrayList<>();
 
   /** Of all nodes that start from now on. */
   Update.Decoder decoder = new TestUpdates();
@@ -150,6 +152,7 @@ final class SimulatedCluster implements AutoCloseable {
   final class Machine implements LastingFault.Host {
     final int index;
     private final List<String> seeds;
+    private boolean isGateway;
     StallingEngine disk = newDisk();
     List<FakeEventLoop> loops;
     private FakeEventLoop control;
@@ -206,7 +209,7 @@ final class SimulatedCluster implements AutoCloseable {
     }
 
     NodeName name() {
-      return new NodeName(Character.toString('n' + subnet) + index);
+      return new NodeName((isGateway ? "g" : Character.toString('n' + subnet)) + index);
     }
 
     /** Keys of all rows on the disk. */
@@ -389,7 +392,9 @@ final class SimulatedCluster implements AutoCloseable {
 
     @Override
     public String address() {
-      return SimulatedCluster.this.address(index);
+      return isGateway
+          ? "10.1." + subnet + "." + (index + 1) + ":0"
+          : SimulatedCluster.this.address(index);
     }
 
     @Override
@@ -418,7 +423,7 @@ final class SimulatedCluster implements AutoCloseable {
 
   @Override
   public void close() {
-    for (Machine machine : machines) {
+    for (Machine machine : Stream.concat(machines.stream(), gateways.stream()).toList()) {
       if (machine.isRunning()) {
         machine.kill();
       }
@@ -438,6 +443,15 @@ final class SimulatedCluster implements AutoCloseable {
   Machine add() {
     machines.add(new Machine(machines.size(), List.of(address(0), address(machines.size()))));
     return machines.get(machines.size() - 1);
+  }
+
+  /** A gateway that knows the first machine's address; it is not started yet. */
+  Machine addGateway() {
+    Machine gateway = new Machine(gateways.size(), List.of(address(0)));
+    gateway.isGateway = true;
+    gateway.build = Build.GATEWAY.supported();
+    gateways.add(gateway);
+    return gateway;
   }
 
   Machine machine(int index) {
