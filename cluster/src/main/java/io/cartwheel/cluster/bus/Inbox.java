@@ -315,8 +315,13 @@ final class Inbox {
     }
   }
 
-  void forget(NodeName gateway) {
+  /** The gateway's clients drop their caches when it returns, so only its events still matter. */
+  void onLongAbsent(NodeName gateway) {
     taken.remove(gateway);
+    interests.set(gateway, new ClusterEvent.Interest(interests.eventsOf(gateway), List.of()));
+  }
+
+  void forget(NodeName gateway) {
     interests.forget(gateway);
     shareGatewayEvents(() -> {});
   }

@@ -221,10 +221,27 @@ public final class NodeBus implements ClusterBus {
     }
 
     @Override
-    public void onForgotten(NodeName node) {
+    public void onLongAbsent(NodeName node) {
       onEachShard(part -> part.tracked.onForgotten(node));
-      onEachShard(part -> part.streams.forget(node));
+      inbox.onLongAbsent(node);
+      Runnable forget = () -> first.shard.loop().execute(() -> monitor.forget(node));
+      if (reportsGapsTo(node)) {
+        // Until then, the gateway can return with all its subscribers.
+        onEachShard(part -> part.streams.to(node).whenMissed(forget));
+      } else {
+        forget.run();
+      }
+    }
+
+    @Override
+    public void onForgotten(NodeName node) {
+      // A second shard's report would close the subscribers that have come back after the first.
+      onEachShard(part -> part.streams.forget(node, part == first && reportsGapsTo(node)));
       inbox.forget(node);
+    }
+
+    private boolean reportsGapsTo(NodeName node) {
+      return routes.isActive() && routes.isGateway(node);
     }
 
     @Override

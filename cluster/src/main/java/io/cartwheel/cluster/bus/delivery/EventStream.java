@@ -67,6 +67,8 @@ public final class EventStream implements Calls.Answer {
   /** Where the latest attempt has gone. */
   private @Nullable NodeName hop;
 
+  private @Nullable Runnable onMissed;
+
   private long waitingBytes;
   private long batchBytes;
   private long number;
@@ -129,7 +131,31 @@ public final class EventStream implements Calls.Answer {
       hasGap = true;
     } else if (!isCutOff && !isResent && !isPublishedElsewhere(message)) {
       missed.add(message, shard.nanos());
+      runIfMissed();
     }
+  }
+
+  /**
+   * Runs the task once the node's subscribers have missed something, perhaps at once. It replaces
+   * an earlier task.
+   */
+  public void whenMissed(Runnable task) {
+    onMissed = task;
+    runIfMissed();
+  }
+
+  private void runIfMissed() {
+    Runnable task = onMissed;
+    if (task != null && !missed.isEmpty()) {
+      onMissed = null;
+      task.run();
+    }
+  }
+
+  /** Nobody has noted what the node has missed, so it may be any notice up to now. */
+  void onAllMissed() {
+    missed.addAll();
+    onGap();
   }
 
   /** Keys go on expiring at a member that is cut off, but their other owners have taken over. */

@@ -7,6 +7,8 @@ import io.cartwheel.cluster.message.ClusterEvent;
 import io.cartwheel.cluster.request.ClusterBus;
 import io.cartwheel.cluster.ring.NodeName;
 import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -18,6 +20,9 @@ import java.util.function.LongConsumer;
  * only.
  */
 public final class EventStreams {
+  /** Bounds the names of forgotten gateways to about 1 MB. */
+  private static final int MAX_FORGOTTEN = 4_096;
+
   private final Router router;
   private final ByteBudget budget;
   private final Counter dropped;
@@ -26,6 +31,9 @@ public final class EventStreams {
   /** A forgotten gateway may return, and would ignore batches with numbers that it has seen. */
   private long forgottenNumber;
 
+  /** The forgotten gateways that have yet to hear of their gap, the oldest first. */
+  private final Set<NodeName> owedGap = new LinkedHashSet<>();
+
   public EventStreams(Router router, ByteBudget budget, Counter dropped) {
     this.router = router;
     this.budget = budget;
@@ -33,8 +41,16 @@ public final class EventStreams {
   }
 
   public EventStream to(NodeName node) {
-    return streams.computeIfAbsent(
-        node, name -> new EventStream(router, name, router.shard().incarnation(), forgottenNumber));
+    return streams.computeIfAbsent(node, this::open);
+  }
+
+  private EventStream open(NodeName node) {
+    EventStream stream =
+        new EventStream(router, node, router.shard().incarnation(), forgottenNumber);
+    if (owedGap.remove(node)) {
+      stream.onAllMissed();
+    }
+    return stream;
   }
 
   /** Sends a notice for which nobody waits, if there is room for it. */
@@ -113,11 +129,23 @@ public final class EventStreams {
     }
   }
 
-  public void forget(NodeName gateway) {
+  /**
+   * Frees a gateway's stream, and with it the record of what the gateway has missed.
+   *
+   * @param owesGap whether its next stream begins with the report that it has missed everything
+   */
+  public void forget(NodeName gateway, boolean owesGap) {
+    if (owesGap && owedGap.add(gateway) && owedGap.size() > MAX_FORGOTTEN) {
+      owedGap.remove(owedGap.iterator().next());
+    }
     EventStream stream = streams.remove(gateway);
     if (stream != null) {
-      stream.drop();
       forgottenNumber = Math.max(forgottenNumber, stream.lastNumber());
+      stream.drop();
+    }
+    if (owesGap && router.routes().reaches(gateway)) {
+      // The gateway has returned just now, so nothing else may open its next stream for long.
+      to(gateway).onRoute();
     }
   }
 }

@@ -1,7 +1,6 @@
 package io.cartwheel.cluster.bus.delivery;
 
 import com.codahale.metrics.Counter;
-import io.cartwheel.cluster.bus.route.RouteMonitor;
 import io.cartwheel.cluster.bus.route.Router;
 import io.cartwheel.cluster.bus.route.Routes;
 import io.cartwheel.cluster.environment.Countdown;
@@ -30,9 +29,6 @@ public final class LocalSubscribers {
    */
   private static final int LINGER_TICKS = 5;
 
-  /** After a longer absence, the members may have forgotten what this gateway has missed. */
-  private static final long MAX_ABSENCE_MILLIS = RouteMonitor.FORGET_MILLIS * 2 / 3;
-
   private enum State {
     /** The node has said nothing, so its peers assume that it has subscribers. */
     UNDECLARED,
@@ -49,6 +45,7 @@ public final class LocalSubscribers {
   private final EventStreams streams;
   private final Supplier<ClusterBus.Listener> listener;
   private final Counter closed;
+  private final AbsenceDetector absence;
 
   /** One task for each SUBSCRIBE that waits. */
   private final List<Runnable> waiting = new ArrayList<>();
@@ -60,9 +57,6 @@ public final class LocalSubscribers {
   private long subscribedNanos;
   private int idleTicks;
 
-  /** When a member was last reachable, by the wall clock, which also counts a suspension. */
-  private long contactMillis;
-
   public LocalSubscribers(
       Router router, EventStreams streams, Supplier<ClusterBus.Listener> listener, Counter closed) {
     this.shard = router.shard();
@@ -70,6 +64,7 @@ public final class LocalSubscribers {
     this.streams = streams;
     this.listener = listener;
     this.closed = closed;
+    this.absence = new AbsenceDetector(shard.clock());
   }
 
   /** A front end has begun to listen. */
@@ -91,7 +86,7 @@ public final class LocalSubscribers {
     if (state != State.ANNOUNCING) {
       state = State.ANNOUNCING;
       informed.clear();
-      contactMillis = shard.clock().wallMillis();
+      absence.reset();
       Countdown known = new Countdown();
       for (NodeName peer : routes.reachablePeers()) {
         Runnable ended = known.add();
@@ -118,7 +113,7 @@ public final class LocalSubscribers {
   }
 
   private void onTick() {
-    checkAbsence();
+    checkAbsence(Set.of());
     idleTicks = listener.get().hasSubscribers() ? 0 : idleTicks + 1;
     if (idleTicks < LINGER_TICKS) {
       shard.loop().schedule(TICK_MILLIS, this::onTick);
@@ -128,18 +123,16 @@ public final class LocalSubscribers {
     }
   }
 
-  private void checkAbsence() {
-    if (state == State.SUBSCRIBED && !shard.health().isAlone()) {
-      long nowMillis = shard.clock().wallMillis();
-      if (shard.ring().isOutside() && nowMillis - contactMillis > MAX_ABSENCE_MILLIS) {
-        closed.inc(listener.get().onMissed(List.of(), true, true));
-      }
-      contactMillis = nowMillis;
+  private void checkAbsence(Set<NodeName> justFound) {
+    if (state == State.SUBSCRIBED
+        && absence.hasReturned(shard.health().reachable(), justFound)
+        && shard.ring().isOutside()) {
+      closed.inc(listener.get().onMissed(List.of(), true, true));
     }
   }
 
   public void onFound(NodeName peer) {
-    checkAbsence();
+    checkAbsence(Set.of(peer));
     tell(peer, hasArrived -> {});
   }
 

@@ -20,6 +20,9 @@ final class MissedMessages {
   private boolean hasEvents;
   private long latestNanos;
 
+  /** Whether messages were dropped without a record of their channels and times. */
+  private boolean isUnrecorded;
+
   /** Counts the additions, so that a report can tell whether it is still complete. */
   private long additions;
 
@@ -36,12 +39,17 @@ final class MissedMessages {
     }
   }
 
+  void addAll() {
+    additions++;
+    isUnrecorded = true;
+  }
+
   private boolean isOverflowing() {
     return sizeBytes > MAX_BYTES;
   }
 
   boolean isEmpty() {
-    return sizeBytes == 0 && !hasEvents;
+    return sizeBytes == 0 && !hasEvents && !isUnrecorded;
   }
 
   long additions() {
@@ -49,6 +57,9 @@ final class MissedMessages {
   }
 
   ClusterEvent.Missed report(long nowNanos) {
+    if (isUnrecorded) {
+      return new ClusterEvent.Missed(List.of(), true, true, 0);
+    }
     return new ClusterEvent.Missed(
         List.copyOf(channels), isOverflowing(), hasEvents, nowNanos - latestNanos);
   }
@@ -59,6 +70,7 @@ final class MissedMessages {
       channels.clear();
       sizeBytes = 0;
       hasEvents = false;
+      isUnrecorded = false;
     }
   }
 }

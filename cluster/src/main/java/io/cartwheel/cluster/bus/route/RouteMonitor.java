@@ -3,9 +3,11 @@ package io.cartwheel.cluster.bus.route;
 import io.cartwheel.cluster.message.EventMessages;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.Shard;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -17,8 +19,11 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class RouteMonitor {
-  /** A node outside the ring is forgotten when there has been no route to it for this long. */
+  /** A node outside the ring may be forgotten when there has been no route to it for this long. */
   public static final long FORGET_MILLIS = 30_000;
+
+  /** Gateways that never return stay known until they miss a message, but only so many. */
+  private static final int MAX_LONG_ABSENT = 256;
 
   private static final long VERSION_POLL_MILLIS = 200;
 
@@ -34,6 +39,9 @@ public final class RouteMonitor {
     /** A member has left the ring, and goes on as a gateway. */
     void onMemberLeft();
 
+    /** The node has had no route for {@link #FORGET_MILLIS}, and awaits {@link #forget}. */
+    void onLongAbsent(NodeName node);
+
     void onForgotten(NodeName node);
 
     /** The cluster's version allows routes from now on. */
@@ -48,6 +56,9 @@ public final class RouteMonitor {
   private final LinkReports reports;
   private final Map<NodeName, Route> current = new TreeMap<>();
   private final Map<NodeName, Long> lostNanos = new TreeMap<>();
+
+  /** The lost nodes that may be forgotten, the oldest first. */
+  private final Set<NodeName> longAbsent = new LinkedHashSet<>();
 
   public RouteMonitor(Shard shard, Routes routes, Listener listener) {
     this.shard = shard;
@@ -87,16 +98,30 @@ public final class RouteMonitor {
     SortedSet<NodeName> nodes = routes.reachablePeers();
     nodes.addAll(current.keySet());
     nodes.forEach(node -> review(node, false));
-    List<NodeName> forgotten = lostNanos.keySet().stream().filter(this::isToForget).toList();
-    forgotten.forEach(lostNanos::remove);
+    for (NodeName node : lostNanos.keySet()) {
+      if (isLongAbsent(node) && longAbsent.add(node)) {
+        routes.forget(node);
+        listener.onLongAbsent(node);
+      }
+    }
     if (routes.isActive()) {
       nodes.addAll(lostNanos.keySet());
       nodes.addAll(shard.ring().members());
       routes.setKnown(nodes);
       reports.update();
     }
-    forgotten.forEach(routes::forget);
-    forgotten.forEach(listener::onForgotten);
+    if (longAbsent.size() > MAX_LONG_ABSENT) {
+      forget(longAbsent.iterator().next());
+    }
+  }
+
+  /** Sends a long absent node nothing more. Does nothing if the node has returned. */
+  public void forget(NodeName node) {
+    if (longAbsent.remove(node)) {
+      lostNanos.remove(node);
+      review();
+      listener.onForgotten(node);
+    }
   }
 
   private void review(NodeName node, boolean hasNewLink) {
@@ -113,6 +138,7 @@ public final class RouteMonitor {
     Route route = new Route(hop, routes.isGateway(node));
     Route before = current.put(node, route);
     lostNanos.remove(node);
+    longAbsent.remove(node);
     if (before != null && route.isGateway && !before.isGateway) {
       listener.onMemberLeft();
     }
@@ -123,7 +149,7 @@ public final class RouteMonitor {
     }
   }
 
-  private boolean isToForget(NodeName node) {
+  private boolean isLongAbsent(NodeName node) {
     long absentNanos = shard.nanos() - Objects.requireNonNull(lostNanos.get(node));
     return !routes.isMember(node) && TimeUnit.NANOSECONDS.toMillis(absentNanos) >= FORGET_MILLIS;
   }
