@@ -337,6 +337,20 @@ class SilentLossTest extends SourceFixture {
     assertTrue(details.contains("sampled keys are missing"), details);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"", " MODE SCAN"})
+  void cutOver_failsAfterAFlushOfASmallDatabase_besideALargeOne(String mode) throws Exception {
+    there("DEBUG POPULATE 3000", "SELECT 1", "DEBUG POPULATE 20");
+    follow(redis, mode);
+    here("SELECT 1", "FLUSHDB");
+
+    Status status = control.cutOver(1);
+
+    assertEquals(List.of("1"), texts(status, "problem", "db"));
+    String details = texts(status, "problem", "detail").toString();
+    assertTrue(details.contains("this and 19 other sampled keys are missing"), details);
+  }
+
   @Test
   void cutOver_warnsOfEachDatabaseWhoseCountDiffers() throws Exception {
     there("SET equal 1", "SELECT 2", "DEBUG POPULATE 500");

@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  * writes. The check itself only reads.
  *
  * <p>A third of the sample is of the keys that were copied. A third is listed at the source, to
- * find keys that were never announced, and a third at the target, to find missed deletions. Writers
+ * find keys that were never announced, and a third at the target, to find missed deletions. A type that is in several databases is also sampled in each of them. Writers
  * may still be running, so a difference counts only if neither side's key changes while the
  * migration catches up several times.
  */
@@ -167,8 +167,9 @@ public final class SampleCheck {
       for (ValueKind kind : ValueKind.values()) {
         List<KeyName> keys = sampleOf(kind, atSource.getOrDefault(kind, List.of()));
         sampled.addAll(keys);
-        compareWithinLimit(keys, source);
+        compareWithinLimit(keys, source, BYTES_PER_TYPE);
       }
+      compareEachDatabase(atSource.values(), sampled);
       for (List<KeyName> listed : atTarget.values()) {
         // Without the option, a key that was never copied is the target's own, and may stay.
         List<KeyName> keys =
@@ -180,7 +181,23 @@ public final class SampleCheck {
                         .toList())
                 .toList();
         fromTarget.addAll(keys);
-        compareWithinLimit(keys, target);
+        compareWithinLimit(keys, target, BYTES_PER_TYPE);
+      }
+    }
+
+    /** A type's sample may have next to no key of a small database, whose loss would not show. */
+    private void compareEachDatabase(Collection<List<KeyName>> listedByType, Set<KeyName> sampled)
+        throws IOException {
+      for (List<KeyName> listed : listedByType) {
+        Map<Integer, List<KeyName>> byDatabase =
+            listed.stream().collect(Collectors.groupingBy(KeyName::database));
+        if (byDatabase.size() > 1) {
+          for (List<KeyName> ofDatabase : byDatabase.values()) {
+            List<KeyName> keys = choose(ofDatabase).filter(key -> !sampled.contains(key)).toList();
+            sampled.addAll(keys);
+            compareWithinLimit(keys, source, BYTES_PER_TYPE / byDatabase.size());
+          }
+        }
       }
     }
 
@@ -193,8 +210,9 @@ public final class SampleCheck {
       }
     }
 
-    private void compareWithinLimit(List<KeyName> keys, SampledServers side) throws IOException {
-      long limit = side.readBytes() + BYTES_PER_TYPE;
+    private void compareWithinLimit(List<KeyName> keys, SampledServers side, long bytes)
+        throws IOException {
+      long limit = side.readBytes() + bytes;
       for (int from = 0; from < keys.size() && side.readBytes() < limit; from += BATCH_KEYS) {
         suspects.putAll(compare(keys.subList(from, Math.min(keys.size(), from + BATCH_KEYS))));
       }

@@ -38,6 +38,9 @@ final class SampledServers {
 
   private static final int LISTED_PAGES = 4;
 
+  /** However many databases there are, each gets enough names for a sample of its own. */
+  private static final int MIN_PAGE_KEYS = CopiedKeys.SAMPLED_PER_TYPE / LISTED_PAGES;
+
   private record Master(BitSet slots, Shard shard) {}
 
   private record Place(Shard shard, int database) {}
@@ -96,9 +99,8 @@ final class SampledServers {
     }
     Map<ValueKind, List<KeyName>> listed = new EnumMap<>(ValueKind.class);
     for (Place place : places) {
-      List<byte[]> names =
-          place.shard.listFirst(
-              place.database, LISTED_PAGES, LISTED_KEYS / LISTED_PAGES / places.size() + 1);
+      int pageKeys = Math.max(MIN_PAGE_KEYS, LISTED_KEYS / LISTED_PAGES / places.size() + 1);
+      List<byte[]> names = place.shard.listFirst(place.database, LISTED_PAGES, pageKeys);
       List<ValueKind> kinds = place.shard.kindsOf(names);
       for (int i = 0; i < names.size(); i++) {
         if (names.get(i).length <= CopiedKeys.MAX_SAMPLED_NAME_BYTES) {
