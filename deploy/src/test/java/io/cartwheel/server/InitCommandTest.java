@@ -82,6 +82,34 @@ class InitCommandTest {
   }
 
   @Test
+  void scrapeConfig_listsTheNodesThatServeHttps_andNoOthers() throws Exception {
+    init("--members 10.0.0.1,10.0.0.2,c.invalid --gateways 10.0.0.1,10.0.0.2:6380,127.0.0.1:7000")
+        .text();
+    init("--add --gateways d.invalid,[fd00::1]").text();
+
+    String config = Files.readString(out.resolve("prometheus.yml"));
+    assertEquals(
+        List.of(
+            "- targets: ['10.0.0.1:8380', '10.0.0.2:8380', 'c.invalid:8380', '10.0.0.1:8379',"
+                + " 'd.invalid:8379', '[fd00::1]:8379']"),
+        config
+            .lines()
+            .filter(line -> line.contains("targets:"))
+            .map(line -> line.strip().replace('"', '\''))
+            .toList());
+    assertFalse(config.matches("(?s).*\\bhttp\\b.*"), config);
+    Map.of("10.0.0.1", "127.0.0.1 -10.0.0.1", "d.invalid", "0.0.0.0 -::")
+        .forEach(
+            (host, bind) -> {
+              assertEquals(bind, texts(host + "/gateway.conf").get("http.bind"));
+              assertTrue(settings(host + "/gateway.conf").yes("http.tls"));
+            });
+    for (String folder : List.of("10.0.0.2", "127.0.0.1-7000")) {
+      assertFalse(settings(folder + "/gateway.conf").isGiven("http.bind"), folder);
+    }
+  }
+
+  @Test
   void secrets_areNew_private_andNotPrinted() throws Exception {
     String steps = init(MEMBERS).text();
 
@@ -145,7 +173,7 @@ class InitCommandTest {
     init(MEMBERS).text();
 
     assertEquals(
-        List.of("127.0.0.2/gateway.conf", "cluster.conf"), changedBy("--add --gateways 127.0.0.2"));
+        List.of("127.0.0.2/gateway.conf", "cluster.conf", "prometheus.yml"), changedBy("--add --gateways 127.0.0.2"));
     assertEquals(
         List.of(
             "127.0.0.1/node.pem",

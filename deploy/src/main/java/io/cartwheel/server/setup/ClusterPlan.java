@@ -59,6 +59,15 @@ public record ClusterPlan(
     return members().get(0).isLoopback();
   }
 
+  /**
+   * Whether other machines can scrape the node. A gateway stays on loopback if its machine is
+   * unknown, or if a member there has the same port.
+   */
+  boolean servesHttps(PlannedNode node) {
+    return node.isMember()
+        || (!node.isLoopback() && nodes.stream().noneMatch(other -> other.usesHttpPortOf(node)));
+  }
+
   private static String randomHex(int bytes) {
     byte[] random = new byte[bytes];
     RANDOM.nextBytes(random);

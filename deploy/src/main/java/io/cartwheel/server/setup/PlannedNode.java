@@ -154,6 +154,15 @@ public record PlannedNode(Role role, String host, int port, String rack) {
     return port + HTTP_OFFSET;
   }
 
+  /** An address that the machine lacks, as behind NAT, must not keep a gateway from starting. */
+  String gatewayHttpsBind() {
+    return hasIpAddress() ? LOOPBACK + " -" + host : ALL_ADDRESSES;
+  }
+
+  boolean usesHttpPortOf(PlannedNode that) {
+    return !equals(that) && host.equals(that.host) && ports().contains(that.httpPort());
+  }
+
   boolean sharesAPortWith(PlannedNode that) {
     boolean isSameMachine = host.equals(that.host) || (isLoopback() && that.isLoopback());
     boolean isSameAddress =

@@ -19,7 +19,7 @@ final class SettingsText {
    * @param seeds the founding members; for a node that is added, the members before it
    */
   static String of(PlannedNode node, ClusterPlan plan, List<PlannedNode> seeds) {
-    String own = node.isMember() ? member(node, plan) : gateway(node);
+    String own = node.isMember() ? member(node, plan) : gateway(node) + gatewayHttp(node, plan);
     return """
         %s
         cartwheel {
@@ -80,6 +80,19 @@ final class SettingsText {
         + line("resp.bind", node.bind())
         + ("resp.port = " + node.port() + "\n")
         + (node.bind().equals(PlannedNode.LOOPBACK) ? "" : line("http.bind", node.bind()));
+  }
+
+  private static String gatewayHttp(PlannedNode node, ClusterPlan plan) {
+    if (plan.servesHttps(node)) {
+      return "\n# Prometheus and the console need TLS and the password.\n"
+          + line("http.bind", node.gatewayHttpsBind())
+          + "http.tls = yes\n";
+    }
+    return node.equals(PlannedNode.ANY_GATEWAY) && !plan.isLocal()
+        ? "\n# For a Prometheus on another machine:\n# "
+            + line("http.bind", node.gatewayHttpsBind())
+            + "# http.tls = yes\n"
+        : "";
   }
 
   private static String common(ClusterPlan plan, List<PlannedNode> seeds) {

@@ -48,6 +48,7 @@ public final class SetupDirectory {
     files.create(root.resolve(CA_KEY_FILE), ca.key());
     files.create(root.resolve(CA_FILE), ca.certificate());
     files.create(root.resolve(NextSteps.ENVIRONMENT_FILE), environment(plan));
+    files.create(root.resolve(ScrapeConfig.FILE), ScrapeConfig.of(plan));
     addSettings(files, plan.nodes(), plan, plan.members());
     addCertificates(files, plan.nodes(), CertificateAuthority.of(ca), ca.certificate());
     // Written last, so that a directory with a plan is complete.
@@ -64,6 +65,7 @@ public final class SetupDirectory {
     // New members are not among their own seeds, so they cannot found a second cluster.
     addSettings(files, added, plan, before.members());
     addCertificates(files, added, readAuthority(), Files.readString(root.resolve(CA_FILE)));
+    files.replace(root.resolve(ScrapeConfig.FILE), ScrapeConfig.of(plan));
     files.replace(root.resolve(PLAN_FILE), PlanFile.render(plan));
     files.commit();
     return new NextSteps(root, plan).afterAdding(added);
