@@ -173,7 +173,8 @@ class InitCommandTest {
     init(MEMBERS).text();
 
     assertEquals(
-        List.of("127.0.0.2/gateway.conf", "cluster.conf", "prometheus.yml"), changedBy("--add --gateways 127.0.0.2"));
+        List.of("127.0.0.2/gateway.conf", "cluster.conf", "prometheus.yml"),
+        changedBy("--add --gateways 127.0.0.2"));
     assertEquals(
         List.of(
             "127.0.0.1/node.pem",

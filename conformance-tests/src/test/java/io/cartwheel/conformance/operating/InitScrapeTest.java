@@ -18,7 +18,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A real Prometheus scrapes a cluster with the configuration that {@code cartwheel init} writes. */
+/**
+ * A real Prometheus scrapes a cluster with the configuration that {@code cartwheel init} writes.
+ */
 @Tag("long")
 @Tag("console")
 class InitScrapeTest {
@@ -80,8 +82,7 @@ class InitScrapeTest {
         "--storage.tsdb.path=" + out.resolve("tsdb"),
         "--web.listen-address=" + PROMETHEUS);
     List<String> query =
-        List.of(
-            "promtool", "query", "instant", "http://" + PROMETHEUS, "up{job='cartwheel'} == 1");
+        List.of("promtool", "query", "instant", "http://" + PROMETHEUS, "up{job='cartwheel'} == 1");
     Await.quietly(
         nodes + " nodes are up",
         180_000,

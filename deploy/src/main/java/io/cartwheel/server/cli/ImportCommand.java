@@ -191,6 +191,7 @@ final class ImportCommand implements Callable<Integer> {
     requireDeletionIfForced();
     ServerUrl source = options.redis(url);
     ImportWatch watch = new ImportWatch(node, output);
+    LoopbackSource.check(source.host(), node.address(), node.isNamedByUser(), output::warn);
     if (ImportWatch.isRunning(watch.status())) {
       throw new UserError(UserError.OTHER, "an import is running; see cartwheel import status");
     }

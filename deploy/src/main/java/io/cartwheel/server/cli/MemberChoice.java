@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class MemberChoice {
   private final List<ServerUrl> candidates;
+  private final ServerUrl first;
   private final Consumer<String> notes;
   private @Nullable ServerUrl chosen;
 
@@ -29,6 +30,7 @@ final class MemberChoice {
    */
   MemberChoice(List<ServerUrl> candidates, Consumer<String> notes) {
     this.candidates = new ArrayList<>(candidates);
+    this.first = candidates.get(0);
     this.notes = notes;
   }
 
@@ -39,11 +41,15 @@ final class MemberChoice {
   synchronized ServerUrl current() {
     if (chosen == null) {
       chosen = candidates.size() == 1 ? candidates.get(0) : probeInTurn();
-      if (!chosen.equals(candidates.get(0))) {
-        notes.accept("asking " + addressOf(chosen) + " instead of " + addressOf(candidates.get(0)));
+      if (!chosen.equals(first)) {
+        notes.accept("asking " + addressOf(chosen) + " instead of " + addressOf(first));
       }
     }
     return chosen;
+  }
+
+  boolean isFirst() {
+    return current().equals(first);
   }
 
   /** Gives up the current member. Returns false, and keeps it, if no other is left. */

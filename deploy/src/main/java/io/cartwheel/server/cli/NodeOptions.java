@@ -132,6 +132,11 @@ final class NodeOptions {
     return !(cause instanceof ErrorReplyException) && choice().abandon(cause);
   }
 
+  /** False if the node is from the installed settings, or stands in for another. */
+  synchronized boolean isNamedByUser() {
+    return choice().isFirst() && !usesInstalledSettings;
+  }
+
   Address address() {
     return new Address(seed().host(), seed().port());
   }

@@ -30,9 +30,10 @@ import java.util.stream.Stream;
  * writes. The check itself only reads.
  *
  * <p>A third of the sample is of the keys that were copied. A third is listed at the source, to
- * find keys that were never announced, and a third at the target, to find missed deletions. A type that is in several databases is also sampled in each of them. Writers
- * may still be running, so a difference counts only if neither side's key changes while the
- * migration catches up several times.
+ * find keys that were never announced, and a third at the target, to find missed deletions. A type
+ * that is in several databases is also sampled in each of them. Writers may still be running, so a
+ * difference counts only if neither side's key changes while the migration catches up several
+ * times.
  */
 public final class SampleCheck {
   private static final int BATCH_KEYS = 16;

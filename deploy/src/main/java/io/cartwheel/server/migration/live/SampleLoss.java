@@ -12,8 +12,8 @@ import java.util.Set;
 
 /**
  * Tells a cluster that has lost its keys from one whose clients have deleted a few. Each type is
- * judged by itself, since the sample has as many keys of a rare, busy type as of all the others. So is
- * each database, since FLUSHDB empties only one.
+ * judged by itself, since the sample has as many keys of a rare, busy type as of all the others. So
+ * is each database, since FLUSHDB empties only one.
  */
 final class SampleLoss {
   /** Fewer missing keys than this may be the work of clients, even if no other key is left. */
