@@ -8,6 +8,7 @@ import io.cartwheel.cluster.bus.delivery.GatewayRelay;
 import io.cartwheel.cluster.bus.delivery.Interests;
 import io.cartwheel.cluster.bus.delivery.LocalSubscribers;
 import io.cartwheel.cluster.bus.delivery.RelayReceiver;
+import io.cartwheel.cluster.bus.order.ExpirySet;
 import io.cartwheel.cluster.bus.route.Router;
 import io.cartwheel.cluster.bus.route.Routes;
 import io.cartwheel.cluster.bus.tracking.ChangeBursts;
@@ -72,6 +73,9 @@ final class Inbox {
   private final GatewayRelay relay;
   private final RelayReceiver receiver = new RelayReceiver();
 
+  /** After a failure, several nodes may announce the same expiry. */
+  private final ExpirySet heardExpiries;
+
   /** The latest batch of each stream. */
   private final Map<NodeName, Map<Long, Taken>> taken = new TreeMap<>();
 
@@ -92,7 +96,9 @@ final class Inbox {
       Interests interests,
       EventStreams streams,
       Broadcaster broadcaster,
-      Counter closedSubscribers) {
+      Counter closedSubscribers,
+      long expiryBytes) {
+    this.heardExpiries = new ExpirySet(expiryBytes);
     this.shard = router.shard();
     this.router = router;
     this.routes = router.routes();
@@ -252,7 +258,10 @@ final class Inbox {
     if (notice instanceof ClusterEvent.Published published) {
       return listener.onPublished(published.channel(), published.payload(), published.sharded());
     } else if (notice instanceof ClusterEvent.Happened happened) {
-      listener.onEvent(happened.entry(), happened.event(), from.equals(shard.self()));
+      if (happened.expiryMillis() == 0
+          || heardExpiries.add(happened.entry(), happened.expiryMillis())) {
+        listener.onEvent(happened.entry(), happened.event(), from.equals(shard.self()));
+      }
     } else if (notice instanceof ClusterEvent.Changed changed) {
       changes.onTold(changed);
     } else if (notice instanceof ClusterEvent.Relayed relayed) {

@@ -31,6 +31,7 @@ import io.cartwheel.cluster.replica.rows.RowListener;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.request.ChannelMessage;
 import io.cartwheel.cluster.request.ClusterBus;
+import io.cartwheel.cluster.request.ExpiryCheck;
 import io.cartwheel.cluster.request.Receipt;
 import io.cartwheel.cluster.request.RequestEvents;
 import io.cartwheel.cluster.request.Result;
@@ -42,6 +43,7 @@ import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.shard.ShardService;
+import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.ArrayList;
 import java.util.List;
@@ -101,7 +103,8 @@ public final class NodeBus implements ClusterBus {
             interests,
             first.streams,
             first.publications.publisher().broadcaster(),
-            metrics.counter(BusMetrics.SUBSCRIBERS_CLOSED));
+            metrics.counter(BusMetrics.SUBSCRIBERS_CLOSED),
+            settings.budgetBytes / 16);
     this.monitor = new RouteMonitor(first.shard, routes, new RouteChanges());
   }
 
@@ -116,8 +119,18 @@ public final class NodeBus implements ClusterBus {
   }
 
   /** All values of a key have expired; on the loop of its shard, perhaps more than once. */
-  public void onExpired(Key key, long expiryMillis) {
-    partOf(key).expiries.onExpired(key, expiryMillis);
+  public void onExpired(Key key, Row row) {
+    partOf(key).expiries.onExpired(key, row);
+  }
+
+  /** As {@link Expiries#isBusy}; on the shard's loop. */
+  public boolean isAnnouncingBusy(int shard) {
+    return parts.get(shard).expiries.isBusy();
+  }
+
+  /** Sets who confirms the expiries of a shard's keys; before the start. */
+  public void checkExpiriesWith(int shard, ExpiryCheck owners) {
+    parts.get(shard).expiries.checkWith(owners);
   }
 
   @Override
@@ -286,7 +299,8 @@ public final class NodeBus implements ClusterBus {
       this.publications =
           new Publications(router, interests, streams, position -> partAt(position).keyShard);
       this.expiries =
-          new Expiries(router, interests, publications.publisher(), rows.lookup(), budgetBytes / 4);
+          new Expiries(
+              router, interests, publications.publisher(), rows.lookup(), budgetBytes * 3 / 16);
       this.keyShard = new Reservations.KeyShard(shard.loop(), publications.lines(), expiries);
       this.events = new KeyEvents(interests, publications, expiries, lines, () -> inbox.listener());
       this.tracked =
@@ -303,7 +317,7 @@ public final class NodeBus implements ClusterBus {
 
     @Override
     public void start() {
-      expiries.watchDisk();
+      expiries.start();
       if (this == first) {
         monitor.start();
       }
@@ -311,8 +325,8 @@ public final class NodeBus implements ClusterBus {
 
     @Override
     public void onStaged(EntryId id, StoredRow before, StoredRow after) {
-      if (id instanceof Key) {
-        expiries.onStaged(id, before.row(), after.row());
+      if (id instanceof Key key) {
+        expiries.onStaged(key, before.row(), after.row());
         tracked.onStaged(id, before.row(), after.row());
         lines.onStaged(id, after.row());
       } else {

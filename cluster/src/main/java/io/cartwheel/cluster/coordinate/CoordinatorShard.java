@@ -8,6 +8,7 @@ import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.operation.Requester;
 import io.cartwheel.cluster.coordinate.read.CopiesOperation;
+import io.cartwheel.cluster.coordinate.read.ExpiryRead;
 import io.cartwheel.cluster.coordinate.read.GetOperation;
 import io.cartwheel.cluster.coordinate.read.Queries;
 import io.cartwheel.cluster.coordinate.read.QueryOperation;
@@ -33,6 +34,7 @@ import io.cartwheel.cluster.request.Coordinator.QueryRequest;
 import io.cartwheel.cluster.request.Coordinator.ScanPage;
 import io.cartwheel.cluster.request.Coordinator.ScanRequest;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
+import io.cartwheel.cluster.request.ExpiryCheck;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.Update;
@@ -44,6 +46,7 @@ import io.cartwheel.cluster.shard.ShardService;
 import io.cartwheel.cluster.shard.TransactionStorage;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.RequestId;
+import io.cartwheel.cluster.version.Row;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -158,6 +161,11 @@ public final class CoordinatorShard implements ShardService {
   /** As {@link CollectionMaintenance#settleAt}. */
   public void settleAt(Key key, long millis) {
     maintenance.settleAt(key, millis);
+  }
+
+  /** As {@link ExpiryCheck#check}. */
+  public void checkExpiry(Key key, Row expired, Consumer<ExpiryCheck.Verdict> done) {
+    new ExpiryRead(shard, key, expired, done).start();
   }
 
   /** Deletes the victims of caches. */

@@ -174,6 +174,12 @@ public enum Feature {
 
   /** The question which members and gateways a member reaches, if its release supports it. */
   LINK_REPORTS(7),
+
+  /**
+   * An {@code expired} event names its deadline, so that receivers can drop duplicates, and a
+   * transaction publishes the expiries that it finds.
+   */
+  EXPIRY_EVENTS(7),
   ;
 
   private final int version;

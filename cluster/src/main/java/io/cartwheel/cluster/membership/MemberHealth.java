@@ -112,6 +112,11 @@ final class MemberHealth implements PeerHealth {
   }
 
   @Override
+  public boolean isInSync(NodeName node) {
+    return membership.heartbeats().isInSync(node);
+  }
+
+  @Override
   public boolean isRecovering(NodeName node) {
     // A new process can answer before the control loop has noted its connection.
     return !isReachable(node) || !membership.heartbeats().hasBeenInSync(node);

@@ -33,8 +33,14 @@ public sealed interface ClusterEvent {
    * Something has happened to a key.
    *
    * @param event its number, which the front end understands
+   * @param expiryMillis the deadline that an {@code expired} event is about, from cluster version 7
+   *     on; else 0
    */
-  record Happened(EntryId entry, int event) implements ForSubscribers {
+  record Happened(EntryId entry, int event, long expiryMillis) implements ForSubscribers {
+    public Happened(EntryId entry, int event) {
+      this(entry, event, 0);
+    }
+
     @Override
     public long sizeBytes() {
       return (long) OVERHEAD_BYTES + entry.key().length;

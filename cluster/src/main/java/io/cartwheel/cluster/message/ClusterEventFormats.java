@@ -32,6 +32,7 @@ final class ClusterEventFormats {
   private static final int AUDIENCE = 7;
   private static final int MISSED = 8;
   private static final int UNAWAITED = 9;
+  private static final int HAPPENED_WITH_DEADLINE = 10;
 
   /** A routed message has the layout of this version. A later one needs a new envelope. */
   static final StoredVersion ROUTED_LAYOUT = StoredVersion.at(Feature.BUS_ROUTES.version());
@@ -148,8 +149,13 @@ final class ClusterEventFormats {
       out.writeByte(PUBLISHED).writeBytes(published.channel()).writeBytes(published.payload());
       out.writeBoolean(published.sharded());
     } else if (clusterEvent instanceof ClusterEvent.Happened happened) {
-      Fields.entry(out.writeByte(HAPPENED), happened.entry());
+      boolean hasDeadline = happened.expiryMillis() != 0;
+      Fields.entry(
+          out.writeByte(hasDeadline ? HAPPENED_WITH_DEADLINE : HAPPENED), happened.entry());
       out.writeVarint(happened.event());
+      if (hasDeadline) {
+        out.writeLong(happened.expiryMillis());
+      }
     } else if (clusterEvent instanceof ClusterEvent.Changed changed) {
       Fields.entry(out.writeByte(CHANGED), changed.entry());
       RequestId writer = changed.writer();
@@ -210,6 +216,9 @@ final class ClusterEventFormats {
           new ClusterEvent.Published(in.readBytes(), in.readBytes(), in.readBoolean());
       case HAPPENED ->
           new ClusterEvent.Happened(Fields.entry(in), in.readVarint(Integer.MAX_VALUE));
+      case HAPPENED_WITH_DEADLINE ->
+          new ClusterEvent.Happened(
+              Fields.entry(in), in.readVarint(Integer.MAX_VALUE), in.readLong());
       case MISSED ->
           new ClusterEvent.Missed(
               in.readList(ByteReader::readBytes),

@@ -44,8 +44,21 @@ final class OrderFormats {
                   241,
                   Placed.class,
                   (out, m) -> ticket(out, m.ticket()).writeBoolean(m.isFirst()),
-                  in -> new Placed(ticket(in), in.readBoolean()))
+                  in -> new Placed(ticket(in), in.readBoolean(), List.of()))
               .since(Feature.ORDERED_MESSAGES),
+          new Format<>(
+                  246,
+                  Placed.class,
+                  (out, m) ->
+                      ticket(out, m.ticket())
+                          .writeBoolean(m.isFirst())
+                          .writeList(m.announced(), (to, index) -> to.writeVarint(index)),
+                  in ->
+                      new Placed(
+                          ticket(in),
+                          in.readBoolean(),
+                          in.readList(from -> from.readVarint(Integer.MAX_VALUE))))
+              .since(Feature.EXPIRY_EVENTS),
           new Format<>(
                   242,
                   Release.class,

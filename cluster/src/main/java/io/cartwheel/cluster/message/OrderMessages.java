@@ -34,8 +34,16 @@ public final class OrderMessages {
    * The coordinator holds the place. It is repeated until a {@link Release} comes.
    *
    * @param isFirst whether all earlier publications of these keys have arrived
+   * @param announced the indices of the request's expired keys whose event is out; empty before
+   *     cluster version 7, and on a detour
    */
-  public record Placed(RequestId ticket, boolean isFirst) implements Message.AboutPublication {}
+  public record Placed(RequestId ticket, boolean isFirst, List<Integer> announced)
+      implements Message.AboutPublication {
+    @Override
+    public long batchedBytes() {
+      return HEADER_BYTES + (long) Integer.BYTES * announced.size();
+    }
+  }
 
   /** The executor has published, or is not going to. */
   public record Release(RequestId ticket) implements Message.AboutPublication {}

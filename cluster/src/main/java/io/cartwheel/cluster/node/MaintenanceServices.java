@@ -37,7 +37,7 @@ final class MaintenanceServices {
             successions,
             control.settings.partitions(),
             requests.transactions::hasOverdueRecords);
-    this.reapers = assembly.reapers(control.mayBringOldRows(handoff));
+    this.reapers = assembly.reapers(control.mayBringOldRows(handoff), requests.notices);
     this.expiries = assembly.expiries(requests.notices, requests.coordinators);
     StreamMeter meter =
         new StreamMeter(data.shards.size(), control.ports.clock(), assembly.metrics());

@@ -26,6 +26,7 @@ final class RequestServices {
         assembly.coordinators(decoder, data.budgets, notices, ports.random().split());
     for (int i = 0; i < data.shards.size(); i++) {
       replica.elements(i).upkeep().listen(coordinators.get(i)::settleAt);
+      notices.checkExpiriesWith(i, coordinators.get(i)::checkExpiry);
     }
     this.elementAnswers =
         data.shards.stream()

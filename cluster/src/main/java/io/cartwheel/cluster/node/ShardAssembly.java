@@ -232,6 +232,7 @@ record ShardAssembly(
                   replica.expiries(shard.index()),
                   replica.versions(shard.index()),
                   notices::onExpired,
+                  () -> notices.isAnnouncingBusy(shard.index()),
                   key -> coordinator.settleAt(key, 0),
                   coordinator::isSettlingBusy);
           return new ExpiryShard(deadRows(), ports, new ReapMetrics(metrics));
@@ -266,7 +267,7 @@ record ShardAssembly(
     return evictor;
   }
 
-  List<ReapShard> reapers(IntPredicate isAnyHandingOn) {
+  List<ReapShard> reapers(IntPredicate isAnyHandingOn, NodeBus notices) {
     ReapMetrics reapMetrics = new ReapMetrics(metrics);
     return each(
         shard -> {
@@ -278,7 +279,8 @@ record ShardAssembly(
                   replica.walk(i),
                   replica.survey(i).walker(),
                   replica.elements(i),
-                  isAnyHandingOn);
+                  isAnyHandingOn,
+                  () -> notices.isAnnouncingBusy(i));
           ReapShard reaper = new ReapShard(deadRows(), ports, settings.partitions(), reapMetrics);
           replica.summaries().enlist(i, reaper.schedule());
           replica.summaries().enlist(i, reaper.cacheTombstones());

@@ -116,7 +116,7 @@ public final class ExpiryShard implements ShardService, RowListener {
     if (shard.health().isWhole()) {
       awaitsMembers = false;
     }
-    if (ports.isSettlingBusy().getAsBoolean()) {
+    if (ports.isSettlingBusy().getAsBoolean() || ports.isAnnouncingBusy().getAsBoolean()) {
       shard.loop().schedule(1, this::step);
     } else if (!due.isEmpty()) {
       visitBatch();
@@ -153,6 +153,10 @@ public final class ExpiryShard implements ShardService, RowListener {
     if (!stored.row().mayExpire()) {
       return;
     }
+    if (ports.isAnnouncingBusy().getAsBoolean()) {
+      due.add(entry);
+      return;
+    }
     Key key = entry.key();
     long nowMillis = nowMillis();
     StoredRow rest = remover.remove(key, stored, nowMillis);
@@ -166,7 +170,7 @@ public final class ExpiryShard implements ShardService, RowListener {
       return;
     }
     if (Lifetimes.lastMillis(row) <= nowMillis) {
-      ports.onExpired().accept(key, Lifetimes.lastMillis(row));
+      ports.onExpired().accept(key, row);
       if (!row.elements().isEmpty()
           && entry.atMillis() < expiryMillis + deadRows.toleranceMillis()) {
         onCollectionExpired.accept(key, row);

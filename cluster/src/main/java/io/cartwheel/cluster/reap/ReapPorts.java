@@ -5,6 +5,7 @@ import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.replica.rows.RowWalk;
 import io.cartwheel.cluster.replica.rows.Walker;
 import io.cartwheel.cluster.shard.Shard;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 
 /**
@@ -16,6 +17,7 @@ import java.util.function.IntPredicate;
  * @param elements of the same rows
  * @param isAnyHandingOn whether any member, this node among them, holds rows of a partition for
  *     others
+ * @param isAnnouncingBusy as in {@link ExpiryPorts}
  */
 public record ReapPorts(
     Shard shard,
@@ -23,4 +25,5 @@ public record ReapPorts(
     RowWalk walk,
     Walker walker,
     ElementShard elements,
-    IntPredicate isAnyHandingOn) {}
+    IntPredicate isAnyHandingOn,
+    BooleanSupplier isAnnouncingBusy) {}

@@ -15,6 +15,7 @@ import io.cartwheel.storage.Durability;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +55,7 @@ final class Sweeper {
   private final ElementShard elements;
   private final Reaper reaper;
   private final ValueRemover remover;
+  private final BooleanSupplier isAnnouncingBusy;
   private final ReapMetrics metrics;
 
   /**
@@ -97,6 +99,7 @@ final class Sweeper {
     this.schedule = schedule;
     this.elements = ports.elements();
     this.reaper = reaper;
+    this.isAnnouncingBusy = ports.isAnnouncingBusy();
     this.remover = new ValueRemover(deadRows, shard, metrics);
     this.metrics = metrics;
   }
@@ -287,7 +290,11 @@ final class Sweeper {
     garbage++;
     rows.update(
         List.of(entry),
-        before -> List.of(remover.remove(entry, before.get(0), nowMillis)),
+        // The removal may owe an event. The expiry index brings the key up again.
+        before ->
+            entry instanceof Key && isAnnouncingBusy.getAsBoolean()
+                ? before
+                : List.of(remover.remove(entry, before.get(0), nowMillis)),
         Durability.BUFFERED,
         this::onChanged);
   }

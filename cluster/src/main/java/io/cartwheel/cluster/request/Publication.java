@@ -27,9 +27,25 @@ public interface Publication {
 
   /**
    * @param keys those to which the events' indices refer
+   * @param expiries those that an attempt has found in the keys that it changes, in order
    */
   record Content(
-      List<? extends EntryId> keys, List<Update.Event> events, List<Messages> messages) {}
+      List<? extends EntryId> keys,
+      List<Update.Event> events,
+      List<Expiry> expiries,
+      List<Messages> messages) {
+    public Content(
+        List<? extends EntryId> keys, List<Update.Event> events, List<Messages> messages) {
+      this(keys, events, List.of(), messages);
+    }
+  }
+
+  /**
+   * A command has found a key expired.
+   *
+   * @param eventsBefore how many of the events have happened earlier
+   */
+  record Expiry(Key key, long millis, int eventsBefore) {}
 
   /** The messages of one result. */
   record Messages(Receipt receipt, List<ChannelMessage> all) {}
@@ -37,9 +53,15 @@ public interface Publication {
   /**
    * A key that an attempt has changed.
    *
-   * @param expiryMillis the expiry of what the key held before; {@code Lifetimes.NEVER} for none
+   * @param expiryMillis the deadline of what the key held before, if a command has found that
+   *     expired; else {@code Lifetimes.NEVER}
    */
   record ChangedKey(Key key, NodeName coordinator, long expiryMillis) {}
+
+  /** Any write may meet an expired key, so that alone is no reason to keep others from sharing. */
+  default boolean hasMoreThanExpiries() {
+    return false;
+  }
 
   /** Only the first call counts. */
   void end(Outcome outcome);

@@ -27,6 +27,12 @@ public interface RequestEvents {
     return false;
   }
 
+  /**
+   * A write of this shard is about to change a key that it has found expired, in a row that lacks
+   * no acknowledged write. Called before {@link #onStamped}, and only if events {@link #areWanted}.
+   */
+  default void onFoundExpired(EntryId key, long expiryMillis) {}
+
   /** A write has changed these keys, as one step at this shard. */
   Publication onStamped(Publication.Content content, List<? extends EntryId> changed);
 

@@ -93,6 +93,11 @@ public record QuorumPolicy(int n, int r, int w, int leastW, int surplus, boolean
     return read().and(write(0));
   }
 
+  /** Half of the owners, rounded up: a majority of three, but either one of two. */
+  public Quorum half() {
+    return new Quorum((n + 1) / 2);
+  }
+
   /** Every owner. */
   public Quorum all() {
     return new Quorum(n);

@@ -124,6 +124,9 @@ public interface PeerHealth {
   /** Whether a node, perhaps this one, may have restarted and not been in sync since. */
   boolean isRecovering(NodeName node);
 
+  /** Whether a node, perhaps this one, last said that none of its replicas has missed a write. */
+  boolean isInSync(NodeName node);
+
   /** Whether a node last said that it takes no more values, because its disk is low on space. */
   boolean isDiskLow(NodeName node);
 

@@ -23,6 +23,12 @@ public final class Lifetimes {
     return last == Long.MIN_VALUE ? NEVER : last;
   }
 
+  /** When the last one did, if all have expired by now; else {@link #NEVER}. */
+  public static long endedMillis(Row row, long nowMillis) {
+    long lastMillis = row.mayExpire() ? lastMillis(row) : NEVER;
+    return lastMillis <= nowMillis ? lastMillis : NEVER;
+  }
+
   /** When the first one does after that time, or {@link #NEVER}. */
   public static long nextMillis(Row stored, long afterMillis) {
     Row row = Deadlines.imposedOn(stored, NEVER);
@@ -40,6 +46,12 @@ public final class Lifetimes {
   public static boolean endsExpired(Row before, Row after, long nowMillis) {
     long lastMillis = lastMillis(before);
     return lastMillis <= nowMillis && lastMillis != lastMillis(after);
+  }
+
+  /** As {@link #endsExpired}, by a write whose timestamp is not before the deadline. */
+  public static boolean isWrittenAfterEnd(Row before, Row after, long nowMillis) {
+    return endsExpired(before, after, nowMillis)
+        && HybridClock.millisOf(after.latestTime()) >= lastMillis(before);
   }
 
   private static long expiryMillis(Sibling sibling) {

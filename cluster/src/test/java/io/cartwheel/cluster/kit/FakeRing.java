@@ -224,6 +224,11 @@ public class FakeRing implements Ring, PeerHealth, LeaseStatus {
   }
 
   @Override
+  public boolean isInSync(NodeName node) {
+    return true;
+  }
+
+  @Override
   public boolean isRecovering(NodeName node) {
     return false;
   }

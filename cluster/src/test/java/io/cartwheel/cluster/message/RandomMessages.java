@@ -121,6 +121,9 @@ final class RandomMessages {
     if (type == MergeMessages.Merge.class && values[9] instanceof PackSwap swap) {
       values[3] = KeyedRow.of(swap);
     }
+    if (type == EventMessages.Routed.class && values[2] instanceof OrderMessages.Placed placed) {
+      values[2] = new OrderMessages.Placed(placed.ticket(), placed.isFirst(), List.of());
+    }
     try {
       return type.getDeclaredConstructor(types).newInstance(values);
     } catch (InstantiationException

@@ -88,7 +88,8 @@ class ReaperTest {
                     1,
                     0,
                     NodeMemory.unlimited().caches()),
-                partition -> handingOn),
+                partition -> handingOn,
+                () -> false),
             ring.table().partitions(),
             new ReapMetrics(metrics));
     shard.loop.execute(reaper::start);

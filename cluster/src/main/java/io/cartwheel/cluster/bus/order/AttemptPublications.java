@@ -2,20 +2,26 @@ package io.cartwheel.cluster.bus.order;
 
 import io.cartwheel.cluster.bus.route.Router;
 import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.message.ClusterEvent;
 import io.cartwheel.cluster.message.OrderMessages.ExpiredKey;
 import io.cartwheel.cluster.message.OrderMessages.Placed;
 import io.cartwheel.cluster.message.OrderMessages.Release;
 import io.cartwheel.cluster.message.OrderMessages.Reserve;
 import io.cartwheel.cluster.request.Publication;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.version.Lifetimes;
 import io.cartwheel.cluster.version.RequestId;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +43,7 @@ final class AttemptPublications {
    */
   private static final int MAX_BACKLOG = 256;
 
-  /** A request names expired keys up to this size; the merge announces the others. */
+  /** A request names expired keys up to this size. Receivers drop the others' duplicates. */
   private static final int MAX_EXPIRED_BYTES = 256 << 10;
 
   /** An attempt's place at one coordinator. */
@@ -49,12 +55,19 @@ final class AttemptPublications {
     private boolean isFirst;
     private int silentRepeats;
 
-    void add(Publication.ChangedKey changed, long nowMillis) {
+    void add(Publication.ChangedKey changed) {
       positions.add(changed.key().position());
-      if (changed.expiryMillis() <= nowMillis && expiredBytes < MAX_EXPIRED_BYTES) {
+      if (changed.expiryMillis() != Lifetimes.NEVER && expiredBytes < MAX_EXPIRED_BYTES) {
         expired.add(new ExpiredKey(changed.key(), changed.expiryMillis()));
         expiredBytes += changed.key().bytes().length + Long.BYTES;
       }
+    }
+
+    /** Tests whether an event is about one of the expired keys with these indices. */
+    Predicate<ClusterEvent.Happened> among(List<Integer> announced) {
+      Set<ExpiredKey> keys = new HashSet<>();
+      announced.forEach(index -> keys.add(expired.get(index)));
+      return event -> keys.contains(new ExpiredKey(Key.of(event.entry()), event.expiryMillis()));
     }
 
     Reserve request(RequestId ticket) {
@@ -80,9 +93,8 @@ final class AttemptPublications {
 
   Publication begin(RequestId ticket, Publisher.Held held, List<Publication.ChangedKey> keys) {
     Pending pending = new Pending(ticket, held);
-    long nowMillis = shard.hybrid().expiry().nowMillis();
     for (Publication.ChangedKey key : keys) {
-      pending.claims.computeIfAbsent(key.coordinator(), any -> new Claim()).add(key, nowMillis);
+      pending.claims.computeIfAbsent(key.coordinator(), any -> new Claim()).add(key);
     }
     byTicket.put(ticket, pending);
     pending.ask();
@@ -95,6 +107,9 @@ final class AttemptPublications {
     if (pending == null || claim == null) {
       router.send(coordinator, new Release(told.ticket()));
     } else {
+      if (!claim.isPlaced && !told.announced().isEmpty()) {
+        pending.held.dropExpiries(claim.among(told.announced()));
+      }
       claim.isPlaced = true;
       claim.isFirst |= told.isFirst();
       claim.silentRepeats = 0;
@@ -153,6 +168,11 @@ final class AttemptPublications {
 
     private boolean isFirst() {
       return claims.values().stream().allMatch(claim -> claim.isFirst);
+    }
+
+    @Override
+    public boolean hasMoreThanExpiries() {
+      return held.hasMoreThanExpiries();
     }
 
     @Override

@@ -35,12 +35,16 @@ public record KeyEvents(
   }
 
   @Override
+  public void onFoundExpired(EntryId key, long expiryMillis) {
+    expiries.onFoundExpired(key, expiryMillis);
+  }
+
+  @Override
   public Publication onStamped(Publication.Content content, List<? extends EntryId> changed) {
     Publisher.Held held = hold(content);
     if (held == null) {
       return Publication.NONE;
     }
-    changed.forEach(expiries::beforeChange);
     return publications.ofStep(held, Position.slot(content.keys().get(0).position()), changed);
   }
 

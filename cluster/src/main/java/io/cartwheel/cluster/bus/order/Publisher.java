@@ -6,15 +6,19 @@ import io.cartwheel.cluster.bus.delivery.Interests;
 import io.cartwheel.cluster.bus.delivery.RelaySender;
 import io.cartwheel.cluster.bus.route.Router;
 import io.cartwheel.cluster.environment.Countdown;
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.ClusterEvent;
 import io.cartwheel.cluster.request.ChannelMessage;
+import io.cartwheel.cluster.request.ClusterBus;
 import io.cartwheel.cluster.request.Publication;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.shard.Ring;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class Publisher {
+  private final Ring ring;
   private final Interests interests;
   private final EventStreams streams;
   private final Broadcaster broadcaster;
@@ -33,6 +38,7 @@ public final class Publisher {
 
   Publisher(
       Router router, Interests interests, EventStreams streams, Receipts receipts, KeyLines lines) {
+    this.ring = router.shard().ring();
     this.interests = interests;
     this.streams = streams;
     this.broadcaster = new Broadcaster(router, interests, streams);
@@ -48,17 +54,34 @@ public final class Publisher {
   /** Takes what some node wants of the content; null if that is nothing. */
   @Nullable Held hold(Publication.Content content) {
     List<ClusterEvent.Happened> events = new ArrayList<>(2);
-    for (Update.Event event : content.events()) {
-      ClusterEvent.Happened happened =
-          new ClusterEvent.Happened(content.keys().get(event.key()), event.number());
-      if (interests.isWanted(event.number()) && reserve(happened)) {
-        events.add(happened);
+    List<Publication.Expiry> expiries =
+        ring.isActive(Feature.EXPIRY_EVENTS) ? content.expiries() : List.of();
+    int next = 0;
+    for (int i = 0; i <= content.events().size(); i++) {
+      for (; next < expiries.size() && expiries.get(next).eventsBefore() == i; next++) {
+        addIfWanted(events, expired(expiries.get(next).key(), expiries.get(next).millis()));
+      }
+      if (i < content.events().size()) {
+        Update.Event event = content.events().get(i);
+        addIfWanted(
+            events, new ClusterEvent.Happened(content.keys().get(event.key()), event.number()));
       }
     }
     content.messages().forEach(messages -> receipts.open(messages.receipt()));
     return events.isEmpty() && content.messages().isEmpty()
         ? null
         : new Held(events, content.messages());
+  }
+
+  private void addIfWanted(List<ClusterEvent.Happened> events, ClusterEvent.Happened event) {
+    if (interests.isWanted(event.event()) && reserve(event)) {
+      events.add(event);
+    }
+  }
+
+  private ClusterEvent.Happened expired(EntryId key, long expiryMillis) {
+    return new ClusterEvent.Happened(
+        key, ClusterBus.EXPIRED, ring.isActive(Feature.EXPIRY_EVENTS) ? expiryMillis : 0);
   }
 
   /** Takes memory for an event. If there is none, the nodes that want it learn of the loss. */
@@ -88,10 +111,18 @@ public final class Publisher {
 
   /** Publishes an event after those that are in its key's line. */
   public void tell(EntryId key, int event) {
-    Held held =
-        hold(new Publication.Content(List.of(key), List.of(new Update.Event(0, event)), List.of()));
-    if (held != null) {
-      enter(held, List.of(key.position())).end(Publication.Outcome.STORED);
+    tell(new ClusterEvent.Happened(key, event));
+  }
+
+  /** As {@link #tell(EntryId, int)}. */
+  void tellExpired(EntryId key, long expiryMillis) {
+    tell(expired(key, expiryMillis));
+  }
+
+  private void tell(ClusterEvent.Happened event) {
+    if (interests.isWanted(event.event()) && reserve(event)) {
+      enter(new Held(List.of(event), List.of()), List.of(event.entry().position()))
+          .end(Publication.Outcome.STORED);
     }
   }
 
@@ -187,6 +218,23 @@ public final class Publisher {
 
     boolean hasEvents() {
       return !events.isEmpty();
+    }
+
+    boolean hasMoreThanExpiries() {
+      return !messages.isEmpty() || events.stream().anyMatch(one -> one.expiryMillis() == 0);
+    }
+
+    /** Drops the expiries that another node has published. */
+    void dropExpiries(Predicate<ClusterEvent.Happened> isPublished) {
+      List<ClusterEvent.Happened> kept = new ArrayList<>(events.size());
+      for (ClusterEvent.Happened event : events) {
+        if (event.expiryMillis() != 0 && isPublished.test(event)) {
+          streams.releaseBudget(event);
+        } else {
+          kept.add(event);
+        }
+      }
+      events = kept;
     }
 
     boolean isDecided() {

@@ -66,6 +66,7 @@ public final class Reservations {
     private final NodeName executor;
     private final RequestId ticket;
     private final Map<KeyShard, Part> parts = new LinkedHashMap<>(2);
+    private final List<Integer> announced = new ArrayList<>(0);
     private int placedParts;
     private int firstParts;
     private int repeats;
@@ -78,7 +79,10 @@ public final class Reservations {
 
     void start(Reserve asked) {
       asked.positions().forEach(position -> partOf(position).positions.add(position));
-      asked.expired().forEach(key -> partOf(key.key().position()).expired.add(key));
+      for (int i = 0; i < asked.expired().size(); i++) {
+        ExpiredKey key = asked.expired().get(i);
+        partOf(key.key().position()).expired.put(i, key);
+      }
       timer = shard.loop().schedule(REPEAT_MILLIS, this::onTimer);
       parts.values().forEach(part -> part.runOn(part.keys.loop, part::enter));
     }
@@ -87,7 +91,8 @@ public final class Reservations {
       return parts.computeIfAbsent(shardOfPosition.apply(position), Part::new);
     }
 
-    private void onPartPlaced() {
+    private void onPartPlaced(List<Integer> announcedInPart) {
+      announced.addAll(announcedInPart);
       placedParts++;
       report();
     }
@@ -100,7 +105,8 @@ public final class Reservations {
 
     private void report() {
       if (placedParts == parts.size() && byTicket.get(ticket) == this) {
-        router.send(executor, new Placed(ticket, firstParts == parts.size()));
+        router.send(
+            executor, new Placed(ticket, firstParts == parts.size(), List.copyOf(announced)));
       }
     }
 
@@ -122,7 +128,10 @@ public final class Reservations {
     private final class Part {
       private final KeyShard keys;
       private final List<Long> positions = new ArrayList<>();
-      private final List<ExpiredKey> expired = new ArrayList<>(0);
+
+      /** By their indices in the request. */
+      private final Map<Integer, ExpiredKey> expired = new LinkedHashMap<>(0);
+
       private KeyLines.@Nullable Place place;
 
       Part(KeyShard keys) {
@@ -130,11 +139,17 @@ public final class Reservations {
       }
 
       void enter() {
-        expired.forEach(key -> keys.expiries.onFoundExpired(key.key(), key.expiryMillis()));
+        List<Integer> out = new ArrayList<>(0);
+        expired.forEach(
+            (index, key) -> {
+              if (keys.expiries.onReserved(key.key(), key.expiryMillis())) {
+                out.add(index);
+              }
+            });
         place = keys.lines.enter(positions, false);
         // In this order, a place that is first at once takes a single report.
         place.whenFirst(() -> runOn(shard.loop(), Reservation.this::onPartFirst));
-        runOn(shard.loop(), Reservation.this::onPartPlaced);
+        runOn(shard.loop(), () -> onPartPlaced(out));
       }
 
       void leave() {

@@ -194,7 +194,7 @@ final class BatchAttempt implements Run.Host {
     if (workspace.aborted() == null) {
       // What the members publish gets its place during the validation's round trip.
       publication = workspace.beginPublication(shard.events(), members);
-      if (publication != Publication.NONE) {
+      if (publication.hasMoreThanExpiries()) {
         splitIfShared();
       }
       loader.validate(this::onValidated);

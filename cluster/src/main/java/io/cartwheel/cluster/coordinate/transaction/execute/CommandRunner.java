@@ -15,6 +15,7 @@ import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.shard.LinkedSites;
 import io.cartwheel.cluster.shard.Ring;
+import io.cartwheel.cluster.version.Lifetimes;
 import io.cartwheel.cluster.version.RequestId;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -215,6 +216,7 @@ final class CommandRunner {
         }
         Draft draft = isShared ? shared.open(locked, context) : locked.newDraft(context);
         time.onRead(locked);
+        noteExpiry(locked, context.nowMillis());
         action.accept(locked, draft);
       } catch (CacheMiss one) {
         miss = one;
@@ -222,6 +224,17 @@ final class CommandRunner {
     }
     if (miss != null) {
       throw miss;
+    }
+  }
+
+  /** The copy lacks the changes of an open draft, but a draft is closed when its key expires. */
+  private void noteExpiry(WorkspaceKey key, long instantMillis) {
+    SharedDraft open = key.sharedDraft();
+    if (shard.events().areWanted() && (open == null || !open.isChanged())) {
+      long expiryMillis = Lifetimes.endedMillis(key.copy().head(), instantMillis);
+      if (expiryMillis != Lifetimes.NEVER && key.onFoundExpired(expiryMillis)) {
+        workspace.addExpiry(key.key(), expiryMillis);
+      }
     }
   }
 

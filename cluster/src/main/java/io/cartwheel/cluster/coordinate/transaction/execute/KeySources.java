@@ -71,11 +71,11 @@ record KeySources(
   /** As {@link #coordinatorOf}, but another owner in place of one that lags, where that is safe. */
   NodeName promptCoordinatorOf(KeyReplicas key) {
     NodeName usual = coordinatorOf(key.owners());
-    if (executor.shard().events().areWanted()) {
-      // The usual coordinator would announce the expiry of a key that was renewed without it.
+    Ring ring = executor.shard().ring();
+    if (executor.shard().events().areWanted() && !ring.isActive(Feature.EXPIRY_EVENTS)) {
+      // An older release would announce the expiry of a key that was renewed without it.
       return usual;
     }
-    Ring ring = executor.shard().ring();
     return key.isAnyQuorumEnough(ring)
         ? ring.choice().promptLockCoordinator(key.owners(), key.policy(), usual, suspects)
         : usual;

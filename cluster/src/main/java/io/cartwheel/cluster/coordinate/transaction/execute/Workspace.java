@@ -46,6 +46,7 @@ final class Workspace {
   private final List<Key> eventKeys = new ArrayList<>(0);
   private final List<Update.Event> events = new ArrayList<>(0);
 
+  private final List<Publication.Expiry> expiries = new ArrayList<>(0);
   private int loadedKeys;
 
   Workspace(KeySources sources, ExecutorMemory.Account memory, AttemptClock time) {
@@ -265,6 +266,11 @@ final class Workspace {
     count(EVENT_BYTES);
   }
 
+  void addExpiry(Key key, long expiryMillis) {
+    expiries.add(new Publication.Expiry(key, expiryMillis, events.size()));
+    count(EVENT_BYTES);
+  }
+
   int eventCount() {
     return events.size();
   }
@@ -285,11 +291,13 @@ final class Workspace {
         messages.add(own);
       }
     }
-    if (events.isEmpty() && messages.isEmpty()) {
+    // A key that is only read gets no place in line, and its owners find the expiry themselves.
+    expiries.removeIf(expiry -> !entryOf(expiry.key()).isChanged());
+    if (events.isEmpty() && expiries.isEmpty() && messages.isEmpty()) {
       return Publication.NONE;
     }
     return listeners.onRun(
-        new Publication.Content(eventKeys, events, messages),
+        new Publication.Content(eventKeys, events, expiries, messages),
         () ->
             keys.values().stream()
                 .filter(WorkspaceKey::isChanged)

@@ -72,6 +72,11 @@ final class WorkspaceKey {
   private boolean isValueOmitted;
   private long originalBytes;
   private long originalExpiryMillis;
+  private boolean isOriginalExpired;
+
+  /** The deadline of the latest value that a command has found expired. */
+  private long endedMillis = Lifetimes.NEVER;
+
   private long countedBytes;
 
   WorkspaceKey(KeyReplicas replicas, NodeName coordinator, Source source) {
@@ -333,8 +338,17 @@ final class WorkspaceKey {
     return countedBytes - beforeBytes;
   }
 
+  /** A command has found the key expired at this deadline; returns whether that is news. */
+  boolean onFoundExpired(long expiryMillis) {
+    boolean isNews = expiryMillis != endedMillis;
+    endedMillis = expiryMillis;
+    isOriginalExpired |= expiryMillis == originalExpiryMillis;
+    return isNews;
+  }
+
   Publication.ChangedKey asChanged(NodeName sequencer) {
-    return new Publication.ChangedKey(key(), sequencer, originalExpiryMillis);
+    return new Publication.ChangedKey(
+        key(), sequencer, isOriginalExpired ? originalExpiryMillis : Lifetimes.NEVER);
   }
 
   /** As {@link RemoteKey#hasNewValue}. */

@@ -16,6 +16,7 @@ import io.cartwheel.cluster.request.Trait;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.version.Lifetimes;
 import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.cluster.version.Sibling;
 import java.util.ArrayList;
@@ -99,6 +100,13 @@ final class CollectionExecutor extends CollectionOperation<PendingWrite> {
         shard.events().lines().onQuietWrite(execution.request());
       }
       List<Update.Event> events = execution.isAbandoned() ? null : workingSet.events();
+      for (int k = 0; events != null && k < drafts.size(); k++) {
+        long expiryMillis =
+            Lifetimes.endedMillis(drafts.get(k).storedHead(), execution.nowMillis());
+        if (expiryMillis != Lifetimes.NEVER && !made.get(k).isEmpty()) {
+          shard.events().onFoundExpired(write.entries().get(k), expiryMillis);
+        }
+      }
       if (write.publishes(events)) {
         write.publishAtEnd(shard.events(), events, k -> !made.get(k).isEmpty());
       }

@@ -9,6 +9,9 @@ import io.cartwheel.cluster.coordinate.write.replicate.Mutation;
 import io.cartwheel.cluster.environment.EventLoop.Phase;
 import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.version.Lifetimes;
+import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,11 +67,22 @@ final class MergeExecutor {
       EntryId entry = remote.rows().get(i).entry();
       mutation.add(
           KeyReplicas.of(shard.ring(), entry), entry, own.get(i).row(), merged.get(i).row());
+      reportExpiry(entry, own.get(i).row(), merged.get(i).row());
       remote.onMerged().accept(entry, merged.get(i).row());
     }
     write.onExecuted(true);
     shard.loop().atTurnEnd(Phase.STAMP, this::replicate);
     return merged;
+  }
+
+  /** A write from before the deadline is a renewal that has come late. */
+  private void reportExpiry(EntryId entry, Row before, Row after) {
+    if (entry instanceof Key
+        && shard.events().areWanted()
+        && shard.freshness().isCurrent(operation.keys().get(0).partition())
+        && Lifetimes.isWrittenAfterEnd(before, after, shard.hybrid().expiry().nowMillis())) {
+      shard.events().onFoundExpired(entry, Lifetimes.lastMillis(before));
+    }
   }
 
   private void replicate() {

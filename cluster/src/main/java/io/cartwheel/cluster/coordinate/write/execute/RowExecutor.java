@@ -237,6 +237,7 @@ final class RowExecutor {
               own.get(k),
               isFresh ? learned.row() : Row.EMPTY,
               isFresh && learned.isRead(),
+              shard.events().areWanted() && shard.freshness().isCurrent(keys.get(k).partition()),
               keys.get(k).showsNewest(),
               completeness.timeIn(keys.get(k).keyspace()));
     }

@@ -19,6 +19,7 @@ import io.cartwheel.cluster.version.ElementContext;
 import io.cartwheel.cluster.version.Frontier;
 import io.cartwheel.cluster.version.HiddenValues;
 import io.cartwheel.cluster.version.HybridClock;
+import io.cartwheel.cluster.version.Lifetimes;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
@@ -56,10 +57,17 @@ final class WriteVersioner {
    * @param own the row that this node holds
    * @param learned what others have said about it
    * @param isRead whether as many replicas have answered as a read needs
+   * @param isCurrent whether this node's replica has missed no write; false if no events are wanted
    * @param newest whether its keyspace shows only the latest sibling
    * @param completeTime elements of later writes may still be in transit
    */
-  record Known(StoredRow own, Row learned, boolean isRead, boolean newest, long completeTime) {}
+  record Known(
+      StoredRow own,
+      Row learned,
+      boolean isRead,
+      boolean isCurrent,
+      boolean newest,
+      long completeTime) {}
 
   /** As {@link WriteOperation#mayPad}. */
   interface Padding {
@@ -299,6 +307,7 @@ final class WriteVersioner {
         foundAny = true;
         touched[k] = true;
       } else if (!leavesAsItIs(write, changes.change(k), k)) {
+        reportExpiry(pending, changes, k);
         int inTheWay = stampKey(write, changes.change(k), k, changes.nowMillis());
         if (inTheWay > 0) {
           return AttemptResult.of(Outcome.TOO_MANY_SIBLINGS, inTheWay, 0);
@@ -320,6 +329,15 @@ final class WriteVersioner {
       pending.publishAtEnd(ports.events, events, k -> !leavesAsItIs(write, changes.change(k), k));
     }
     return null;
+  }
+
+  private void reportExpiry(PendingWrite pending, WorkingSet changes, int k) {
+    if (changes.events() != null && (keys.get(k).isRead || keys.get(k).isCurrent)) {
+      long expiryMillis = Lifetimes.endedMillis(known[k], changes.nowMillis());
+      if (expiryMillis != Lifetimes.NEVER) {
+        ports.events.onFoundExpired(pending.entries().get(k), expiryMillis);
+      }
+    }
   }
 
   private long touchedBytes(PendingWrite pending) {

@@ -59,7 +59,7 @@ class WriteVersionerTest {
   private WriteVersioner stamping(DotAllocator by, Row learned, StoredRow... own) {
     List<WriteVersioner.Known> keys =
         Arrays.stream(own)
-            .map(row -> new WriteVersioner.Known(row, learned, true, false, Long.MAX_VALUE))
+            .map(row -> new WriteVersioner.Known(row, learned, true, true, false, Long.MAX_VALUE))
             .toList();
     return new WriteVersioner(
         new WriteVersioner.Ports(
