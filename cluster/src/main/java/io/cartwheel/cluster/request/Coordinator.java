@@ -127,6 +127,7 @@ public interface Coordinator {
    *     1..N
    * @param firstAttemptTime if it repeats an overwrite of a transaction in doubt, the {@link
    *     Failure.NoQuorum#executedTime} of that transaction; otherwise 0
+   * @param caller the client that waits for it
    */
   record WriteRequest<R>(
       List<? extends EntryId> entries,
@@ -134,7 +135,8 @@ public interface Coordinator {
       Update<R> update,
       VersionVector past,
       int w,
-      long firstAttemptTime) {
+      long firstAttemptTime,
+      Caller caller) {
     /** A first attempt. */
     public WriteRequest(
         List<? extends EntryId> entries,
@@ -142,11 +144,15 @@ public interface Coordinator {
         Update<R> update,
         VersionVector past,
         int w) {
-      this(entries, kind, update, past, w, 0);
+      this(entries, kind, update, past, w, 0, Caller.NONE);
     }
 
     public WriteRequest<R> asRetryOf(long hybridTime) {
-      return new WriteRequest<>(entries, kind, update, past, w, hybridTime);
+      return new WriteRequest<>(entries, kind, update, past, w, hybridTime, caller);
+    }
+
+    public WriteRequest<R> from(Caller client) {
+      return new WriteRequest<>(entries, kind, update, past, w, firstAttemptTime, client);
     }
 
     public boolean isRetry() {

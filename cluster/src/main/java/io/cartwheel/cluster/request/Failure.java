@@ -55,6 +55,9 @@ public sealed interface Failure {
   /** The update has thrown at its coordinator, whose log says why; nothing was executed. */
   record Defect() implements Failure {}
 
+  /** The request's {@link Caller} has given it up; nothing was executed. */
+  record Abandoned() implements Failure {}
+
   /** A run of a transaction cannot commit. Only a {@link TransactionRun} returns this. */
   record Aborted() implements Failure {}
 

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param awaitsBlockedKeys false if it is to fail with {@link #BLOCKED} rather than wait for one
  * @param thread starts a thread for a body that blocks, and that ends its run before it returns.
  *     Such bodies that follow each other in a batch share the thread of the first
+ * @param caller the client that waits for it
  * @param <R> the result
  */
 public record TransactionRequest<R>(
@@ -28,7 +29,8 @@ public record TransactionRequest<R>(
     ValueNeed values,
     Permit permit,
     boolean awaitsBlockedKeys,
-    @Nullable Executor thread) {
+    @Nullable Executor thread,
+    Caller caller) {
   public static final Failure BLOCKED = new Failure.Busy("a key is blocked");
 
   /**
@@ -60,6 +62,11 @@ public record TransactionRequest<R>(
 
   public TransactionRequest(
       List<Key> keys, int w, Consumer<TransactionRun<R>> body, ValueNeed values) {
-    this(keys, w, body, values, Permit.NONE, true, null);
+    this(keys, w, body, values, Permit.NONE, true, null, Caller.NONE);
+  }
+
+  public TransactionRequest<R> from(Caller client) {
+    return new TransactionRequest<>(
+        keys, w, body, values, permit, awaitsBlockedKeys, thread, client);
   }
 }

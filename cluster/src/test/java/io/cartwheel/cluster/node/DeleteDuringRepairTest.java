@@ -80,8 +80,7 @@ class DeleteDuringRepairTest extends OneCollection {
             Kind.PLAIN,
             TestUpdates.set("retried"),
             VersionVector.EMPTY,
-            0,
-            first.clock().now());
+            0).asRetryOf(first.clock().now());
     cluster.time.advanceMillis(50);
     cluster.set(nodes.get(2).index, KEY, "later");
     cluster.network.heal();

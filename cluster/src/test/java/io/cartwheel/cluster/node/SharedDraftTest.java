@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.node;
 
+import io.cartwheel.cluster.request.Caller;
 import static io.cartwheel.cluster.kit.TestUpdates.bytes;
 import static io.cartwheel.cluster.kit.TestUpdates.text;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -270,7 +271,7 @@ class SharedDraftTest extends TransactionCluster {
         task -> {
           threads++;
           cluster.time.after(1_000, task);
-        });
+        }, Caller.NONE);
   }
 
   /** Executes a command that misses nothing. */

@@ -1,5 +1,7 @@
 package io.cartwheel.resp.server;
 
+import io.cartwheel.resp.server.dispatch.SessionCaller;
+import io.cartwheel.cluster.request.Caller;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.resp.command.ServerConfig;
 import io.cartwheel.resp.command.session.Client.ReplyMode;
@@ -47,6 +49,7 @@ final class Session implements SessionTurn.Host {
   private final SessionScheduler scheduler;
   private final NodeServices services;
   private final FrontMetrics metrics;
+  private final SessionCaller caller;
   private final ClientState client;
   private final SessionBudget budget;
   private final SessionInput input;
@@ -89,6 +92,7 @@ final class Session implements SessionTurn.Host {
     this.scheduler = scheduler;
     this.services = services;
     this.metrics = services.frontMetrics();
+    this.caller = new SessionCaller(scheduler.pauses);
     ServerConfig config = services.config();
     long shareBytes = config.clientsMaxMemoryBytes() / 2;
     RespLimits wordLimits = config.wordLimits();
@@ -132,6 +136,11 @@ final class Session implements SessionTurn.Host {
 
   SessionShedding shedding() {
     return commands.shedding();
+  }
+
+  @Override
+  public Caller caller() {
+    return caller;
   }
 
   @Override
@@ -197,6 +206,9 @@ final class Session implements SessionTurn.Host {
     hasClosed = true;
     if (!saidAll) {
       gone = true;
+      if (isHeldUp()) {
+        caller.onAbandoned();
+      }
     }
     if (gone) {
       closing = true;
@@ -209,10 +221,10 @@ final class Session implements SessionTurn.Host {
   /**
    * The client sends no more; what it has sent is answered, then the connection is closed. But a
    * client that has closed while this node could not answer may have given its commands up, so
-   * those that have not begun get an error.
+   * those that have not begun, or need a new attempt, get an error.
    */
   void onInputEnd() {
-    if (shedding().isAbandoned()) {
+    if (caller.isAbandoned()) {
       return;
     }
     if (saidAll || !(mayBeLate || isHeldUp())) {
@@ -221,7 +233,7 @@ final class Session implements SessionTurn.Host {
       if (!input.isParsed() || replies.first() != null) {
         metrics.connectionsAbandoned.inc();
       }
-      shedding().onAbandoned();
+      caller.onAbandoned();
     }
     finish();
   }

@@ -38,6 +38,11 @@ final class InlineClient extends EmbeddedChannel {
     loop.execute(() -> pipeline().fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE));
   }
 
+  /** Breaks the connection, as a client does that closes with SO_LINGER 0. */
+  void reset() {
+    loop.execute(this::close);
+  }
+
   boolean hasReply() {
     return !received.isEmpty();
   }

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.coordinate.transaction;
 
+import io.cartwheel.cluster.request.Caller;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.transaction.commit.Fences;
 import io.cartwheel.cluster.coordinate.transaction.commit.StoredRecord;
@@ -236,12 +237,12 @@ public final class Transactions implements TransactionRoute {
     } else if (request.isRetry()) {
       done.accept(new Result<>(null, NO_RETRIES));
     } else {
-      new SingleUpdate<>(keys, request.update(), false).submit(scheduler, request.w(), done);
+      new SingleUpdate<>(keys, request.update(), false).submit(scheduler, request.w(), request.caller(), done);
     }
   }
 
   @Override
   public <R> void query(QueryRequest<R> request, Consumer<Result<R>> done) {
-    new SingleUpdate<>(request.keys(), request.update(), true).submit(scheduler, 0, done);
+    new SingleUpdate<>(request.keys(), request.update(), true).submit(scheduler, 0, Caller.NONE, done);
   }
 }

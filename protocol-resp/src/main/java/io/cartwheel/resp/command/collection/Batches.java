@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command.collection;
 
+import io.cartwheel.cluster.request.Caller;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.request.Access;
 import io.cartwheel.cluster.request.Failure;
@@ -48,7 +49,11 @@ public final class Batches {
     void onAnswered(List<Result<UpdateResult>> results);
   }
 
-  private record Part(Source source, List<CommandUpdate> updates) {}
+  private record Part(Source source, List<CommandUpdate> updates) {
+    Caller caller() {
+      return source.executor().caller();
+    }
+  }
 
   private record Kind(Key key, Access access) {}
 
@@ -106,7 +111,8 @@ public final class Batches {
     open.values().forEach(Batch::send);
   }
 
-  private final class Batch {
+  /** As the caller of its write, it is abandoned as soon as one of its connections is. */
+  private final class Batch implements Caller {
     private final Kind kind;
     private final List<Part> parts = new ArrayList<>(1);
     private final List<CommandUpdate> updates = new ArrayList<>(1);
@@ -131,10 +137,32 @@ public final class Batches {
       } else {
         first
             .executor()
+            .onBehalfOf(this)
             .send(
                 new Plan.Write(kind.key, new BatchUpdate(updates)),
                 result -> onLoop(() -> onAnswered(result)));
       }
+    }
+
+    @Override
+    public boolean isAbandoned() {
+      for (Part part : parts) {
+        if (part.caller().isAbandoned()) {
+          return true;
+        }
+      }
+      return false;
+    }
+
+    /** All its connections are on one loop, which reads their sockets together. */
+    @Override
+    public boolean isUpToDate() {
+      return parts.get(0).caller().isUpToDate();
+    }
+
+    @Override
+    public void whenUpToDate(Runnable task) {
+      parts.get(0).caller().whenUpToDate(task);
     }
 
     private void onAnswered(Result<UpdateResult> all) {
@@ -163,6 +191,7 @@ public final class Batches {
       if (failure instanceof Failure.TooLarge
           || failure instanceof Failure.TransactionTooLarge
           || failure instanceof Failure.Defect
+          || failure instanceof Failure.Abandoned
           || failure instanceof Failure.NoSpace) {
         return List.of();
       }

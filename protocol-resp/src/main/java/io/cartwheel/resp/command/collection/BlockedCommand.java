@@ -267,7 +267,7 @@ final class BlockedCommand {
                     });
     return update ->
         (isNoLoop && !update.traits().has(Trait.PROBE) ? new NoLoopUpdate(update, tracker) : update)
-            .send(call.services().coordinator(), tried, 0, done);
+            .send(call.services().coordinator(), call.client().caller(), tried, 0, done);
   }
 
   private void onAttempted(Waiter.Attempt attempt, UpdateResult result) {

@@ -16,6 +16,10 @@ public final class Failures {
   /** What an aborted run ends with. It reaches no client: the transaction runs again, or fails. */
   public static final Reply.Error ABORTED = Reply.err("the transaction was aborted");
 
+  public static final Reply.Error ABANDONED =
+      Reply.err(
+          "the command was not run: its client stopped sending while this node could not answer");
+
   private Failures() {}
 
   /** The error of a command whose step has failed so, after others had been carried out. */
@@ -99,6 +103,8 @@ public final class Failures {
               + " to change; nothing was written");
     } else if (failure instanceof Failure.Unsupported unsupported) {
       return Reply.err(unsupported.reason());
+    } else if (failure instanceof Failure.Abandoned) {
+      return ABANDONED;
     } else if (failure instanceof Failure.Aborted) {
       return ABORTED;
     } else if (failure instanceof Failure.TransactionTooLarge large) {

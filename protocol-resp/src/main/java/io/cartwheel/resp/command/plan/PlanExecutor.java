@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command.plan;
 
+import io.cartwheel.cluster.request.Caller;
 import io.cartwheel.cluster.request.Access;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.GetRequest;
@@ -34,6 +35,7 @@ public final class PlanExecutor {
   private final FrontMetrics metrics;
   private final Consumer<Key> onMiss;
   private final WriteLedger ledger;
+  private final Caller caller;
 
   /** Null unless somebody wants to know which versions are read. */
   private final @Nullable BiConsumer<Key, Reading> observer;
@@ -44,7 +46,7 @@ public final class PlanExecutor {
    */
   public PlanExecutor(
       Coordinator coordinator, FrontMetrics metrics, Consumer<Key> onMiss, WriteLedger ledger) {
-    this(coordinator, metrics, onMiss, ledger, null);
+    this(coordinator, metrics, onMiss, ledger, Caller.NONE, null);
   }
 
   private PlanExecutor(
@@ -52,17 +54,28 @@ public final class PlanExecutor {
       FrontMetrics metrics,
       Consumer<Key> onMiss,
       WriteLedger ledger,
+      Caller caller,
       @Nullable BiConsumer<Key, Reading> observer) {
     this.observer = observer;
     this.onMiss = onMiss;
     this.coordinator = coordinator;
     this.metrics = metrics;
     this.ledger = ledger;
+    this.caller = caller;
+  }
+
+  /** An executor whose writes this caller can give up. */
+  public PlanExecutor onBehalfOf(Caller client) {
+    return new PlanExecutor(coordinator, metrics, onMiss, ledger, client, observer);
+  }
+
+  public Caller caller() {
+    return caller;
   }
 
   /** An executor that also reports the version of each key that a read or a query has seen. */
   public PlanExecutor reportingTo(BiConsumer<Key, Reading> versions) {
-    return new PlanExecutor(coordinator, metrics, onMiss, ledger, versions);
+    return new PlanExecutor(coordinator, metrics, onMiss, ledger, caller, versions);
   }
 
   /** Begins a plan and returns; the reply may come before that or later. */
@@ -178,7 +191,7 @@ public final class PlanExecutor {
       List<? extends Plan.Single> parts, Function<Reply[], Reply> join, Recipient to) {
     AtomicParts update = AtomicParts.of(parts);
     update.send(
-        coordinator,
+        coordinator, caller,
         update.keys(),
         0,
         result -> {
@@ -283,12 +296,12 @@ public final class PlanExecutor {
           write.update().traits().access() == Access.OVERWRITE
               ? WriteRequest.plain(write.keys(), write.update(), write.w())
               : WriteRequest.elementOverwrite(write.keys(), write.update(), write.w());
-      coordinator.write(request.asRetryOf(write.firstAttemptTime()), done);
+      coordinator.write(request.asRetryOf(write.firstAttemptTime()).from(caller), done);
     } else if (write.past() == null) {
-      write.update().send(coordinator, write.keys(), write.w(), done);
+      write.update().send(coordinator, caller, write.keys(), write.w(), done);
     } else {
       coordinator.write(
-          WriteRequest.context(write.keys(), write.update(), write.past(), write.w()), done);
+          WriteRequest.context(write.keys(), write.update(), write.past(), write.w()).from(caller), done);
     }
   }
 

@@ -63,7 +63,7 @@ final class Evaluation {
   private void send(CommandUpdate sent, Consumer<Reply> done) {
     (sent.isQuery() ? sent : NoLoopUpdate.of(sent, call.client().tracker()))
         .send(
-            call.services().coordinator(),
+            call.services().coordinator(), call.client().caller(),
             write.keys(),
             0,
             result -> {

@@ -97,7 +97,7 @@ final class ScriptTransaction implements Plan.ScriptRun {
             ValueNeed.UNKNOWN,
             thread,
             innerSteps == null,
-            resources.threads::start);
+            resources.threads::start, call.client().caller());
     thread.acquire(() -> transact(request, done));
     return this;
   }

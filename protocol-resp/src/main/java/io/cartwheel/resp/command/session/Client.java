@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command.session;
 
+import io.cartwheel.cluster.request.Caller;
 import io.cartwheel.resp.acl.Login;
 import io.cartwheel.resp.acl.Origin;
 import io.cartwheel.resp.command.plan.WriteLedger;
@@ -25,6 +26,9 @@ public interface Client extends Origin {
 
   /** What it has sent since MULTI, and the keys that it watches. */
   Transaction transaction();
+
+  /** Whether it has given its writes up. From any thread. */
+  Caller caller();
 
   /** What it has written. */
   WriteLedger ledger();

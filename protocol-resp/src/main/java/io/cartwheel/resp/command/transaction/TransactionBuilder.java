@@ -243,7 +243,7 @@ public class TransactionBuilder extends AtomicExecutor {
       return;
     }
     update.send(
-        call.services().coordinator(),
+        call.services().coordinator(), call.client().caller(),
         keys,
         quorum(),
         onLoop(
@@ -276,7 +276,7 @@ public class TransactionBuilder extends AtomicExecutor {
             valueNeed(),
             TransactionRequest.Permit.NONE,
             awaitsBlockedKeys(),
-            null);
+            null, call.client().caller());
     call.services().coordinator().transact(request, onLoop(done));
   }
 

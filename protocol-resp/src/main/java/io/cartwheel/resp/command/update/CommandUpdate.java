@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command.update;
 
+import io.cartwheel.cluster.request.Caller;
 import io.cartwheel.cluster.request.Access;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.QueryRequest;
@@ -48,18 +49,24 @@ public interface CommandUpdate extends Update<UpdateResult> {
     return ResultCodec.INSTANCE;
   }
 
+  /** Hands it to the cluster, as a query or as a write that outlasts its client. */
+  default void send(
+      Coordinator cluster, List<Key> keys, int w, Consumer<Result<UpdateResult>> done) {
+    send(cluster, Caller.NONE, keys, w, done);
+  }
+
   /**
-   * Hands it to the cluster.
+   * Hands it to the cluster for a client.
    *
    * @param w how many replicas must store a write; 0 for the keyspace's setting
    */
   default void send(
-      Coordinator cluster, List<Key> keys, int w, Consumer<Result<UpdateResult>> done) {
+      Coordinator cluster, Caller caller, List<Key> keys, int w, Consumer<Result<UpdateResult>> done) {
     switch (traits().access()) {
       case QUERY -> cluster.query(new QueryRequest<>(keys, this, place()), done);
-      case OVERWRITE -> cluster.write(WriteRequest.plain(keys, this, w), done);
-      case ELEMENT_OVERWRITE -> cluster.write(WriteRequest.elementOverwrite(keys, this, w), done);
-      case READ_MODIFY_WRITE -> cluster.write(WriteRequest.readModifyWrite(keys, this, w), done);
+      case OVERWRITE -> cluster.write(WriteRequest.plain(keys, this, w).from(caller), done);
+      case ELEMENT_OVERWRITE -> cluster.write(WriteRequest.elementOverwrite(keys, this, w).from(caller), done);
+      case READ_MODIFY_WRITE -> cluster.write(WriteRequest.readModifyWrite(keys, this, w).from(caller), done);
     }
   }
 }

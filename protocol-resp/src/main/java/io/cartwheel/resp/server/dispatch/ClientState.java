@@ -1,5 +1,6 @@
 package io.cartwheel.resp.server.dispatch;
 
+import io.cartwheel.cluster.request.Caller;
 import io.cartwheel.resp.acl.Login;
 import io.cartwheel.resp.acl.Permissions;
 import io.cartwheel.resp.command.CommandSpec;
@@ -119,6 +120,11 @@ public final class ClientState implements Client, Receiver {
 
   NodeServices services() {
     return connection.services();
+  }
+
+  @Override
+  public Caller caller() {
+    return connection.caller();
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.cartwheel.resp.server.dispatch;
 
+import io.cartwheel.cluster.request.Caller;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.resp.command.session.Client.ReplyMode;
 import io.cartwheel.resp.protocol.Reply;
@@ -18,6 +19,9 @@ public interface Connection {
   EventLoop loop();
 
   boolean isClosed();
+
+  /** Whether its client has given its commands up. From any thread. */
+  Caller caller();
 
   /** A command has been answered. */
   void onAnswered();

@@ -280,7 +280,7 @@ final class ConnectionBatch {
 
   /** Scripts on the same slots would each wait for the same missing nodes in turn. */
   private boolean concernsAll(@Nullable Failure failure) {
-    if (members.size() == 1) {
+    if (members.size() == 1 || failure instanceof Failure.Abandoned) {
       return !TransactionRequest.BLOCKED.equals(failure);
     }
     Set<Integer> slots = slotsOf(members.get(0));

@@ -55,7 +55,7 @@ final class RunningCalls implements PendingCall.Host {
             services.coordinator(),
             services.frontMetrics(),
             services.switchboard()::onMiss,
-            client.ledger());
+            client.ledger()).onBehalfOf(client.caller());
     this.observer = new CommandObserver(client, replies);
     this.shedding = new SessionShedding(connection, client, replies);
     this.connection = connection;

@@ -1,5 +1,6 @@
 package io.cartwheel.resp.server.dispatch;
 
+import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.cluster.inspect.KeySample;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.Args;
@@ -95,8 +96,8 @@ public final class SessionIntake {
     PendingCall call = new PendingCall(commands.running, client, spec, argv);
     client.onCommand(spec == null ? "NULL" : spec.name(), scheduler.time.nanos());
     Reply.Error refusal =
-        commands.shedding().isAbandoned()
-            ? SessionShedding.ABANDONED
+        connection.caller().isAbandoned()
+            ? Failures.ABANDONED
             : Refusals.of(spec, argv, client, services.commands());
     if (refusal == null) {
       refusal = call.refusal(client.transaction().isOpen() ? Stage.QUEUEING : Stage.ALONE);

@@ -1,5 +1,6 @@
 package io.cartwheel.resp.server.dispatch;
 
+import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.resp.command.CommandSpec.Order;
@@ -23,10 +24,6 @@ import org.jspecify.annotations.Nullable;
 public final class SessionShedding {
   private static final Reply NOT_RUN =
       new Reply.Error("NOQUORUM this node is cut off from the others, and has not run the command");
-
-  static final Reply.Error ABANDONED =
-      new Reply.Error(
-          "ERR the command was not run: its client stopped sending while this node could not answer");
 
   /** A stop waits for a gap this long between a client's commands, but only a few times. */
   private static final long QUIET_MILLIS = 20;
@@ -55,7 +52,6 @@ public final class SessionShedding {
   private long firstCancelled = Long.MAX_VALUE;
   private boolean isExempt;
   private boolean isDismissed;
-  private boolean isAbandoned;
   private boolean wasRedirected;
   private boolean hasSeenReplicaRole;
 
@@ -77,15 +73,6 @@ public final class SessionShedding {
   /** Whether the client has used keys or channels. From any thread. */
   public boolean usesData() {
     return quorumUsed > 0;
-  }
-
-  /** The client may have moved on by itself, so no further command of it may take effect here. */
-  public void onAbandoned() {
-    isAbandoned = true;
-  }
-
-  public boolean isAbandoned() {
-    return isAbandoned;
   }
 
   void onArrived(PendingCall call) {
@@ -117,10 +104,11 @@ public final class SessionShedding {
   }
 
   public Verdict judge(PendingCall call) {
+    boolean isAbandoned = client.caller().isAbandoned();
     if (call.number >= firstCancelled) {
       return Verdict.SKIP;
     } else if (isAbandoned && call.isUntouched()) {
-      refuse(call, ABANDONED);
+      refuse(call, Failures.ABANDONED);
       return Verdict.BEGIN;
     } else if (isAbandoned && call.solo != null) {
       call.solo.cancelRetry();

@@ -1,5 +1,8 @@
 package io.cartwheel.resp.server.flow;
 
+import java.util.List;
+import java.util.ArrayList;
+import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.environment.StepClock;
 import java.util.concurrent.TimeUnit;
@@ -11,7 +14,7 @@ import java.util.function.BooleanSupplier;
  * <p>Meanwhile a client may have timed out, closed its connection, and repeated its command at
  * another node. The first copy is still in the socket, and would undo the client's later writes. So
  * a loop that wakes only reads its sockets for a moment, to learn which of them have ended. On that
- * loop only.
+ * loop, unless a method says otherwise.
  */
 public final class PauseDetector {
   private static final long TICK_MILLIS = 100;
@@ -28,14 +31,20 @@ public final class PauseDetector {
   private static final int MAX_ROUNDS = 2 * WAKING_ROUNDS;
 
   private final EventLoop loop;
+  private final Clock clock;
   private final StepClock time;
   private final Runnable onAwake;
+  private final List<Runnable> waiting = new ArrayList<>();
   private boolean isWatching;
   private long runningNanos;
   private int roundsLeft;
 
-  PauseDetector(EventLoop loop, StepClock time, Runnable onAwake) {
+  /** When the loop will count as paused, unless it runs before; it stays put during the waking. */
+  private volatile long awakeUntilNanos = Long.MAX_VALUE;
+
+  PauseDetector(EventLoop loop, Clock clock, StepClock time, Runnable onAwake) {
     this.loop = loop;
+    this.clock = clock;
     this.time = time;
     this.onAwake = onAwake;
   }
@@ -58,9 +67,27 @@ public final class PauseDetector {
     return roundsLeft > 0;
   }
 
+  /** Whether the loop is neither paused nor waking. From any thread, which may wake before it. */
+  public boolean isAwake() {
+    return clock.monotonicNanos() < awakeUntilNanos;
+  }
+
+  /** Runs the task on the loop, after the waking if there is one. From any thread. */
+  public void whenAwake(Runnable task) {
+    loop.execute(
+        () -> {
+          if (isWaking()) {
+            waiting.add(task);
+          } else {
+            task.run();
+          }
+        });
+  }
+
   private void tick(BooleanSupplier isClosed) {
     noteRunning();
     isWatching = !isClosed.getAsBoolean();
+    publish();
     if (isWatching) {
       loop.schedule(TICK_MILLIS, () -> tick(isClosed));
     }
@@ -70,9 +97,19 @@ public final class PauseDetector {
     noteRunning();
     roundsLeft = round == MAX_ROUNDS ? 0 : roundsLeft - 1;
     if (roundsLeft == 0) {
+      publish();
+      List<Runnable> tasks = List.copyOf(waiting);
+      waiting.clear();
+      tasks.forEach(Runnable::run);
       onAwake.run();
     } else {
       loop.schedule(ROUND_MILLIS, () -> onRound(round + 1));
+    }
+  }
+
+  private void publish() {
+    if (roundsLeft == 0) {
+      awakeUntilNanos = isWatching ? runningNanos + PAUSE_NANOS : Long.MAX_VALUE;
     }
   }
 

@@ -105,7 +105,7 @@ public final class SessionScheduler {
       long stallMillis) {
     this.stalled = new StalledCommands(loop, clock, stallMillis, this::takeLater);
     this.time = new StepClock(loop, clock);
-    this.pauses = new PauseDetector(loop, time, this::onTick);
+    this.pauses = new PauseDetector(loop, clock, time, this::onTick);
     this.loop = loop;
     this.batches = new Batches(loop);
     this.budget = budget;

@@ -81,8 +81,20 @@ final class Batch extends Operation implements BatchAttempt.Listener {
     this.age = shard.hybrid().tick();
   }
 
+  /** Makes the next attempt, without the members whose clients have given up. */
   void start() {
-    attempt(executor.memory().open());
+    for (Member<?> member : members) {
+      if (member.isAbandoned()) {
+        member.fail(shard, new Failure.Abandoned());
+      }
+    }
+    members.removeIf(Member::isAnswered);
+    if (members.isEmpty()) {
+      end();
+      listener.onEnded(deferred, faultNanos);
+    } else {
+      attempt(executor.memory().open());
+    }
   }
 
   private void attempt(ExecutorMemory.Account memory) {

@@ -205,7 +205,7 @@ final class BatchAttempt implements Run.Host {
 
   private void onValidated() {
     if (workspace.aborted() == null) {
-      publication.whenPlaced(this::finish);
+      publication.whenPlaced(() -> CommitCheck.awaitCallers(shard, members, this::finish));
     } else {
       finish();
     }
@@ -275,6 +275,10 @@ final class BatchAttempt implements Run.Host {
 
   /** Sends the record, or aborts the workspace. */
   private void commit() {
+    if (CommitCheck.isAnyAbandoned(members)) {
+      workspace.abort(Abort.of(Abort.Cause.RERUN));
+      return;
+    }
     List<WorkspaceKey> keys = workspace.lockedKeys();
     if (keys.isEmpty()) {
       onRead();

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.coordinate.transaction.execute;
 
+import io.cartwheel.cluster.request.Caller;
 import io.cartwheel.cluster.coordinate.operation.AttemptResult;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.ReachableQuorum;
@@ -18,6 +19,31 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class CommitCheck {
   private CommitCheck() {}
+
+  /**
+   * Runs the task on the shard's loop once {@link Member#isAbandoned} is up to date for all these
+   * members: at once, unless the node has just woken from a pause.
+   */
+  static void awaitCallers(RequestShard shard, List<Member<?>> members, Runnable task) {
+    for (int i = 0; i < members.size(); i++) {
+      Caller caller = members.get(i).request().caller();
+      if (!caller.isUpToDate()) {
+        List<Member<?>> rest = members.subList(i + 1, members.size());
+        caller.whenUpToDate(() -> shard.loop().execute(() -> awaitCallers(shard, rest, task)));
+        return;
+      }
+    }
+    task.run();
+  }
+
+  static boolean isAnyAbandoned(List<Member<?>> members) {
+    for (Member<?> member : members) {
+      if (member.isAbandoned()) {
+        return true;
+      }
+    }
+    return false;
+  }
 
   /** The strictest write quorum that a member asks for. */
   static Quorum quorumOf(KeyReplicas key, List<Member<?>> members) {

@@ -92,6 +92,11 @@ final class Member<R> {
     return isFirst;
   }
 
+  /** Whether its client has given it up, so that it must not commit. */
+  boolean isAbandoned() {
+    return !isAnswered && request.caller().isAbandoned();
+  }
+
   boolean hasChanges() {
     return hasChanges;
   }

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.coordinate.transaction.execute;
 
+import io.cartwheel.cluster.request.Caller;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.TransactionRequest;
 import io.cartwheel.cluster.request.TransactionRun;
@@ -26,9 +27,9 @@ public final class SingleUpdate<R> {
     this.isQuery = isQuery;
   }
 
-  public void submit(BatchScheduler scheduler, int w, Consumer<Result<R>> done) {
+  public void submit(BatchScheduler scheduler, int w, Caller caller, Consumer<Result<R>> done) {
     scheduler.submit(
-        new TransactionRequest<Result<R>>(keys, w, this::run, ValueNeed.of(update)),
+        new TransactionRequest<Result<R>>(keys, w, this::run, ValueNeed.of(update)).from(caller),
         outcome ->
             done.accept(
                 outcome.failure() != null

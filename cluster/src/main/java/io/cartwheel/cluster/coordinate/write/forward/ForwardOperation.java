@@ -40,6 +40,10 @@ public final class ForwardOperation<R> extends UpdateCall<R> {
   private long unsureUntil;
 
   private boolean hasMissedQuorum;
+  private boolean awaitsCaller;
+
+  /** The number of the attempt for which the caller's socket has last been read. */
+  private int clearedAttempt;
 
   /**
    * @param id by which all nodes know the request
@@ -91,6 +95,10 @@ public final class ForwardOperation<R> extends UpdateCall<R> {
    * @param leastNanos the attempt gets at least this long
    */
   private void attempt(long targetClock, long leastNanos) {
+    // A retry keeps the time of the first attempt, so it spares what was written since.
+    if (!attempts.isRetry() && !isStillWanted()) {
+      return;
+    }
     boolean isHere = target.equals(shard.self());
     // A read-modify-write is not sent again after silence, so its one attempt may use all the time.
     long nanos = isHere || !attempts.isResendable() ? deadline.leftNanos() : attemptNanos();
@@ -122,6 +130,31 @@ public final class ForwardOperation<R> extends UpdateCall<R> {
                 false,
                 digest),
         millis * NANOS_PER_MILLI);
+  }
+
+  /** If it returns false, the write has ended, or goes on once its caller is up to date. */
+  private boolean isStillWanted() {
+    int next = attempts.number() + 1;
+    if (clearedAttempt != next && !request.caller().isUpToDate()) {
+      if (!awaitsCaller) {
+        awaitsCaller = true;
+        request.caller().whenUpToDate(() -> shard.loop().execute(() -> onCallerUpToDate(next)));
+      }
+      return false;
+    }
+    if (request.caller().isAbandoned()) {
+      fail(new Failure.Abandoned());
+      return false;
+    }
+    return true;
+  }
+
+  private void onCallerUpToDate(int attempt) {
+    awaitsCaller = false;
+    clearedAttempt = attempt;
+    if (!isEnded() && !attempts.mayTakeEffect()) {
+      attemptAfter(passedOver);
+    }
   }
 
   private Write nextAttempt(long targetClock, long timeoutMillis) {
