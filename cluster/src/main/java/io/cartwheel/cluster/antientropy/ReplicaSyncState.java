@@ -108,6 +108,21 @@ public final class ReplicaSyncState implements InSyncState {
   }
 
   @Override
+  public void onLockLost(int partition) {
+    of(partition).onLockLost(partition);
+  }
+
+  /** Whether a replica has lost a lock, and has not been current since; from any thread. */
+  public boolean hasLostLocks() {
+    for (ShardSyncState shard : shards) {
+      if (shard.hasLostLocks()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  @Override
   public long wokenNanos(int partition) {
     return of(partition).wokenNanos();
   }

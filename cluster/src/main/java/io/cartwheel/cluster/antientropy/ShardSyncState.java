@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.antientropy;
 
+import java.util.BitSet;
 import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.membership.health.PeerReports;
 import io.cartwheel.cluster.ring.NodeName;
@@ -92,8 +93,15 @@ public final class ShardSyncState {
   private @Nullable PartitionTable table;
   private NodeNames stalledPeers = NodeNames.NONE;
   private boolean ticked;
-  private long tableNanos;
   private long wokenNanos;
+
+  /** Other owners may hold locks from before this moment that this shard does not know. */
+  private long knowsLocksSinceNanos;
+
+  /** The places of the replicas that have lost a lock, and have not been current since. */
+  private final BitSet lostLocks = new BitSet();
+
+  private volatile boolean hasLostLocks;
 
   /** Written only on this loop, after what the tick has found. */
   private volatile long lastTickNanos;
@@ -165,6 +173,21 @@ public final class ShardSyncState {
     look(share.placeOf(partition));
   }
 
+  /** As {@link io.cartwheel.cluster.shard.InSyncState#onLockLost}. */
+  void onLockLost(int partition) {
+    knowsLocksSinceNanos = clock.monotonicNanos();
+    lostLocks.set(share.placeOf(partition));
+    hasLostLocks = true;
+    of(partition).hasBeenCurrent = false;
+    of(partition).absence.forget();
+    onMissed(partition);
+  }
+
+  /** As {@link ReplicaSyncState#hasLostLocks}; from any thread. */
+  boolean hasLostLocks() {
+    return hasLostLocks;
+  }
+
   /** A peer has come or gone, or has had to do without this node. */
   void onMissedWith(NodeName peer) {
     for (int i = 0; i < replicas.length; i++) {
@@ -186,7 +209,7 @@ public final class ShardSyncState {
    */
   public void onReturned() {
     wokenNanos = clock.monotonicNanos();
-    tableNanos = wokenNanos;
+    knowsLocksSinceNanos = wokenNanos;
     for (int i = 0; i < replicas.length; i++) {
       replicas[i].absence.forget();
       onMissed(share.partitionAt(i));
@@ -253,7 +276,7 @@ public final class ShardSyncState {
     PartitionTable now = ring.table();
     PartitionTable before = table;
     table = now;
-    tableNanos = clock.monotonicNanos();
+    knowsLocksSinceNanos = clock.monotonicNanos();
     for (int i = 0; i < replicas.length && now != null; i++) {
       int partition = share.partitionAt(i);
       if (before == null || !now.entry(partition).hasOwnersOf(before.entry(partition))) {
@@ -273,9 +296,9 @@ public final class ShardSyncState {
     return now.isOwner(ring.self()) && !before.isKeeper(ring.self());
   }
 
-  /** For how long this shard has had its present table; it does not know the locks from before. */
+  /** For how long this shard has had its present table, and has lost no lock. */
   long ownedNanos() {
-    return clock.monotonicNanos() - tableNanos;
+    return clock.monotonicNanos() - knowsLocksSinceNanos;
   }
 
   /** To be passed to {@link #onExchanged} by an exchange that begins now. */
@@ -309,7 +332,7 @@ public final class ShardSyncState {
   /** Has a replica copy all rows from these owners, each after its present locks have ended. */
   void beginRefill(int partition, List<NodeName> owners) {
     copies.beginRefill(partition, owners);
-    tableNanos = clock.monotonicNanos();
+    knowsLocksSinceNanos = clock.monotonicNanos();
   }
 
   /** Whether a peer has said that it cannot compare the partition yet. */
@@ -363,6 +386,10 @@ public final class ShardSyncState {
     if (replica.current) {
       replica.hasBeenCurrent = true;
       copies.onFilled(share.partitionAt(place));
+    }
+    if (hasLostLocks && (replica.current || !isOwn)) {
+      lostLocks.clear(place);
+      hasLostLocks = !lostLocks.isEmpty();
     }
     count(replica, isOwn && !replica.current);
   }

@@ -230,7 +230,18 @@ public final class Liveness {
 
   /** As {@link io.cartwheel.cluster.shard.PeerHealth#mayBePaused}; from any thread. */
   boolean mayBePaused(NodeName peer) {
-    return reachability.stalls().mayBePaused(peer);
+    return reachability.stalls().mayBePaused(peer) || isReturningWithoutLocks();
+  }
+
+  /**
+   * Links come back one by one after a cut, and the last may lead to the only owner that still has
+   * a lock. So a node that has lost locks counts silence from its return, as from a start.
+   */
+  private boolean isReturningWithoutLocks() {
+    long metNanos = views.current().metNanos();
+    return heartbeats.hasLostLocks()
+        && metNanos != Long.MIN_VALUE
+        && reachability.stalls().covers(clock.monotonicNanos() - metNanos);
   }
 
   /** As {@link io.cartwheel.cluster.shard.PeerHealth#hasHungUp}; from any thread. */
@@ -349,6 +360,8 @@ public final class Liveness {
     byte[] handingOn = held.handingOn();
     MembershipView view = views.current();
     boolean warnsGateways = !view.isWhole() && areContactsReported();
+    boolean warnsOfLocks =
+        heartbeats.hasLostLocks() && Feature.LOST_LOCKS.isActiveAt(versions.own().stored().active());
     for (NodeName peer : peers) {
       if (!leases.allowHeartbeatTo(peer)) {
         continue;
@@ -356,6 +369,9 @@ public final class Liveness {
       if (warnsGateways && leases.granted().hasLease(peer) && !view.hasMember(peer)) {
         links.send(
             peer, new Control.MissingPeers(MemberContacts.missingIn(view, members.self().name())));
+      }
+      if (warnsOfLocks) {
+        links.send(peer, new Control.LostLocks());
       }
       links.send(
           peer,

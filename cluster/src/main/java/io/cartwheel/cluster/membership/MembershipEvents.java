@@ -125,6 +125,8 @@ public final class MembershipEvents {
       parts.configured.onTold(from, told);
     } else if (message instanceof Control.MissingPeers notice) {
       parts.liveness.onMissingPeers(from, notice);
+    } else if (message instanceof Control.LostLocks) {
+      parts.heartbeats.reports().onLostLocks(from);
     } else if (message instanceof Control.TellKeyspaces told) {
       parts.keyspaces.onTold(told);
     } else if (message instanceof Control.TellVersion told) {

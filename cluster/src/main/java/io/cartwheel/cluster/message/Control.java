@@ -106,6 +106,9 @@ public sealed interface Control extends Message {
   /** Precedes each heartbeat to a gateway from a member that cannot reach these members. */
   record MissingPeers(List<NodeName> peers) implements Control {}
 
+  /** Precedes each heartbeat of a member that has lost a lock, until it is in sync again. */
+  record LostLocks() implements Control {}
+
   /** A gateway asks for the keyspaces in a member's configuration file. */
   record AskConfigured() implements Control {}
 

@@ -14,8 +14,8 @@ public final class ExchangeMessages {
    * Asks in which of these partitions the receiver's hash tree has a different root.
    *
    * @param roots one for each partition, in their order
-   * @param ownedNanos for how long the sender has been running with its present partition table. It
-   *     does not know of older locks
+   * @param ownedNanos for how long the sender has been running with its present partition table,
+   *     and has lost no lock. It may not know of older locks
    */
   public record CompareRoots(long id, List<Integer> partitions, List<Long> roots, long ownedNanos)
       implements Message {}

@@ -76,6 +76,7 @@ final class LocalData {
     this.freshness = freshness(shards, control.store, control.lostRows);
     metrics.register(NodeMetrics.NOT_CURRENT, (Gauge<Integer>) freshness::notCurrent);
     membership.heartbeats().reportSync(freshness::areAllCurrent);
+    membership.heartbeats().reportLostLocks(freshness::hasLostLocks);
     this.replica = replica(disk, shards, hints);
     reclaimer.yieldTo(this::rowReads);
     if (control.ring.table() == null && !control.store.isFilled() && control.lostRows == null) {

@@ -18,6 +18,12 @@ public interface InSyncState {
   void onMissed(int partition);
 
   /**
+   * The replica has given up a lock that other owners may still hold. As after a restart, it is not
+   * current until their locks from before this moment have ended.
+   */
+  void onLockLost(int partition);
+
+  /**
    * When the partition's shard began, or last went on after it had stood still for so long that
    * others may have taken this node for dead; by this process's monotonic clock.
    */

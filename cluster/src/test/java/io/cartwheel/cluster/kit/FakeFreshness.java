@@ -29,6 +29,11 @@ public final class FakeFreshness implements InSyncState {
   }
 
   @Override
+  public void onLockLost(int partition) {
+    onMissed(partition);
+  }
+
+  @Override
   public long wokenNanos(int partition) {
     return Long.MIN_VALUE;
   }

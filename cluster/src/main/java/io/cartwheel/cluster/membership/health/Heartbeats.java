@@ -31,6 +31,7 @@ public final class Heartbeats {
   private volatile boolean holdsWrites;
   private volatile boolean hasBeenInSync;
   private BooleanSupplier isInSync = () -> false;
+  private BooleanSupplier hasLostLocks = () -> false;
   private BooleanSupplier isStalled = () -> false;
   private Supplier<byte[]> unscanned = () -> new byte[0];
   private Supplier<Intake> intake = () -> Intake.NONE;
@@ -79,9 +80,22 @@ public final class Heartbeats {
     return node.equals(self) ? isInSync.getAsBoolean() : reports.isInSync(node);
   }
 
-  /** Whether a peer has been in sync since it connected, or this node since it started. */
+  /** Sets who knows, on any thread, whether this node has lost locks; before the start. */
+  public void reportLostLocks(BooleanSupplier hasLost) {
+    hasLostLocks = hasLost;
+  }
+
+  /** Whether a replica here has lost a lock, and has not been in sync since; from any thread. */
+  public boolean hasLostLocks() {
+    return hasLostLocks.getAsBoolean();
+  }
+
+  /**
+   * Whether a peer has been in sync since it connected, or this node since it started; and in both
+   * cases since it last lost a lock.
+   */
   public boolean hasBeenInSync(NodeName node) {
-    return node.equals(self) ? hasBeenInSync : reports.hasBeenInSync(node);
+    return node.equals(self) ? hasBeenInSync && !hasLostLocks() : reports.hasBeenInSync(node);
   }
 
   /** Sets who knows, on any thread, whether this node's engine has stalled; before the start. */

@@ -41,7 +41,7 @@ public final class PeerReports {
 
   private volatile NodeNames inSync = NodeNames.NONE;
 
-  /** The peers that have been in sync at some time since they connected. */
+  /** The peers that have been in sync at some time since they connected, or lost a lock. */
   private volatile NodeNames recovered = NodeNames.NONE;
 
   /**
@@ -69,6 +69,11 @@ public final class PeerReports {
     stalled = with(stalled, peer, false);
     drained = with(drained, peer, false);
     inSync = with(inSync, peer, false);
+    recovered = with(recovered, peer, false);
+  }
+
+  /** A peer has lost a lock, so it counts like one that has restarted. */
+  public void onLostLocks(NodeName peer) {
     recovered = with(recovered, peer, false);
   }
 

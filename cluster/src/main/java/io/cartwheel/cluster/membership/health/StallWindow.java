@@ -12,7 +12,7 @@ import java.util.TreeSet;
 /**
  * Tells a peer that may only be paused from one that has been silent for longer than {@link
  * Consistency#MAX_STALL_MILLIS}. A peer that was never heard from has been silent since this node's
- * start. Silence counts only while this node is awake. On the control loop, except for the two
+ * start. Silence counts only while this node is awake. On the control loop, except for the
  * queries.
  */
 public final class StallWindow {
@@ -58,6 +58,11 @@ public final class StallWindow {
 
   public boolean mayBePaused(NodeName peer) {
     return isStarting || within.contains(peer);
+  }
+
+  /** Whether a stall can explain a silence of this length. */
+  public boolean covers(long nanos) {
+    return nanos <= windowNanos;
   }
 
   public boolean hasHungUp(NodeName peer) {

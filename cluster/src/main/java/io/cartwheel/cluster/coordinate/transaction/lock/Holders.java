@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.coordinate.transaction.lock;
 
+import io.cartwheel.cluster.coordinate.transaction.lock.LockRecovery.Fate;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.memory.OverdraftBudget;
 import io.cartwheel.cluster.message.Attempt;
@@ -163,11 +164,12 @@ final class Holders {
     if (held.isStored && holder.strict == null) {
       holder.strict =
           new StrictRecovery(
-                  shard, attempt, holder::storedKeys, holder::setBlocked, () -> breakLocks(id))
+                  shard, attempt, holder::storedKeys, holder::setBlocked, () -> breakLocks(id, Fate.ENDED))
               .start();
     } else if (!held.isStored && holder.recovery == null) {
+      Predicate<Held> isInMemory = lock -> !lock.isStored;
       holder.recovery =
-          new LockRecovery(shard, attempt.lenient(), () -> breakLocks(id, lock -> !lock.isStored))
+          new LockRecovery(shard, attempt.lenient(), fate -> breakLocks(id, fate, isInMemory))
               .start();
     }
   }
@@ -301,11 +303,11 @@ final class Holders {
   }
 
   /** Ends all the attempt's locks without its rows, which may exist. */
-  void breakLocks(RequestId attempt) {
-    breakLocks(attempt, any -> true);
+  void breakLocks(RequestId attempt, Fate fate) {
+    breakLocks(attempt, fate, any -> true);
   }
 
-  private void breakLocks(RequestId attempt, Predicate<Held> which) {
+  private void breakLocks(RequestId attempt, Fate fate, Predicate<Held> which) {
     Holder holder = holders.get(attempt);
     if (holder == null) {
       return;
@@ -316,13 +318,21 @@ final class Holders {
         (partition, locks) -> {
           locks.values().stream().filter(which).forEach(broken::add);
           if (locks.values().removeIf(which)) {
-            shard.freshness().onMissed(partition);
+            onBroken(partition, fate);
           }
         });
     holder.byPartition.values().removeIf(Map::isEmpty);
     forgetIfEmpty(attempt, holder);
     shard.metrics().transactions.brokenLocks.inc(broken.size());
     broken.forEach(this::breakLock);
+  }
+
+  private void onBroken(int partition, Fate fate) {
+    if (fate == Fate.UNKNOWN) {
+      shard.freshness().onLockLost(partition);
+    } else {
+      shard.freshness().onMissed(partition);
+    }
   }
 
   private void forgetIfEmpty(RequestId attempt, Holder holder) {

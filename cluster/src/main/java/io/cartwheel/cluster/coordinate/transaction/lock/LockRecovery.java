@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.coordinate.transaction.lock;
 
+import java.util.function.Consumer;
 import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.message.Attempt;
@@ -25,8 +26,16 @@ final class LockRecovery extends Operation {
   private static final long MIN_PATIENCE_NANOS =
       Consistency.MAX_STALL_MILLIS * NANOS_PER_MILLI * 3 / 2;
 
+  /** What is known of an attempt whose locks are broken. */
+  enum Fate {
+    /** The attempt has been delivered, or can never commit. */
+    ENDED,
+    /** The attempt may still hold its locks at other owners, and commit or deliver its rows. */
+    UNKNOWN
+  }
+
   private final Attempt attempt;
-  private final Runnable onOrphaned;
+  private final Consumer<Fate> onOrphaned;
   private final List<NodeName> denied = new ArrayList<>(0);
 
   private boolean asksWitnesses;
@@ -34,7 +43,7 @@ final class LockRecovery extends Operation {
   /** When somebody was last at work on the attempt, or the witnesses were first asked. */
   private long heardNanos;
 
-  LockRecovery(RequestShard shard, Attempt attempt, Runnable onOrphaned) {
+  LockRecovery(RequestShard shard, Attempt attempt, Consumer<Fate> onOrphaned) {
     super(shard);
     this.attempt = attempt;
     this.onOrphaned = onOrphaned;
@@ -58,7 +67,7 @@ final class LockRecovery extends Operation {
     boolean isSilent = shard.time().nanos() - heardNanos >= patienceNanos;
     setTimer(shard.settings().replicaTimeoutNanos());
     if (asksWitnesses && isSilent) {
-      giveUp();
+      giveUp(Fate.UNKNOWN);
     } else if (asksWitnesses) {
       askWitnesses();
     } else if (isSilent || !shard.health().mayBeServing(attempt.executor())) {
@@ -102,14 +111,14 @@ final class LockRecovery extends Operation {
     } else {
       denied.add(from);
       if (denied.containsAll(attempt.witnesses())) {
-        giveUp();
+        giveUp(Fate.ENDED);
       }
     }
   }
 
-  private void giveUp() {
+  private void giveUp(Fate fate) {
     end();
-    onOrphaned.run();
+    onOrphaned.accept(fate);
   }
 
   @Override

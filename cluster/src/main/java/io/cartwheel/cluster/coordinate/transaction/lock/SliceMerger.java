@@ -127,7 +127,7 @@ final class SliceMerger {
 
     private void onStored() {
       if (lacksSpace) {
-        holders.breakLocks(asked.attemptId());
+        holders.breakLocks(asked.attemptId(), LockRecovery.Fate.UNKNOWN);
         reply.accept(new Verdict(asked.id(), false));
         return;
       }

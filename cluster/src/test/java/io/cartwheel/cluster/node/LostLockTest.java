@@ -1,0 +1,125 @@
+package io.cartwheel.cluster.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cartwheel.cluster.format.DataFormat;
+import io.cartwheel.cluster.format.VersionRange;
+import io.cartwheel.cluster.node.SimulatedCluster.Machine;
+import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.request.TransactionRun;
+import io.cartwheel.cluster.ring.Consistency;
+import io.cartwheel.cluster.ring.Keyspace;
+import io.cartwheel.cluster.ring.Keyspaces;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * A long transaction has locked a job at two of its owners. One of them is cut off until it breaks
+ * its lock, and returns. Together with the third owner it must not grant the job to a rival.
+ */
+@Tag("slow")
+class LostLockTest extends TransactionCluster {
+  private static final int NEWEST = DataFormat.SUPPORTED.newest();
+
+  private final List<TransactionRun<List<String>>> runs = new ArrayList<>();
+  private List<Result<List<String>>> holder;
+  private Machine returning;
+  private Machine unlocked;
+  private Machine executor;
+
+  @Test
+  void returningOwner_isNotInSyncWhileAnotherHoldsTheLock() {
+    loseLock(NEWEST, 0);
+    assertRivalWaitsAfterTheReturn();
+  }
+
+  @Test
+  void beforeTheFinalization_itIsNotInSyncEither() {
+    loseLock(6, 0);
+    assertRivalWaitsAfterTheReturn();
+  }
+
+  @Test
+  void linkToTheOtherLock_comesBackLast() {
+    loseLock(NEWEST, 0);
+    cluster.network.heal();
+    cutSilently(returning, executor);
+    cluster.time.afterMillis(2_000, cluster.network::heal);
+    cluster.time.advanceMillis(1_000);
+
+    assertRivalWaits(returning, 3_000);
+  }
+
+  @Test
+  void returningCoordinator_doesNotOutvoteAStalledOwner() {
+    loseLock(NEWEST, 0);
+    assertRivalWaitsDuringAStall();
+  }
+
+  @Test
+  void returningReplica_doesNotOutvoteAStalledOwner() {
+    loseLock(NEWEST, 1);
+    assertRivalWaitsDuringAStall();
+  }
+
+  private void assertRivalWaitsAfterTheReturn() {
+    cluster.network.heal();
+    cluster.time.advanceMillis(5_000);
+
+    assertRivalWaits(unlocked, 3_000);
+  }
+
+  private void assertRivalWaitsDuringAStall() {
+    cluster.network.heal();
+    cluster.time.advanceMillis(5_000);
+    executor.pause();
+    cluster.time.afterMillis(2_000, executor::resume);
+
+    assertRivalWaits(unlocked, 3_000);
+  }
+
+  /**
+   * @param place of the owner that loses its lock; 0 for the coordinator, or 1 for the replica that a coordinating executor locks
+   */
+  private void loseLock(int clusterVersion, int place) {
+    Keyspace keyspace = SimulatedCluster.keyspace("", 3, 2, 2).atLevel(Consistency.TRANSACTIONAL);
+    SimulatedCluster unstarted =
+        new SimulatedCluster(directory, 1, 3, 1, new Keyspaces(List.of(keyspace)));
+    for (int i = 0; i < unstarted.size(); i++) {
+      unstarted.machine(i).build = new VersionRange(1, clusterVersion);
+    }
+    start(unstarted);
+    cluster.time.advanceMillis(3_000);
+    run(0, push("a", "job"));
+    awaitQuiet();
+    returning = owner("a", place);
+    executor = owner("a", place == 0 ? 2 : 0);
+    unlocked = owner("a", place + 1);
+    holder = beginAndHold(executor.index, runs, move("a", "{a}taken"));
+    cluster.silence(returning.index);
+    cluster.time.advanceMillis(6_000);
+    assertTrue(returning.count("transaction.broken-locks") > 0);
+  }
+
+  private void cutSilently(Machine one, Machine other) {
+    cluster.network.mute(one.address(), other.address());
+    cluster.network.mute(other.address(), one.address());
+  }
+
+  private void assertRivalWaits(Machine at, long millis) {
+    List<Result<List<String>>> rival = begin(at.index, multi(move("a", "{a}taken")));
+    cluster.time.advanceMillis(millis);
+    assertEquals(List.of(), rival, "it has bypassed the lock");
+
+    runs.get(0).commit(List.of());
+
+    valueOf(holder);
+    assertEquals(List.of(""), valueOf(rival));
+    cluster.awaitLasting(() -> returning.node.freshness().areAllCurrent(), "sync");
+    assertFalse(returning.node.freshness().hasLostLocks());
+  }
+}
