@@ -61,16 +61,17 @@ class MachineLossTest extends GatewayFixture {
     }
   }
 
-  /** The machine freezes while the gateway's commit records have not yet left it. */
+  /** The machine freezes while the gateway's commit records and rows have not yet left it. */
   private void lose(SimulatedNode member, SimulatedNode gateway, SimulatedNode survivor) {
     List<String> prizes = IntStream.range(0, KEYS).mapToObj(i -> "{" + member + i + "}").toList();
     prizes.forEach(prize -> at(survivor).expect("SET " + prize + " gold", "+OK"));
+    List<String> machine = List.of(member.address, gateway.address);
     simulation.network.setWeather(
         (from, to, message, drawnNanos) -> {
           boolean isLost =
-              from.equals(gateway.address)
-                  && !to.equals(member.address)
-                  && FaultInjector.isOfStep(message, "StoreRecord");
+              machine.contains(from)
+                  && !machine.contains(to)
+                  && FaultInjector.isOfStep(message, "StoreRecord|Apply|ApplyAll");
           return new VirtualNetwork.Passage(isLost ? List.of() : List.of(drawnNanos), false);
         });
     List<InlineClient> firsts = takeAll(prizes, gateway, "first");
