@@ -1,5 +1,9 @@
 package io.cartwheel.cluster.node;
 
+import io.cartwheel.cluster.message.BulkMessages.TryLockAll;
+import io.cartwheel.cluster.message.BulkMessages.LockAll;
+import io.cartwheel.cluster.message.TransactionMessages.Lock;
+import io.cartwheel.cluster.message.Message;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -62,7 +66,7 @@ class LostLockTest extends TransactionCluster {
 
   @Test
   void returningReplica_doesNotOutvoteAStalledOwner() {
-    loseLock(NEWEST, 1);
+    loseLock(NEWEST, 2);
     assertRivalWaitsDuringAStall();
   }
 
@@ -83,7 +87,7 @@ class LostLockTest extends TransactionCluster {
   }
 
   /**
-   * @param place of the owner that loses its lock; 0 for the coordinator, or 1 for the replica that a coordinating executor locks
+   * @param place of the owner that loses its lock; 0 for the coordinator, or 2
    */
   private void loseLock(int clusterVersion, int place) {
     Keyspace keyspace = SimulatedCluster.keyspace("", 3, 2, 2).atLevel(Consistency.TRANSACTIONAL);
@@ -97,12 +101,23 @@ class LostLockTest extends TransactionCluster {
     run(0, push("a", "job"));
     awaitQuiet();
     returning = owner("a", place);
-    executor = owner("a", place == 0 ? 2 : 0);
-    unlocked = owner("a", place + 1);
-    holder = beginAndHold(executor.index, runs, move("a", "{a}taken"));
+    executor = owner("a", 2 - place);
+    unlocked = owner("a", 1);
+    holdJobWithoutTheSecondOwner();
     cluster.silence(returning.index);
     cluster.time.advanceMillis(6_000);
     assertTrue(returning.count("transaction.broken-locks") > 0);
+  }
+
+  private void holdJobWithoutTheSecondOwner() {
+    lose((from, to, message) -> to == unlocked && isLockRequest(message));
+    holder = beginAndHold(executor.index, runs, move("a", "{a}taken"));
+    cluster.network.heal();
+    cluster.time.advanceMillis(1_000);
+  }
+
+  private static boolean isLockRequest(Message message) {
+    return message instanceof Lock || message instanceof LockAll || message instanceof TryLockAll;
   }
 
   private void cutSilently(Machine one, Machine other) {
