@@ -1,6 +1,5 @@
 package io.cartwheel.cluster.antientropy;
 
-import java.util.BitSet;
 import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.membership.health.PeerReports;
 import io.cartwheel.cluster.ring.NodeName;
@@ -11,6 +10,7 @@ import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;

@@ -361,7 +361,8 @@ public final class Liveness {
     MembershipView view = views.current();
     boolean warnsGateways = !view.isWhole() && areContactsReported();
     boolean warnsOfLocks =
-        heartbeats.hasLostLocks() && Feature.LOST_LOCKS.isActiveAt(versions.own().stored().active());
+        heartbeats.hasLostLocks()
+            && Feature.LOST_LOCKS.isActiveAt(versions.own().stored().active());
     for (NodeName peer : peers) {
       if (!leases.allowHeartbeatTo(peer)) {
         continue;

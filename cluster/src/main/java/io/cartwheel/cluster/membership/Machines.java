@@ -11,7 +11,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -33,7 +33,7 @@ final class Machines {
 
   private final MachineIdentity machine;
   private final Location own;
-  private final BooleanSupplier mayAsk;
+  private final Predicate<NodeName> mayAsk;
   private final BiConsumer<NodeName, Control> send;
 
   /** This node and the members. Gateways come and go, and are never witnesses. */
@@ -42,12 +42,12 @@ final class Machines {
   private final SortedSet<NodeName> unanswered = new TreeSet<>();
 
   /**
-   * @param mayAsk whether the cluster version has {@link TellMachine}
+   * @param mayAsk whether a member's cluster version has {@link TellMachine}
    */
   Machines(
       Member self,
       MachineIdentity machine,
-      BooleanSupplier mayAsk,
+      Predicate<NodeName> mayAsk,
       BiConsumer<NodeName, Control> send) {
     this.machine = machine;
     this.own = new Location(hostOf(self), machine.id());
@@ -98,7 +98,7 @@ final class Machines {
   }
 
   private void ask(NodeName member) {
-    if (mayAsk.getAsBoolean()) {
+    if (mayAsk.test(member)) {
       send.accept(member, new TellMachine(own.machineId, true));
     }
   }

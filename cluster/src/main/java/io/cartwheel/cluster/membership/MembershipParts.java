@@ -4,6 +4,7 @@ import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.environment.Memory;
 import io.cartwheel.cluster.format.Feature;
+import io.cartwheel.cluster.format.NodeVersions;
 import io.cartwheel.cluster.membership.gossip.ClusterBootstrap;
 import io.cartwheel.cluster.membership.gossip.DialledAddresses;
 import io.cartwheel.cluster.membership.gossip.Members;
@@ -154,12 +155,7 @@ final class MembershipParts {
             self.name(), machine.versions(), bootstrap, new GossipHost(), loop, machine.io());
     this.memberSettings =
         new MemberSettings(self.name(), settings.shared(), new GossipHost(), versions);
-    this.machines =
-        new Machines(
-            self,
-            settings.machine(),
-            () -> Feature.MACHINE_IDS.isActiveAt(versions.own().stored().active()),
-            links::send);
+    this.machines = new Machines(self, settings.machine(), this::tellsItsMachine, links::send);
     this.offer = new SettingsOffer(new GossipHost(), versions, loop);
     this.profiles =
         new MemberProfiles(self.isGateway(), new GossipHost(), versions, memberSettings);
@@ -215,6 +211,15 @@ final class MembershipParts {
             loop,
             clock,
             log);
+  }
+
+  /**
+   * A new gateway activates the cluster version only with its first ring. It goes by the member's,
+   * so that the answer comes before its lease.
+   */
+  private boolean tellsItsMachine(NodeName member) {
+    NodeVersions theirs = versions.of(member);
+    return theirs != null && Feature.MACHINE_IDS.isActiveAt(theirs.stored().active());
   }
 
   private void closeRing() {

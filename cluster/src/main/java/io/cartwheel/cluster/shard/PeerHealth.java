@@ -121,7 +121,10 @@ public interface PeerHealth {
     return nodes;
   }
 
-  /** Whether a node, perhaps this one, may have restarted or lost a lock, and not been in sync since. */
+  /**
+   * Whether a node, perhaps this one, may have restarted or lost a lock, and not been in sync
+   * since.
+   */
   boolean isRecovering(NodeName node);
 
   /** Whether a node, perhaps this one, last said that none of its replicas has missed a write. */

@@ -94,7 +94,10 @@ class MachinesTest {
   private void start(String address, MachineIdentity machine, String ofA, String ofB) {
     machines =
         new Machines(
-            node(SELF, address), machine, () -> isFinalized, (to, message) -> sent.add(message));
+            node(SELF, address),
+            machine,
+            member -> isFinalized,
+            (to, message) -> sent.add(message));
     machines.onConnected(node(A, ofA));
     machines.onConnected(node(B, ofB));
   }

@@ -76,11 +76,12 @@ class DeleteDuringRepairTest extends OneCollection {
     Node first = nodes.get(0).node;
     WriteRequest<byte[]> retry =
         new WriteRequest<>(
-            List.of(TestUpdates.key(KEY)),
-            Kind.PLAIN,
-            TestUpdates.set("retried"),
-            VersionVector.EMPTY,
-            0).asRetryOf(first.clock().now());
+                List.of(TestUpdates.key(KEY)),
+                Kind.PLAIN,
+                TestUpdates.set("retried"),
+                VersionVector.EMPTY,
+                0)
+            .asRetryOf(first.clock().now());
     cluster.time.advanceMillis(50);
     cluster.set(nodes.get(2).index, KEY, "later");
     cluster.network.heal();

@@ -1,15 +1,15 @@
 package io.cartwheel.cluster.node;
 
-import io.cartwheel.cluster.message.BulkMessages.TryLockAll;
-import io.cartwheel.cluster.message.BulkMessages.LockAll;
-import io.cartwheel.cluster.message.TransactionMessages.Lock;
-import io.cartwheel.cluster.message.Message;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.format.VersionRange;
+import io.cartwheel.cluster.message.BulkMessages.LockAll;
+import io.cartwheel.cluster.message.BulkMessages.TryLockAll;
+import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.TransactionMessages.Lock;
 import io.cartwheel.cluster.node.SimulatedCluster.Machine;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.TransactionRun;

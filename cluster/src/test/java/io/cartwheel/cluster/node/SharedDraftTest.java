@@ -1,6 +1,5 @@
 package io.cartwheel.cluster.node;
 
-import io.cartwheel.cluster.request.Caller;
 import static io.cartwheel.cluster.kit.TestUpdates.bytes;
 import static io.cartwheel.cluster.kit.TestUpdates.text;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -13,6 +12,7 @@ import io.cartwheel.cluster.collection.Elements;
 import io.cartwheel.cluster.collection.tree.CacheMiss;
 import io.cartwheel.cluster.kit.TestLists;
 import io.cartwheel.cluster.kit.TestLists.Step;
+import io.cartwheel.cluster.request.Caller;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.TransactionRequest;
 import io.cartwheel.cluster.request.TransactionRun;
@@ -271,7 +271,8 @@ class SharedDraftTest extends TransactionCluster {
         task -> {
           threads++;
           cluster.time.after(1_000, task);
-        }, Caller.NONE);
+        },
+        Caller.NONE);
   }
 
   /** Executes a command that misses nothing. */

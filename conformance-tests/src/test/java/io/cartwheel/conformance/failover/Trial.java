@@ -216,7 +216,10 @@ final class Trial {
     return new Outcome(client, event, gapsOf(client), errors, doubled, violations);
   }
 
-  /** The manual: "A write that its node had already sent off when it failed can still take effect later". */
+  /**
+   * The manual: "A write that its node had already sent off when it failed can still take effect
+   * later".
+   */
   private boolean mayHaveBegun(Step step) {
     return event != Event.RESTARTED
         && step.startMillis() <= failedMillis

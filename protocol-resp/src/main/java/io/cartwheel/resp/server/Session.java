@@ -1,8 +1,7 @@
 package io.cartwheel.resp.server;
 
-import io.cartwheel.resp.server.dispatch.SessionCaller;
-import io.cartwheel.cluster.request.Caller;
 import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.request.Caller;
 import io.cartwheel.resp.command.ServerConfig;
 import io.cartwheel.resp.command.session.Client.ReplyMode;
 import io.cartwheel.resp.metrics.FrontMetrics;
@@ -14,6 +13,7 @@ import io.cartwheel.resp.server.control.NodeServices;
 import io.cartwheel.resp.server.dispatch.ClientState;
 import io.cartwheel.resp.server.dispatch.CommandOrder;
 import io.cartwheel.resp.server.dispatch.PendingCall;
+import io.cartwheel.resp.server.dispatch.SessionCaller;
 import io.cartwheel.resp.server.dispatch.SessionCommands;
 import io.cartwheel.resp.server.dispatch.SessionIntake;
 import io.cartwheel.resp.server.dispatch.SessionReplies;

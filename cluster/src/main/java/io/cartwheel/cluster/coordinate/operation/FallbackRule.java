@@ -13,8 +13,9 @@ import java.util.function.Predicate;
  *
  * <p>Two quorums of owners always intersect, and a quorum with a fallback need not intersect any
  * other. So a fallback counts only once <b>every owner has answered or has failed</b>. A slow owner
- * has not failed: it may be the only node that holds a value or a lock. An owner that has restarted,
- * or has broken a lock, no longer knows all locks, so where those matter it counts like a fallback until it is in sync.
+ * has not failed: it may be the only node that holds a value or a lock. An owner that has
+ * restarted, or has broken a lock, no longer knows all locks, so where those matter it counts like
+ * a fallback until it is in sync.
  *
  * <p>Plain writes are exempt. They depend on no earlier value, and any node can store them.
  *

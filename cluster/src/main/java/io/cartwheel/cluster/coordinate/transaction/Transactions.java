@@ -1,6 +1,5 @@
 package io.cartwheel.cluster.coordinate.transaction;
 
-import io.cartwheel.cluster.request.Caller;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.transaction.commit.Fences;
 import io.cartwheel.cluster.coordinate.transaction.commit.StoredRecord;
@@ -22,6 +21,7 @@ import io.cartwheel.cluster.memory.OverdraftBudget;
 import io.cartwheel.cluster.message.Attempt;
 import io.cartwheel.cluster.message.ForwardMessages.Write;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.request.Caller;
 import io.cartwheel.cluster.request.Coordinator.QueryRequest;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Failure;
@@ -237,12 +237,14 @@ public final class Transactions implements TransactionRoute {
     } else if (request.isRetry()) {
       done.accept(new Result<>(null, NO_RETRIES));
     } else {
-      new SingleUpdate<>(keys, request.update(), false).submit(scheduler, request.w(), request.caller(), done);
+      new SingleUpdate<>(keys, request.update(), false)
+          .submit(scheduler, request.w(), request.caller(), done);
     }
   }
 
   @Override
   public <R> void query(QueryRequest<R> request, Consumer<Result<R>> done) {
-    new SingleUpdate<>(request.keys(), request.update(), true).submit(scheduler, 0, Caller.NONE, done);
+    new SingleUpdate<>(request.keys(), request.update(), true)
+        .submit(scheduler, 0, Caller.NONE, done);
   }
 }

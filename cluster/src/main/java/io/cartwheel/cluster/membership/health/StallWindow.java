@@ -12,8 +12,7 @@ import java.util.TreeSet;
 /**
  * Tells a peer that may only be paused from one that has been silent for longer than {@link
  * Consistency#MAX_STALL_MILLIS}. A peer that was never heard from has been silent since this node's
- * start. Silence counts only while this node is awake. On the control loop, except for the
- * queries.
+ * start. Silence counts only while this node is awake. On the control loop, except for the queries.
  */
 public final class StallWindow {
   private final long windowNanos;

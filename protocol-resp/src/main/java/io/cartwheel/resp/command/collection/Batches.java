@@ -1,8 +1,8 @@
 package io.cartwheel.resp.command.collection;
 
-import io.cartwheel.cluster.request.Caller;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.request.Access;
+import io.cartwheel.cluster.request.Caller;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.Key;

@@ -194,7 +194,8 @@ final class KeySurvey {
 
   private void send(CommandUpdate update, int key, Consumer<UpdateResult> then) {
     update.send(
-        call.services().coordinator(), call.client().caller(),
+        call.services().coordinator(),
+        call.client().caller(),
         List.of(keys.get(key)),
         0,
         result -> call.client().run(() -> then.accept(Failures.orFailed(result))));

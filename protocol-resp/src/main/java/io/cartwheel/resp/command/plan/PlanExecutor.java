@@ -1,7 +1,7 @@
 package io.cartwheel.resp.command.plan;
 
-import io.cartwheel.cluster.request.Caller;
 import io.cartwheel.cluster.request.Access;
+import io.cartwheel.cluster.request.Caller;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.GetRequest;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
@@ -191,7 +191,8 @@ public final class PlanExecutor {
       List<? extends Plan.Single> parts, Function<Reply[], Reply> join, Recipient to) {
     AtomicParts update = AtomicParts.of(parts);
     update.send(
-        coordinator, caller,
+        coordinator,
+        caller,
         update.keys(),
         0,
         result -> {
@@ -301,7 +302,8 @@ public final class PlanExecutor {
       write.update().send(coordinator, caller, write.keys(), write.w(), done);
     } else {
       coordinator.write(
-          WriteRequest.context(write.keys(), write.update(), write.past(), write.w()).from(caller), done);
+          WriteRequest.context(write.keys(), write.update(), write.past(), write.w()).from(caller),
+          done);
     }
   }
 

@@ -63,7 +63,8 @@ final class Evaluation {
   private void send(CommandUpdate sent, Consumer<Reply> done) {
     (sent.isQuery() ? sent : NoLoopUpdate.of(sent, call.client().tracker()))
         .send(
-            call.services().coordinator(), call.client().caller(),
+            call.services().coordinator(),
+            call.client().caller(),
             write.keys(),
             0,
             result -> {

@@ -97,7 +97,8 @@ final class ScriptTransaction implements Plan.ScriptRun {
             ValueNeed.UNKNOWN,
             thread,
             innerSteps == null,
-            resources.threads::start, call.client().caller());
+            resources.threads::start,
+            call.client().caller());
     thread.acquire(() -> transact(request, done));
     return this;
   }

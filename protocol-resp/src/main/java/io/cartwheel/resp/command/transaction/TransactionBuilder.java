@@ -243,7 +243,8 @@ public class TransactionBuilder extends AtomicExecutor {
       return;
     }
     update.send(
-        call.services().coordinator(), call.client().caller(),
+        call.services().coordinator(),
+        call.client().caller(),
         keys,
         quorum(),
         onLoop(
@@ -276,7 +277,8 @@ public class TransactionBuilder extends AtomicExecutor {
             valueNeed(),
             TransactionRequest.Permit.NONE,
             awaitsBlockedKeys(),
-            null, call.client().caller());
+            null,
+            call.client().caller());
     call.services().coordinator().transact(request, onLoop(done));
   }
 

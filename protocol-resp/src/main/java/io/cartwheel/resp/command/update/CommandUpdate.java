@@ -1,7 +1,7 @@
 package io.cartwheel.resp.command.update;
 
-import io.cartwheel.cluster.request.Caller;
 import io.cartwheel.cluster.request.Access;
+import io.cartwheel.cluster.request.Caller;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.QueryRequest;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
@@ -61,12 +61,18 @@ public interface CommandUpdate extends Update<UpdateResult> {
    * @param w how many replicas must store a write; 0 for the keyspace's setting
    */
   default void send(
-      Coordinator cluster, Caller caller, List<Key> keys, int w, Consumer<Result<UpdateResult>> done) {
+      Coordinator cluster,
+      Caller caller,
+      List<Key> keys,
+      int w,
+      Consumer<Result<UpdateResult>> done) {
     switch (traits().access()) {
       case QUERY -> cluster.query(new QueryRequest<>(keys, this, place()), done);
       case OVERWRITE -> cluster.write(WriteRequest.plain(keys, this, w).from(caller), done);
-      case ELEMENT_OVERWRITE -> cluster.write(WriteRequest.elementOverwrite(keys, this, w).from(caller), done);
-      case READ_MODIFY_WRITE -> cluster.write(WriteRequest.readModifyWrite(keys, this, w).from(caller), done);
+      case ELEMENT_OVERWRITE ->
+          cluster.write(WriteRequest.elementOverwrite(keys, this, w).from(caller), done);
+      case READ_MODIFY_WRITE ->
+          cluster.write(WriteRequest.readModifyWrite(keys, this, w).from(caller), done);
     }
   }
 }

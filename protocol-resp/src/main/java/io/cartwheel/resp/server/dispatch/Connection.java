@@ -1,7 +1,7 @@
 package io.cartwheel.resp.server.dispatch;
 
-import io.cartwheel.cluster.request.Caller;
 import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.request.Caller;
 import io.cartwheel.resp.command.session.Client.ReplyMode;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.Broadcast;

@@ -52,10 +52,11 @@ final class RunningCalls implements PendingCall.Host {
     this.client = client;
     this.executor =
         new PlanExecutor(
-            services.coordinator(),
-            services.frontMetrics(),
-            services.switchboard()::onMiss,
-            client.ledger()).onBehalfOf(client.caller());
+                services.coordinator(),
+                services.frontMetrics(),
+                services.switchboard()::onMiss,
+                client.ledger())
+            .onBehalfOf(client.caller());
     this.observer = new CommandObserver(client, replies);
     this.shedding = new SessionShedding(connection, client, replies);
     this.connection = connection;

@@ -1,11 +1,11 @@
 package io.cartwheel.resp.server.dispatch;
 
-import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.cluster.inspect.KeySample;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.CommandSpec.Order;
+import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.session.Transaction;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.server.control.NodeServices;

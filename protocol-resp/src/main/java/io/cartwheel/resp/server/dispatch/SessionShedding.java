@@ -1,11 +1,11 @@
 package io.cartwheel.resp.server.dispatch;
 
-import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.resp.command.CommandSpec.Order;
 import io.cartwheel.resp.command.ServerMode;
 import io.cartwheel.resp.command.cluster.Redirect;
+import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.server.control.NodeServices;
 import io.cartwheel.resp.server.control.Shedding;

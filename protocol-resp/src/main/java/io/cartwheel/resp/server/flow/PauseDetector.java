@@ -1,10 +1,10 @@
 package io.cartwheel.resp.server.flow;
 
-import java.util.List;
-import java.util.ArrayList;
 import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.environment.StepClock;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 

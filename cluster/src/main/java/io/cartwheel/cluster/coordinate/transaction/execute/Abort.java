@@ -22,7 +22,8 @@ record Abort(
     List<Key> used) {
   enum Cause {
     /**
-     * An older attempt wants one of its locks, or a member has rolled back or was abandoned: it runs again at once.
+     * An older attempt wants one of its locks, or a member has rolled back or was abandoned: it
+     * runs again at once.
      */
     RERUN,
     /** What it has read was overwritten: it runs again at once. */

@@ -1,11 +1,11 @@
 package io.cartwheel.cluster.coordinate.transaction.execute;
 
-import io.cartwheel.cluster.request.Caller;
 import io.cartwheel.cluster.coordinate.operation.AttemptResult;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.ReachableQuorum;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.message.Attempt;
+import io.cartwheel.cluster.request.Caller;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Quorum;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.cartwheel.cluster.coordinate.transaction.lock;
 
-import io.cartwheel.cluster.coordinate.transaction.lock.LockRecovery.Fate;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.coordinate.transaction.lock.LockRecovery.Fate;
 import io.cartwheel.cluster.memory.OverdraftBudget;
 import io.cartwheel.cluster.message.Attempt;
 import io.cartwheel.cluster.ring.Key;
@@ -164,7 +164,11 @@ final class Holders {
     if (held.isStored && holder.strict == null) {
       holder.strict =
           new StrictRecovery(
-                  shard, attempt, holder::storedKeys, holder::setBlocked, () -> breakLocks(id, Fate.ENDED))
+                  shard,
+                  attempt,
+                  holder::storedKeys,
+                  holder::setBlocked,
+                  () -> breakLocks(id, Fate.ENDED))
               .start();
     } else if (!held.isStored && holder.recovery == null) {
       Predicate<Held> isInMemory = lock -> !lock.isStored;

@@ -1,6 +1,5 @@
 package io.cartwheel.cluster.coordinate.transaction.lock;
 
-import java.util.function.Consumer;
 import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.message.Attempt;
@@ -11,6 +10,7 @@ import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.NodeName;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Watches over the locks that one attempt holds at a shard. They last for as long as its executor
