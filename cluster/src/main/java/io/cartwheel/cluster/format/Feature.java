@@ -180,6 +180,7 @@ public enum Feature {
    * transaction publishes the expiries that it finds.
    */
   EXPIRY_EVENTS(7),
+
   /** A member tells its peers that it has broken a lock which others may still hold. */
   LOST_LOCKS(7),
   ;

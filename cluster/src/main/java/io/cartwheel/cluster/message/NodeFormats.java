@@ -166,7 +166,7 @@ final class NodeFormats {
                   (out, m) -> out.writeString(m.id()).writeBoolean(m.wantsAnswer()),
                   in -> new Control.TellMachine(in.readString(), in.readBoolean()))
               .since(Feature.MACHINE_IDS),
-          new Format<>(246, Control.LostLocks.class, (out, m) -> {}, in -> new Control.LostLocks())
+          new Format<>(248, Control.LostLocks.class, (out, m) -> {}, in -> new Control.LostLocks())
               .since(Feature.LOST_LOCKS),
           new Format<>(
               18,
