@@ -31,6 +31,7 @@ public final class DirectoryStore implements Store {
   private static final int READERS_BYTE = 1;
 
   private final Path directory;
+  private final OwnedFiles files;
   private final @Nullable FileChannel lock;
 
   /** Also those that were only read: an interrupted backup leaves files that are not synced. */
@@ -38,15 +39,17 @@ public final class DirectoryStore implements Store {
 
   private DirectoryStore(Path directory, @Nullable FileChannel lock) {
     this.directory = directory;
+    this.files = new OwnedFiles(directory);
     this.lock = lock;
   }
 
   /** Creates the directory if it is to be added to. Reading needs no right to write. */
   public static Store open(Path directory, Use use) throws IOException {
+    OwnedFiles files = new OwnedFiles(directory);
     if (Files.exists(directory) && !Files.isDirectory(directory)) {
       throw new IOException(directory + " is not a directory");
     } else if (use == Use.ADD) {
-      PrivateFiles.createDirectories(directory.resolve(BACKUPS));
+      files.createDirectories(directory.resolve(BACKUPS));
     } else if (!Files.isReadable(directory)) {
       throw Files.exists(directory)
           ? new AccessDeniedException(directory.toString())
@@ -58,7 +61,7 @@ public final class DirectoryStore implements Store {
     if (use == Use.READ && Files.notExists(file)) {
       return new DirectoryStore(directory, null);
     }
-    FileChannel lock = use == Use.READ ? FileChannel.open(file) : PrivateFiles.open(file);
+    FileChannel lock = use == Use.READ ? FileChannel.open(file) : files.open(file);
     DirectoryStore store = new DirectoryStore(directory, lock);
     try {
       if (!tryLock(lock, use)) {
@@ -116,8 +119,8 @@ public final class DirectoryStore implements Store {
   public synchronized void write(String name, byte[] content) throws IOException {
     Path file = directory.resolve(name);
     Path temporary = directory.resolve(TEMPORARY);
-    PrivateFiles.createDirectories(parentOf(file));
-    try (FileChannel out = PrivateFiles.overwrite(temporary)) {
+    files.createDirectories(parentOf(file));
+    try (FileChannel out = files.overwrite(temporary)) {
       Channels.newOutputStream(out).write(content);
       out.force(true);
     }
@@ -157,8 +160,8 @@ public final class DirectoryStore implements Store {
   @Override
   public FileChannel beginFolder(String folder, String file) throws IOException {
     Path partial = directory.resolve(folder + PARTIAL);
-    PrivateFiles.createDirectories(partial);
-    return PrivateFiles.overwrite(partial.resolve(file));
+    files.createDirectories(partial);
+    return files.overwrite(partial.resolve(file));
   }
 
   @Override
