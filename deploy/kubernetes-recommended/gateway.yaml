@@ -15,7 +15,12 @@ spec:
     metadata:
       labels:
         app.kubernetes.io/name: cartwheel-gateway
+      annotations:
+        # The Cluster Autoscaler would otherwise evict the gateway together with its applications.
+        cluster-autoscaler.kubernetes.io/enable-ds-eviction: "false"
     spec:
+      # The gateway gets a place on a full machine, and a machine that shuts down stops it after the applications.
+      priorityClassName: system-node-critical
       automountServiceAccountToken: false
       # The variables of the Services would look like settings.
       enableServiceLinks: false
@@ -101,3 +106,16 @@ spec:
     app.kubernetes.io/name: cartwheel-gateway
   ports:
     - {name: resp, port: 6379, targetPort: resp}
+---
+# Some clusters, such as GKE's, admit the gateways' priority class only in a namespace that has a quota for it.
+apiVersion: v1
+kind: ResourceQuota
+metadata:
+  name: cartwheel-gateway
+  labels:
+    app.kubernetes.io/name: cartwheel-gateway
+spec:
+  hard: {pods: "1000"}
+  scopeSelector:
+    matchExpressions:
+      - {scopeName: PriorityClass, operator: In, values: [system-node-critical]}
