@@ -11,6 +11,7 @@ import io.cartwheel.server.settings.Settings;
 import io.cartwheel.server.support.NeutralLocale;
 import io.cartwheel.server.support.UserError;
 import io.cartwheel.storage.Salvage;
+import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
@@ -67,6 +68,7 @@ public final class Main {
   private static List<String> checkNode(String file, List<String> overrides) {
     SettingSources sources = readSources(file, overrides);
     Settings settings = new Settings(sources.texts());
+    UnpackDirectory.chooseOutsideData();
     DryRun.check(settings);
     return Stream.concat(sources.warnings().stream(), DryRun.warnings(settings).stream()).toList();
   }
@@ -79,17 +81,24 @@ public final class Main {
     }
     sources.warnings().forEach(warning -> LoggerFactory.getLogger(Main.class).warn(warning));
 
+    SettingsWatch watch =
+        new SettingsWatch(sources.texts(), () -> readSources(file, overrides).texts());
     Supervisor supervisor =
         new Supervisor(
             () -> new Settings(readSources(file, overrides).texts()),
             file,
-            () -> readSources(file, overrides).texts().getOrDefault(SecuritySettings.SECRET, ""));
+            () -> readSources(file, overrides).texts().getOrDefault(SecuritySettings.SECRET, ""),
+ watch);
     Settings settings = new Settings(sources.texts());
     prepareExit(settings);
     Runtime.getRuntime().addShutdownHook(new Thread(supervisor::onShutdown, "stop"));
     try {
       supervisor.start(settings);
       ProcessExit.skipNativeDestructors();
+      // A pipe cannot be read again.
+      if (Files.isRegularFile(Path.of(file))) {
+        watch.start();
+      }
     } catch (UserError | InvalidPathException reportedByTheCaller) {
       throw reportedByTheCaller;
     } catch (RuntimeException | Error e) {

@@ -42,10 +42,7 @@ final class ProcessExit {
    * needs a working disk, and in the background, so that the start does not wait.
    */
   static void prepare(Path dataDirectory) {
-    // By default JNA unpacks itself below the user's home, which can be the data directory.
-    if (System.getProperty("jna.tmpdir") == null) {
-      System.setProperty("jna.tmpdir", UnpackDirectory.choose(dataDirectory).toString());
-    }
+    UnpackDirectory.choose(dataDirectory);
     nativeExit =
         CompletableFuture.supplyAsync(
             ProcessExit::bind, task -> new Thread(task, "bind-exit").start());

@@ -6,6 +6,7 @@ import io.cartwheel.cluster.membership.stored.StartRefusedException;
 import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.cluster.node.KeyspaceAdmin;
 import io.cartwheel.cluster.node.NettyNode;
+import io.cartwheel.cluster.node.NodeMetrics;
 import io.cartwheel.cluster.transport.loop.Io;
 import io.cartwheel.resp.acl.Account;
 import io.cartwheel.resp.command.ServerFacts;
@@ -40,6 +41,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -87,7 +89,7 @@ final class Server implements AutoCloseable {
    */
   static Server start(Settings given, String file) {
     try {
-      return launch(given, file, () -> given.text(SecuritySettings.SECRET), ProcessExit::fail);
+      return launch(given, file, () -> given.text(SecuritySettings.SECRET), () -> false, ProcessExit::fail);
     } catch (StorageException e) {
       throw new UserError(UserError.OTHER, String.valueOf(e.getMessage()));
     }
@@ -98,6 +100,7 @@ final class Server implements AutoCloseable {
    *
    * @param file the settings file or empty
    * @param secretAtNextStart as for {@link SavedSecret}
+   * @param areSettingsUnusable as {@link SettingsWatch} tells
    * @param onBroken told on any thread of a failure, after which the node commits nothing more
    * @throws StorageException if it cannot use the data directory
    * @throws UserError if its caches do not fit the heap, the directory belongs to another node, or
@@ -107,6 +110,7 @@ final class Server implements AutoCloseable {
       Settings given,
       String file,
       Supplier<String> secretAtNextStart,
+      BooleanSupplier areSettingsUnusable,
       Consumer<Throwable> onBroken) {
     Settings settings = StoredNames.withDirectory(given).forStart();
     long heapBytes = Runtime.getRuntime().maxMemory();
@@ -118,6 +122,7 @@ final class Server implements AutoCloseable {
     FileBudget files = FileBudget.of(settings, FileBudget.processLimit());
     Preflight.check(settings, data);
     HdrMetricRegistry metrics = new HdrMetricRegistry();
+    metrics.gauge(NodeMetrics.SETTINGS_UNUSABLE, () -> () -> areSettingsUnusable.getAsBoolean() ? 1L : 0L);
     NodeSecurity security = new NodeSecurity(settings, metrics, secretAtNextStart);
     OptionalLong checkpointMillis = CheckpointMark.find(data);
     OpeningEngine engine = role.openEngine(files.engineFiles(), checkpointMillis.isPresent());

@@ -35,6 +35,7 @@ final class Supervisor {
   private final Supplier<Settings> settings;
   private final String file;
   private final Supplier<String> secretAtNextStart;
+  private final SettingsWatch watch;
   private volatile @Nullable Server server;
   private volatile boolean closed;
   private volatile long stallLimitSeconds;
@@ -42,7 +43,8 @@ final class Supervisor {
   /**
    * @param settings read anew for each restart, as a new process would
    */
-  Supervisor(Supplier<Settings> settings, String file, Supplier<String> secretAtNextStart) {
+  Supervisor(Supplier<Settings> settings, String file, Supplier<String> secretAtNextStart, SettingsWatch watch) {
+    this.watch = watch;
     this.settings = settings;
     this.file = file;
     this.secretAtNextStart = secretAtNextStart;
@@ -64,6 +66,7 @@ final class Supervisor {
                 present,
                 file,
                 secretAtNextStart,
+                watch::isUnusable,
                 cause -> {
                   // What follows the first failure are its effects.
                   if (!hasFailed.getAndSet(true)) {

@@ -5,28 +5,56 @@ import io.cartwheel.storage.StorageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
- * Chooses where JNA unpacks its native library. JNA loads it in a static initializer, which cannot
- * be retried, so the directory is tested first.
+ * Chooses where JNA and Netty unpack their native libraries. They load them in static initializers,
+ * which cannot be retried, so the directory is tested first.
  */
 final class UnpackDirectory {
-  /** More than the library takes on any platform. */
+  /** More than the libraries take on any platform. */
   private static final long NEEDED_BYTES = 1 << 20;
+
+  /** By default JNA uses the user's home, which can be the data directory, and Netty uses /tmp. */
+  private static final List<String> PROPERTIES = List.of("jna.tmpdir", "io.netty.native.workdir");
 
   private UnpackDirectory() {}
 
-  /** The service's cache or the temporary directory if one is usable, else the data directory. */
-  static Path choose(Path dataDirectory) {
-    String cache = System.getenv("CACHE_DIRECTORY");
-    if (cache != null && isUsable(Path.of(cache))) {
-      return Path.of(cache);
+  /** Uses the service's cache or the temporary directory if one is usable, else the data's. */
+  static void choose(Path dataDirectory) {
+    if (PROPERTIES.stream().anyMatch(name -> System.getProperty(name) == null)) {
+      use(outsideData().orElseGet(() -> within(dataDirectory)));
     }
-    Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
+  }
+
+  /** For a process that must not write to the data directory. */
+  static void chooseOutsideData() {
+    outsideData().ifPresent(UnpackDirectory::use);
+  }
+
+  private static void use(Path directory) {
+    PROPERTIES.forEach(name -> System.getProperties().putIfAbsent(name, directory.toString()));
+  }
+
+  private static Optional<Path> outsideData() {
+    return Stream.of(
+            System.getProperty("jna.tmpdir"),
+            System.getenv("CACHE_DIRECTORY"),
+            System.getProperty("java.io.tmpdir"))
+        .filter(Objects::nonNull)
+        .map(Path::of)
+        .filter(UnpackDirectory::isUsable)
+        .findFirst();
+  }
+
+  private static Path within(Path dataDirectory) {
     try {
-      return isUsable(temporary) ? temporary : DataDirectory.forNativeLibraries(dataDirectory);
+      return DataDirectory.forNativeLibraries(dataDirectory);
     } catch (IOException | StorageException reportedWhenTheEngineOpens) {
-      return temporary;
+      return Path.of(System.getProperty("java.io.tmpdir"));
     }
   }
 

@@ -22,6 +22,9 @@ import java.util.stream.Stream;
 
 /** All metrics of a node. */
 public final class NodeMetrics {
+  /** Whoever reads the settings file registers this gauge. */
+  public static final String SETTINGS_UNUSABLE = "settings.unusable";
+
   static final String NOT_CURRENT = "ring.partitions.not-current";
   static final String UNSCANNED = "ring.partitions.unscanned";
   static final String WITHOUT_VOTE = "ring.partitions.without-vote";
@@ -66,6 +69,9 @@ public final class NodeMetrics {
           gauge(
               SETTINGS_DIFFERING,
               "cluster-wide settings in which another member differs from this node"),
+          gauge(
+              SETTINGS_UNUSABLE,
+              "1 if the settings file or the ACL file has changed and would not start the node, else 0"),
           gauge(
               CLUSTER_VERSION,
               "the active cluster version, whose formats this node sends and stores"),

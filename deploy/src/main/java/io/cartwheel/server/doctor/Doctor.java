@@ -25,6 +25,7 @@ public final class Doctor {
     checks.put("heap", onEachNode(survey, NodeChecks::heap));
     List<Finding> settings = new ArrayList<>(ClusterChecks.settings(survey, clusterWide));
     settings.addAll(onEachNode(survey, UnsavedEventsCheck::examine));
+    settings.addAll(onEachNode(survey, NodeChecks::settingsFile));
     checks.put("settings", settings);
     checks.put("hints", onEachNode(survey, node -> NodeChecks.hints(node, survey)));
     checks.put("progress", ProgressCheck.examine(survey));

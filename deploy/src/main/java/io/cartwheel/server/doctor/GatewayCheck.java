@@ -24,6 +24,7 @@ final class GatewayCheck {
       findings.addAll(service(gateway));
       findings.addAll(seeds(gateway, survey));
       findings.addAll(NodeChecks.descriptors(gateway));
+      findings.addAll(NodeChecks.settingsFile(gateway));
       findings.addAll(NodeChecks.security(gateway));
       findings.addAll(OpenGatewayCheck.examine(gateway, survey));
       findings.addAll(UnsavedEventsCheck.examine(gateway));

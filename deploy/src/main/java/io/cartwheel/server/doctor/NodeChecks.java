@@ -145,6 +145,16 @@ final class NodeChecks {
     return findings;
   }
 
+  static List<Finding> settingsFile(NodeReport node) {
+    if (node.info().number("settings_unusable") <= 0) {
+      return List.of();
+    }
+    return List.of(
+        failure(
+            "the settings of " + node.name() + " have changed, and would not start it again",
+            "Its log says why. Mend them before the node restarts."));
+  }
+
   static List<Finding> security(NodeReport node) {
     List<Finding> findings = new ArrayList<>();
     long expiryMillis = node.info().number("tls_certificate_expiry");
@@ -161,7 +171,7 @@ final class NodeChecks {
     }
     if (node.info().number("tls_reload_failing") > 0) {
       findings.add(
-          warning(
+          failure(
               "the TLS files of " + node.name() + " have changed, and it cannot use them",
               "Its log says why. Mend them before the node restarts."));
     }

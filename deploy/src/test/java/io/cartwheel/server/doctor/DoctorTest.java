@@ -72,7 +72,8 @@ class DoctorTest {
           info     | ring_partitions_without_vote=3 | linearizable WARNING b does not count
           info     | tls_certificate_expiry=86400000 | security WARNING the certificate of b, or one of its issuers, expires at 1970-01-02
           info     | tls_certificate_expiry=1000 server_time_usec=2000000 | security FAILURE the certificate of b, or one of its issuers, has expired
-          info     | tls_reload_failing=1          | security WARNING the TLS files of b have changed
+          info     | tls_reload_failing=1          | security FAILURE the TLS files of b have changed
+          info     | settings_unusable=1           | settings FAILURE the settings of b have changed, and would not start it
           info     | transport_unsaved_secret=1    | security WARNING b would restart with its former cluster.secret
           info     | transport_old_secret=1        | security WARNING b still accepts the former cluster.secret
           info     | import_stalled=1 import_lag_seconds=9 | import FAILURE the import is stalled 9 s behind
