@@ -72,7 +72,7 @@ class InitCommandTest {
     assertEquals("0.0.0.0 -::", member.get("peer.bind"));
     assertEquals("a.invalid:16380", member.get("peer.announce"));
     assertEquals("/var/lib/cartwheel", member.get("node.data-dir"));
-    assertEquals("127.0.0.1", texts("a.invalid/gateway.conf").get("resp.bind"));
+    assertEquals("127.0.0.1 -::1", texts("a.invalid/gateway.conf").get("resp.bind"));
     assertEquals("y", texts("d.invalid/gateway.conf").get("node.rack"));
     assertTrue(
         steps.matches("(?s).*gateway\\.socket.*On d.invalid, .*--now cartwheel-gateway\n.*"),

@@ -142,6 +142,11 @@ public record PlannedNode(Role role, String host, int port, String rack) {
     return isMember() && !isLoopback() ? ALL_ADDRESSES : LOOPBACK;
   }
 
+  /** A gateway also serves on {@code ::1}, because some clients try only that for localhost. */
+  List<String> clientBinds() {
+    return !isMember() && bind().equals(LOOPBACK) ? List.of(LOOPBACK, "-::1") : List.of(bind());
+  }
+
   Address address() {
     return new Address(host, port);
   }
@@ -166,8 +171,12 @@ public record PlannedNode(Role role, String host, int port, String rack) {
   boolean sharesAPortWith(PlannedNode that) {
     boolean isSameMachine = host.equals(that.host) || (isLoopback() && that.isLoopback());
     boolean isSameAddress =
-        bind().equals(that.bind()) || List.of(bind(), that.bind()).contains(ALL_ADDRESSES);
+        !Collections.disjoint(addresses(), that.addresses()) || List.of(bind(), that.bind()).contains(ALL_ADDRESSES);
     return isSameMachine && isSameAddress && !Collections.disjoint(ports(), that.ports());
+  }
+
+  private List<String> addresses() {
+    return clientBinds().stream().map(bind -> bind.replaceFirst("^-", "")).toList();
   }
 
   private List<Integer> ports() {

@@ -77,7 +77,7 @@ final class SettingsText {
         + "# The host that the certificate names.\n"
         + line("peer.announce", node.address())
         + "\n# Applications connect on loopback, without TLS.\n"
-        + line("resp.bind", node.bind())
+        + line("resp.bind", String.join(" ", node.clientBinds()))
         + ("resp.port = " + node.port() + "\n")
         + (node.bind().equals(PlannedNode.LOOPBACK) ? "" : line("http.bind", node.bind()));
   }
