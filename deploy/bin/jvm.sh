@@ -138,24 +138,53 @@ set_java_flags() {
   fi
 }
 
-# Adds to java_flags an archive of the server's classes, with which it starts in half the time. Commands that start nodes
-# make the archive where it is missing. It is good for one build of the JVM and one of Cartwheel, whose modification time
-# it gets; an empty one tells that this JVM cannot make it.
-use_class_archive() { # directory, subcommand
-  local archive status stamp="$lib/.built"
+# With an archive of the server's classes, a node starts in half the time. The archive is good for one build of the JVM
+# and one of Cartwheel, whose modification time it gets; an empty one tells that this JVM cannot make it.
+is_current() { [ -f "$1" ] && [ ! "$lib/.built" -nt "$1" ] && [ ! "$lib/.built" -ot "$1" ]; } # archive
+
+# Fails if the directory is read-only, or a signal has ended the JVM.
+make_class_archive() ( # archive
+  mkdir -p "${1%/*}" && exec 9>"$1.lock" || exit
+  ! command -v flock >/dev/null || flock 9
+  ! is_current "$1" || exit 0
+  partial="$1.$$"
+  trap 'rm -f "$partial"; exit 1' HUP INT TERM
+  # If memory runs out, Linux should end this JVM, and not the node beside it.
+  { echo 1000 >/proc/self/oom_score_adj; } 2>/dev/null
+  # Without the user's options, which may choose another collector.
+  plain_java "${java_flags[@]}" -XX:+UseSerialGC -XX:ArchiveClassesAtExit="$partial" -Xlog:disable -cp "$lib/*" \
+    io.cartwheel.server.TrialRun >/dev/null 2>&1
+  status=$?
+  [ "$status" -lt 128 ] || { rm -f "$partial"; exit 1; }
+  [ "$status" = 0 ] || : >"$partial"
+  touch -r "$lib/.built" "$partial" && mv -f "$partial" "$1"
+)
+
+# Making the archive takes several times as long as a start without it. So that happens for the next start: once the node
+# has outlived its own start, and at the lowest priority. The subshells are detached, because the JVM would not reap them.
+make_class_archive_later() { # archive
+  (
+    (
+      sleep 10
+      kill -0 $$ || exit
+      sh -c 'renice -n 19 -p $PPID'
+      make_class_archive "$1"
+    ) </dev/null >/dev/null 2>&1 &
+  )
+}
+
+# Adds the archive to java_flags if it is current. "cartwheel class-archive" only makes it.
+use_class_archive() { # directory, arguments of cartwheel...
+  local archive
   archive="$1/classes-$(cksum <<<"$java_version $lib" | cut -d ' ' -f 1).jsa"
-  if [ ! -f "$archive" ] || [ "$stamp" -nt "$archive" ] || [ "$stamp" -ot "$archive" ]; then
-    [[ $2 = server || $2 = gateway || $2 = local ]] && mkdir -p "$1" 2>/dev/null && [ -w "$1" ] || return 0
-    # Without the user's options, which may choose another collector.
-    plain_java "${java_flags[@]}" -XX:+UseSerialGC -XX:ArchiveClassesAtExit="$archive.$$" -Xlog:disable -cp "$lib/*" \
-      io.cartwheel.server.TrialRun >/dev/null 2>&1
-    status=$?
-    [ "$status" = 0 ] || : >"$archive.$$"
-    [ "$status" != 130 ] || { rm -f "$archive.$$"; exit 130; } # Ctrl-C was meant for all of this.
-    touch -r "$stamp" "$archive.$$"
-    mv -f "$archive.$$" "$archive"
+  if [ "${*:2}" = class-archive ]; then
+    make_class_archive "$archive" || die 1 "the class archive could not be made in $1"
+    exit 0
+  elif is_current "$archive"; then
+    [ ! -s "$archive" ] || java_flags+=(-XX:SharedArchiveFile="$archive" -Xlog:cds=off -Xlog:cds+dynamic=off)
+  elif [[ ${2:-} =~ ^(server|gateway|local)$ && " ${*:3}" != *" --check"* ]]; then
+    make_class_archive_later "$archive"
   fi
-  [ ! -s "$archive" ] || java_flags+=(-XX:SharedArchiveFile="$archive" -Xlog:cds=off -Xlog:cds+dynamic=off)
 }
 
 # Replaces this shell by Cartwheel, on the Java that find_java has found.
@@ -163,7 +192,7 @@ launch() { # path of the launcher, directory for the class archive, default dire
   local launcher="$1" cache="$2" local_dir="$3" collector=(-XX:+UseSerialGC) user_flags
   shift 3
   set_java_flags
-  use_class_archive "$cache" "${1:-}"
+  use_class_archive "$cache" "$@"
   read -r -d '' -a user_flags <<<"${CARTWHEEL_JAVA_OPTS:-}"
   if [ "${1:-}" = server ]; then
     choose_collector

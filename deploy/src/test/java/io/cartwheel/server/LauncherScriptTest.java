@@ -191,6 +191,34 @@ class LauncherScriptTest {
     assertFalse(failedBuild.lines.contains(MAIN) || noLog.lines.contains(MAIN));
   }
 
+  @ParameterizedTest
+  @CsvSource({"server", "gateway", "local"})
+  void classArchive_isUsedWhileCurrent_butNeverMadeBeforeAStart(String command) throws Exception {
+    program(
+        "java",
+        """
+        for option; do
+          case $option in -XX:ArchiveClassesAtExit=*) echo classes >"${option#*=}"; echo >>trials;; esac
+        done
+        printf '%s\\n' 'version "17"' "$@"
+        """);
+    assertFalse(usesArchive(command));
+    assertFalse(Files.exists(home.resolve("trials")));
+
+    assertEquals(new Ended(0, List.of()), launch("class-archive", Map.of()));
+    assertTrue(usesArchive(command));
+
+    Files.setLastModifiedTime(stamp, FileTime.fromMillis(System.currentTimeMillis() + 60_000));
+    assertFalse(usesArchive(command));
+    assertEquals(1, Files.readAllLines(home.resolve("trials")).size());
+  }
+
+  private boolean usesArchive(String command) throws Exception {
+    Ended ended = launch(command, Map.of());
+    assertTrue(ended.lines.contains(MAIN), ended.toString());
+    return ended.lines.stream().anyMatch(flag -> flag.startsWith("-XX:SharedArchiveFile="));
+  }
+
   private void program(String name, String body) throws IOException {
     Path file = Files.createDirectories(home.resolve("jdk/bin")).resolve(name);
     Files.writeString(file, "#!/bin/sh\n" + body + "\n");

@@ -69,15 +69,8 @@ final class InitCluster implements AutoCloseable {
         "--gateways=" + gateways.stream().map(Node::address).collect(joining(",")),
         "--cache=cache:=64mb",
         "--out=" + out);
-    // This also makes the launcher's class archive, which each node would otherwise make for
-    // itself.
-    Job.run(
-        LAUNCHER,
-        "server",
-        "--check",
-        "--config",
-        folder(members.get(0)) + "/cartwheel.conf",
-        "-Dnode.data-dir=" + out.resolve("unused"));
+    // Otherwise a node would make the archive during the test.
+    Job.run(LAUNCHER, "class-archive");
     for (Node member : members) {
       startMember(member);
     }

@@ -36,7 +36,7 @@ record Failover(BenchOptions options, Sandbox sandbox, Path home, Consumer<Strin
   @Override
   public List<String> run(Report report) throws IOException {
     // Otherwise each launcher would make the archive of a new build's classes.
-    sandbox.run(List.of(launcher().toString(), "server", "--check"), BUILD_MILLIS);
+    sandbox.run(List.of(launcher().toString(), "class-archive"), BUILD_MILLIS);
     List<Scenario> scenarios = scenarios();
     List<List<Trial.Outcome>> rounds = new ArrayList<>();
     while (rounds.size() < options.rounds()) {

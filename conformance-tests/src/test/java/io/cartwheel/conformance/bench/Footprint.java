@@ -70,7 +70,7 @@ final class Footprint implements Experiment {
 
   private void start(Report report) throws IOException {
     progress.accept("starts");
-    // The first after a build makes the archive of classes.
+    // The first start reads the jars from the disk.
     launcher.millisToFirstWrite();
     List<Double> millis = new ArrayList<>();
     for (int i = 0; i < STARTS_PER_ROUND * options.rounds(); i++) {

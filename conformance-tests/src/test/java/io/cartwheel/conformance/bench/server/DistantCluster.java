@@ -38,7 +38,7 @@ record DistantCluster(Path command, Startup startup, SlowLinks links) {
         Process node = startup.start(builder, printed);
         nodes.add(node);
         ends.add(() -> startup.sandbox().end(node));
-        // One by one: otherwise each launcher of a new build makes the archive of its classes.
+        // One by one: otherwise each launcher would build a checkout that has changed.
         startup.await(node, printed, () -> Files.size(printed) > 0);
       }
       for (int i = 0; i < ports.size(); i++) {
