@@ -48,6 +48,10 @@ final class ClusterVersionFile {
     }
   }
 
+  static boolean exists(Path directory) {
+    return Files.exists(directory.resolve(NAME));
+  }
+
   /** Returns whether the version is on the disk. */
   static boolean tryWrite(Path directory, StoredVersion version) {
     try {

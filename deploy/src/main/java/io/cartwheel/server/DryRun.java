@@ -3,6 +3,7 @@ package io.cartwheel.server;
 import io.cartwheel.server.settings.Settings;
 import io.cartwheel.server.support.Address;
 import io.cartwheel.server.support.UserError;
+import io.cartwheel.storage.DataDirectory;
 import io.cartwheel.storage.StorageException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -14,13 +15,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The checks of a start that concern the settings and the files that they name. It binds no port
- * and does not open the data directory, so it can run beside the node.
+ * The checks of a start, without the start. They change nothing.
  */
 final class DryRun {
   private DryRun() {}
 
   /**
+   * Tests the settings and the files that they name. It uses neither the node's ports nor its data,
+   * so it can run beside the node.
+   *
    * @throws UserError as a start would
    */
   static void check(Settings given) {
@@ -35,6 +38,24 @@ final class DryRun {
       settings.toNodeSettings(settings.waitingBytes(heapBytes), security.forPeers());
     } catch (StorageException e) {
       throw UserError.usage(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /**
+   * Tests the ports and the data directory of a stopped node.
+   *
+   * @throws UserError as a start would
+   */
+  static void checkMachine(Settings given) {
+    Settings settings = StoredNames.withDirectory(given);
+    ListenAddresses.of(settings).probe(List.of());
+    Path data = Path.of(settings.text("node.data-dir"));
+    ClusterVersionFile.check(data);
+    try {
+      // Some engines write no files of their own beside that of the version.
+      DataDirectory.check(data, ClusterVersionFile.exists(data));
+    } catch (StorageException e) {
+      throw new UserError(UserError.OTHER, String.valueOf(e.getMessage()));
     }
   }
 

@@ -65,11 +65,14 @@ public final class Main {
     return sources;
   }
 
-  private static List<String> checkNode(String file, List<String> overrides) {
+  private static List<String> checkNode(String file, List<String> overrides, boolean isStopped) {
     SettingSources sources = readSources(file, overrides);
     Settings settings = new Settings(sources.texts());
     UnpackDirectory.chooseOutsideData();
     DryRun.check(settings);
+    if (isStopped) {
+      DryRun.checkMachine(settings);
+    }
     return Stream.concat(sources.warnings().stream(), DryRun.warnings(settings).stream()).toList();
   }
 

@@ -44,7 +44,7 @@ final class TrialRun {
             TrialRun.class,
             new Cli.NodeActions(
                 (file, overrides) -> {},
-                (file, overrides) -> List.of(),
+                (file, overrides, isStopped) -> List.of(),
                 (file, overrides, mode, isDryRun) -> Salvager.Result.NOTHING),
             settings -> () -> {},
             Set::of)

@@ -23,7 +23,7 @@ record CliRun(int code, String out, String err) {
     Cli.NodeActions none =
         new Cli.NodeActions(
             (file, overrides) -> fail(),
-            (file, overrides) -> fail(),
+            (file, overrides, isStopped) -> fail(),
             (file, overrides, mode, isDryRun) -> fail());
     PrintStream stdout = System.out;
     PrintStream stderr = System.err;

@@ -136,6 +136,27 @@ public final class DataDirectory implements AutoCloseable {
     return Files.createDirectories(path.resolve(NATIVE));
   }
 
+  /**
+   * Tests a directory if it exists; changes nothing.
+   *
+   * @param isKnown whether the caller knows that Cartwheel has written it
+   * @throws StorageException if it is not writable, or foreign
+   */
+  public static void check(Path path, boolean isKnown) {
+    if (!Files.isDirectory(path)) {
+      return;
+    } else if (!Files.isWritable(path)) {
+      throw notWritable(path, null);
+    }
+    try {
+      if (!isKnown) {
+        refuseForeign(path);
+      }
+    } catch (IOException e) {
+      throw notWritable(path, e);
+    }
+  }
+
   /** Whether an engine has ever been opened at this path; changes nothing. */
   public static boolean exists(Path path) {
     return Files.exists(path.resolve(FORMAT));

@@ -38,7 +38,7 @@ final class InProcessTools {
     Cli.NodeActions none =
         new Cli.NodeActions(
             (file, overrides) -> fail(),
-            (file, overrides) -> fail(),
+            (file, overrides, isStopped) -> fail(),
             (file, overrides, mode, isDryRun) -> fail());
     return new Cli(Main.class, none, settings -> fail(), Set::of)
         .run((command + " --port " + node.port()).split(" +", -1));

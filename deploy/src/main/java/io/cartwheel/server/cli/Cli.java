@@ -57,6 +57,7 @@ public final class Cli {
         new GatewayCommand(node.starter, node.check),
         new LocalCommand(main),
         new InitCommand(),
+        new InstallCommand(),
         new RingCommand(),
         new ImportCommand(scratch),
         new ExportCommand(),

@@ -49,6 +49,9 @@ final class GatewayCommand implements Callable<Integer> {
           "Test the settings and the files that they name, and exit. It uses no port, so the gateway may be running.")
   private boolean onlyChecks;
 
+  @Option(names = "--check-start", description = "As --check, and test that the ports are free.")
+  private boolean checksStart;
+
   private final NodeStarter starter;
   private final SettingsCheck check;
 
@@ -67,8 +70,8 @@ final class GatewayCommand implements Callable<Integer> {
     if (port != null) {
       settings.add("resp.port=" + port);
     }
-    if (onlyChecks) {
-      check.print(configFile, settings);
+    if (onlyChecks || checksStart) {
+      check.print(configFile, settings, checksStart);
     } else {
       starter.start(configFile, settings);
     }

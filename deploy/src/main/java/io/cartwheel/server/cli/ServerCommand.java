@@ -32,6 +32,9 @@ final class ServerCommand implements Callable<Integer> {
               + " so the node may be running.")
   private boolean onlyChecks;
 
+  @Option(names = "--check-start", description = "As --check, and test that the ports are free and the data directory is usable.")
+  private boolean checksStart;
+
   private final NodeStarter starter;
   private final SettingsCheck check;
 
@@ -58,8 +61,8 @@ final class ServerCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    if (onlyChecks) {
-      check.print(configFile, overrides);
+    if (onlyChecks || checksStart) {
+      check.print(configFile, overrides, checksStart);
     } else {
       starter.start(configFile, overrides);
     }

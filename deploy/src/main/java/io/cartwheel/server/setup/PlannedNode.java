@@ -36,7 +36,21 @@ public record PlannedNode(Role role, String host, int port, String rack) {
       this.service = service;
     }
 
-    String word() {
+    /** The word after {@code cartwheel} that starts such a node. */
+    public String subcommand() {
+      return subcommand;
+    }
+
+    public String settingsFile() {
+      return settingsFile;
+    }
+
+    /** The name of the package's systemd units, without their suffix. */
+    public String service() {
+      return service;
+    }
+
+    public String word() {
       return name().toLowerCase(Locale.ROOT);
     }
   }
@@ -105,12 +119,6 @@ public record PlannedNode(Role role, String host, int port, String rack) {
 
   boolean hasRack() {
     return !rack.isEmpty();
-  }
-
-  /** The package's systemd units for this node. Its socket unit has a fixed address. */
-  String units() {
-    boolean fitsSocket = !isMember() && port == role.defaultPort && bind().equals(LOOPBACK);
-    return fitsSocket ? role.service + ".socket " + role.service : role.service;
   }
 
   boolean hasIpAddress() {

@@ -7,11 +7,11 @@ import com.typesafe.config.ConfigUtil;
 import java.util.List;
 
 /** Writes the settings file of a member or gateway. */
-final class SettingsText {
-  static final String CA_FILE = "ca.crt";
+public final class SettingsText {
+  public static final String CA_FILE = "ca.crt";
 
   /** Certificate and key share a file, so that a renewal cannot leave them mismatched. */
-  static final String IDENTITY_FILE = "node.pem";
+  public static final String IDENTITY_FILE = "node.pem";
 
   private SettingsText() {}
 
@@ -130,7 +130,8 @@ final class SettingsText {
     return setting + " = " + quoteString(value.toString()) + "\n";
   }
 
-  private static String beside(String file) {
+  /** How a settings file names another file in its directory. */
+  public static String beside(String file) {
     return "${CARTWHEEL_CONFIG_DIR}/" + file;
   }
 

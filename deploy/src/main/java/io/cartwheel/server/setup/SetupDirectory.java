@@ -40,6 +40,11 @@ public final class SetupDirectory {
     this.lifetime = lifetime;
   }
 
+  /** Whether {@code init} has written this directory. */
+  public static boolean existsAt(Path directory) {
+    return Files.exists(directory.resolve(PLAN_FILE));
+  }
+
   /** Writes the files of a new cluster. */
   public String create(ClusterPlan plan) throws IOException {
     requireEmpty();
@@ -129,7 +134,7 @@ public final class SetupDirectory {
   }
 
   private void requireEmpty() throws IOException {
-    if (Files.exists(root.resolve(PLAN_FILE))) {
+    if (existsAt(root)) {
       throw UserError.usage(
           root + " holds a cluster already; allowed: --add, --renew, or another --out");
     } else if (Files.isDirectory(root)) {

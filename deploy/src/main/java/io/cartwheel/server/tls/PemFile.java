@@ -83,7 +83,7 @@ public record PemFile(String label, String text) {
   }
 
   /** In the order of the file; at least one. */
-  List<X509Certificate> certificates() throws TlsFileException {
+  public List<X509Certificate> certificates() throws TlsFileException {
     List<X509Certificate> found = new ArrayList<>();
     try (PemReader reader = new PemReader(new StringReader(text))) {
       CertificateFactory factory = CertificateFactory.getInstance("X.509");

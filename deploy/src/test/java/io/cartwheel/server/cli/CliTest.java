@@ -247,7 +247,7 @@ class CliTest {
               CliTest.class,
               new Cli.NodeActions(
                   (file, overrides) -> started.add(file + " " + overrides),
-                  (file, overrides) -> List.of("about " + file),
+                  (file, overrides, isStopped) -> List.of("about " + file),
                   (file, overrides, mode, isDryRun) -> Salvager.Result.NOTHING),
               settings -> () -> {},
               Set::of);

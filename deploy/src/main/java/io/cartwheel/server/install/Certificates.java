@@ -1,0 +1,51 @@
+package io.cartwheel.server.install;
+
+import io.cartwheel.server.tls.PemFile;
+import io.cartwheel.server.tls.TlsFileException;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.util.Arrays;
+import java.util.List;
+
+/** Compares the certificates in PEM texts. A damaged text has none, so that it is replaced. */
+final class Certificates {
+  /** RFC 5280's subjectAltName, which has the node's host. */
+  private static final String NAMES = "2.5.29.17";
+
+  private Certificates() {}
+
+  /** Whether one of the authorities has signed the node's certificate. */
+  static boolean isSigned(String identity, String authorities) {
+    return in(identity).stream()
+        .limit(1)
+        .anyMatch(node -> in(authorities).stream().anyMatch(ca -> isSigned(node, ca)));
+  }
+
+  private static boolean isSigned(X509Certificate node, X509Certificate authority) {
+    try {
+      node.verify(authority.getPublicKey());
+      return true;
+    } catch (GeneralSecurityException e) {
+      return false;
+    }
+  }
+
+  /** Whether a certificate is for the same host as another, and was issued later. */
+  static boolean isRenewalOf(String identity, String other) {
+    List<X509Certificate> later = in(identity);
+    List<X509Certificate> earlier = in(other);
+    return !later.isEmpty()
+        && !earlier.isEmpty()
+        && later.get(0).getNotBefore().toInstant().isAfter(earlier.get(0).getNotBefore().toInstant())
+        && Arrays.equals(
+            later.get(0).getExtensionValue(NAMES), earlier.get(0).getExtensionValue(NAMES));
+  }
+
+  private static List<X509Certificate> in(String text) {
+    try {
+      return new PemFile("", text).certificates();
+    } catch (TlsFileException e) {
+      return List.of();
+    }
+  }
+}

@@ -1,0 +1,188 @@
+package io.cartwheel.server.install;
+
+import io.cartwheel.server.settings.FileSettings;
+import io.cartwheel.server.settings.Settings;
+import io.cartwheel.server.setup.PlannedNode.Role;
+import io.cartwheel.server.support.UserError;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Installs the nodes of a folder. All checks come first, on a staged copy of the settings. Then each
+ * node gets its files, starts, and is enabled last: a unit that has never run must not take a port
+ * at the next boot. If a node does not start, its changes are undone. A run that is cut short is
+ * completed by the next.
+ */
+public final class Installer {
+  /**
+   * @param roles those of the folder that are to be installed
+   * @param replaces whether the folder wins over edited settings, and those of another node
+   */
+  public record Request(Folder folder, List<Role> roles, boolean replaces) {}
+
+  private interface Undo {
+    void run() throws IOException;
+  }
+
+  private final Machine machine;
+  private final ConfigDirectory config;
+  private final ServiceManager services;
+  private final Consumer<String> output;
+
+  public Installer(Machine machine, Consumer<String> output) {
+    this.machine = machine;
+    this.config = machine.config();
+    this.services = machine.services();
+    this.output = output;
+  }
+
+  /**
+   * @throws UserError if a check fails, or a node does not start
+   */
+  public void install(Request request) throws IOException {
+    if (Files.isSameFile(request.folder().path(), config.path())) {
+      throw UserError.usage(config.path() + " is the target; allowed: a folder from cartwheel init");
+    }
+    List<FilePlan> plans = new ArrayList<>();
+    for (Role role : request.roles()) {
+      plans.add(FilePlan.of(machine, request, role));
+    }
+    check(plans);
+    for (FilePlan plan : plans) {
+      apply(plan);
+    }
+  }
+
+  private void check(List<FilePlan> plans) throws IOException {
+    Map<String, String> changes = new LinkedHashMap<>();
+    plans.forEach(plan -> changes.putAll(plan.files()));
+    Path scratch = Files.createTempDirectory(machine.resolve("/run"), "cartwheel-install-");
+    try {
+      Path staged = config.stage(scratch, changes).path();
+      for (FilePlan plan : plans) {
+        Role role = plan.role();
+        try {
+          services.check(role, staged.resolve(role.settingsFile()), activeUnits(role).isEmpty());
+        } catch (UserError e) {
+          String reason =
+              String.valueOf(e.getMessage()).replace(staged.toString(), config.path().toString());
+          throw new UserError(
+              e.exitCode(),
+              "nothing was installed, because the %s would not start: %s%s"
+                  .formatted(role.word(), reason, adviceFor(role, reason, plans.size() > 1)));
+        }
+      }
+    } finally {
+      ConfigDirectory.unstage(scratch);
+    }
+  }
+
+  private static String adviceFor(Role role, String reason, boolean hasMember) {
+    if (role != Role.GATEWAY || !reason.contains("the port is in use")) {
+      return "";
+    }
+    return "\nIf a Redis has the port, leave it running, and install the gateway at the cut-over; see"
+        + " /usr/share/doc/cartwheel/docs/operating/migration.md."
+        + (hasMember ? " Until then, give --only member." : "");
+  }
+
+  private List<String> activeUnits(Role role) throws IOException {
+    List<String> active = new ArrayList<>();
+    if (services.isActive(Units.service(role))) {
+      active.add(Units.service(role));
+    }
+    if (role == Role.GATEWAY && services.isActive(Units.SOCKET)) {
+      active.add(Units.SOCKET);
+    }
+    return active;
+  }
+
+  private void apply(FilePlan plan) throws IOException {
+    Role role = plan.role();
+    boolean wasRunning = services.isActive(Units.service(role));
+    Deque<Undo> undo = new ArrayDeque<>();
+    try {
+      for (Map.Entry<String, String> file : plan.files().entrySet()) {
+        write(file.getKey(), file.getValue(), undo);
+      }
+      if (!wasRunning) {
+        start(role, undo);
+      }
+    } catch (IOException | UserError e) {
+      for (Undo step : undo) {
+        step.run();
+      }
+      throw new UserError(
+          UserError.OTHER, "the %s is not installed: %s".formatted(role.word(), e.getMessage()));
+    }
+    List<String> running = activeUnits(role);
+    if (!running.contains(Units.service(role))) {
+      throw new UserError(UserError.OTHER, "the %s has ended; see journalctl -u %s".formatted(role.word(), role.service()));
+    }
+    services.enable(running);
+    if (!plan.files().isEmpty()) {
+      output.accept(
+          "Wrote to %s: %s".formatted(config.path(), String.join(", ", plan.files().keySet())));
+    }
+    output.accept(
+        "The %s %s, and starts at boot."
+            .formatted(role.word(), wasRunning ? "keeps running" : "runs"));
+    plan.notes().forEach(output);
+  }
+
+  private void write(String name, String text, Deque<Undo> undo) throws IOException {
+    Optional<String> before = config.read(name);
+    config.write(name, text);
+    undo.push(
+        before.isPresent() ? () -> config.write(name, before.get()) : () -> config.delete(name));
+  }
+
+  private void start(Role role, Deque<Undo> undo) throws IOException {
+    Map<String, String> texts =
+        FileSettings.read(config.path().resolve(role.settingsFile()), warning -> {});
+    if (role == Role.GATEWAY) {
+      texts.put("node.role", "gateway");
+    }
+    Settings settings = new Settings(texts);
+    List<String> units = new ArrayList<>(List.of(Units.service(role)));
+    // A socket unit that is open already keeps its addresses.
+    if (Units.canUseSocket(settings) && !services.isActive(Units.SOCKET)) {
+      writeDropIn(Units.socketDropIn(settings), undo);
+      units.add(Units.SOCKET);
+    }
+    undo.push(() -> services.stop(units));
+    services.start(
+        units, new InetSocketAddress(settings.hosts("resp").get(0), settings.mainPort()));
+  }
+
+  private void writeDropIn(String text, Deque<Undo> undo) throws IOException {
+    Path file = machine.resolve(Units.SOCKET_DROP_IN);
+    Optional<String> before =
+        Files.exists(file) ? Optional.of(Files.readString(file)) : Optional.empty();
+    undo.push(
+        () -> {
+          if (before.isPresent()) {
+            Files.writeString(file, before.get());
+          } else {
+            Files.deleteIfExists(file);
+          }
+          services.reload();
+        });
+    Files.createDirectories(Objects.requireNonNull(file.getParent()));
+    Files.writeString(file, text);
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+    services.reload();
+  }
+}
