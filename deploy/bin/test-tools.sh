@@ -8,6 +8,9 @@ redis_version=7.4.7
 kvrocks_version=2.14.0
 etcd_version=3.4.16
 
+# The release whose Debian package SystemdClusterTest upgrades: 1.5.0.
+previous_release=6ad1c3c3bb9255bac82f9f13fc6a26654c7e999b
+
 find_jdk() { # major
   local candidate
   for candidate in "${JAVA_HOME:-}" "$(java_home_of java)" /usr/lib/jvm/* /Library/Java/JavaVirtualMachines/*/Contents/Home; do
@@ -58,6 +61,7 @@ check_tools_for() { # stage
       has zip || require zip zip
       type mmdebstrap lintian dpkg-scanpackages curl systemd-analyze >/dev/null 2>&1 ||
         recommend "Debian's tools for packages" mmdebstrap lintian dpkg-dev curl systemd
+      { has systemd-nspawn && has ip; } || recommend systemd-nspawn systemd-container iproute2
       ;;
   esac
 }
@@ -127,7 +131,7 @@ download_tools_for() { # stage
     backup) conda_install servers/seaweedfs-4.18 weed seaweedfs=4.18 ;;
     storage) conda_install mysql mysqld mysql-server=9.6.0 ;;
     # The tests need root for their chroots and namespaces, and are skipped without it.
-    packaging) ! can_apt || make_debian_root ;;
+    packaging) ! can_apt || { make_debian_root; make_host_root; package_previous_release; } ;;
   esac
 }
 
@@ -177,11 +181,13 @@ install_python_applications() {
     django-redis=6.0.0 flask flask-limiter=3.13
 }
 
+host_packages="systemd-sysv dbus sudo openssh-server openssh-client iproute2 procps default-jre-headless"
+
 # A minimal system from apt's configured sources, which the tests copy. Its only source is a directory with the packages
-# that the .deb and the Dockerfile ask for, so the tests install them as users do, but offline.
+# that the .deb, the Dockerfile and the test hosts ask for, so the tests install them as users do, but offline.
 make_debian_root() {
   local root="$home/.cartwheel/debian-root" sources="" parts="" file suite
-  local packages="adduser default-jre-headless redis-tools curl zip" repository=/var/local/packages
+  local packages="adduser redis-tools redis-server curl zip $host_packages" repository=/var/local/packages
   [ "$(cat "$root$repository/requested" 2>/dev/null)" != "$packages" ] || return 0
   echo "cartwheel: making a minimal Debian system in $root" >&2
   eval "$(apt-config shell sources Dir::Etc::SourceList/f parts Dir::Etc::SourceParts/d)"
@@ -203,6 +209,58 @@ make_debian_root() {
   echo "deb [trusted=yes] file:$repository ./" >"$root/etc/apt/sources.list"
   (cd "$root$repository" && dpkg-scanpackages . >Packages 2>/dev/null && echo "$packages" >requested) ||
     die 3 "dpkg-scanpackages failed in $root$repository"
+}
+
+# The minimal system with systemd, sshd, Java and the sudo user op, from which systemd-nspawn boots the test hosts.
+make_host_root() {
+  local minimal="$home/.cartwheel/debian-root" root="$home/.cartwheel/host-root"
+  [ ! "$root/.complete" -nt "$minimal/var/local/packages/requested" ] || return 0
+  echo "cartwheel: making a Debian system with systemd in $root" >&2
+  rm -rf --one-file-system "$root"
+  cp -a --reflink=auto "$minimal" "$root" || die 3 "$minimal could not be copied"
+  # With a read-only /proc and no network, the packages' scripts can change nothing outside the root.
+  unshare --mount --net --uts --pid --fork chroot "$root" env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin \
+    DEBIAN_FRONTEND=noninteractive sh -es "$host_packages" >"$root.log" 2>&1 <<'SCRIPT' ||
+mount -t proc -o ro proc /proc
+printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d
+chmod +x /usr/sbin/policy-rc.d
+echo force-unsafe-io >/etc/dpkg/dpkg.cfg.d/unsafe-io
+apt-get update </dev/null
+apt-get install -y --no-install-recommends $1 </dev/null
+useradd --create-home --shell /bin/bash op
+echo 'op ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/op
+mkdir -m 700 /home/op/.ssh
+ssh-keygen -q -t ed25519 -N '' -f /home/op/.ssh/id_ed25519
+cp /home/op/.ssh/id_ed25519.pub /home/op/.ssh/authorized_keys
+printf 'StrictHostKeyChecking accept-new\nLogLevel ERROR\n' >/home/op/.ssh/config
+chown -R op: /home/op/.ssh
+systemctl enable systemd-networkd
+# These would act on the kernel or the disks, which the hosts share with this machine, or want a network or a terminal.
+systemctl mask systemd-binfmt systemd-sysctl systemd-pstore fstrim.timer e2scrub_all.timer e2scrub_reap \
+  apt-daily.timer apt-daily-upgrade.timer console-getty
+rm -f /usr/sbin/policy-rc.d /var/lib/dbus/machine-id
+: >/etc/machine-id
+: >/etc/resolv.conf
+touch /.complete
+SCRIPT
+    die 3 "$root could not be made; see $root.log"
+}
+
+# Not in the directory of build-commit, because other groups may be running on the jars that packaging would rebuild.
+package_previous_release() {
+  local kept="$home/.cartwheel/previous-package" source="$home/.cartwheel/previous-source"
+  [ "$(cat "$kept/commit" 2>/dev/null)" != "$previous_release" ] || return 0
+  rm -rf "$kept" "$source"
+  if ! git -C "$home" cat-file -e "$previous_release" 2>/dev/null; then
+    echo "cartwheel: this clone lacks the previous release; whatever needs its package is skipped" >&2
+    return
+  fi
+  echo "cartwheel: packaging the previous release" >&2
+  { mkdir -p "$kept" "$source" && git -C "$home" archive "$previous_release" | tar -xm -C "$source" &&
+    "$source/deploy/bin/package" >&2 && mv "$source"/deploy/target/dist/*.deb "$kept"; } ||
+    die 1 "the previous release could not be packaged in $source"
+  rm -rf "$source"
+  echo "$previous_release" >"$kept/commit"
 }
 
 # Redis's own tests, for RedisUnitsTest, which counts on exactly this release.

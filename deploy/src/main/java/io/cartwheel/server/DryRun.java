@@ -14,9 +14,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The checks of a start, without the start. They change nothing.
- */
+/** The checks of a start, without the start. They change nothing. */
 final class DryRun {
   private DryRun() {}
 

@@ -91,7 +91,7 @@ public final class Main {
             () -> new Settings(readSources(file, overrides).texts()),
             file,
             () -> readSources(file, overrides).texts().getOrDefault(SecuritySettings.SECRET, ""),
- watch);
+            watch);
     Settings settings = new Settings(sources.texts());
     prepareExit(settings);
     Runtime.getRuntime().addShutdownHook(new Thread(supervisor::onShutdown, "stop"));

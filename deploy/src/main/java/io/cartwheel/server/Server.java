@@ -89,7 +89,8 @@ final class Server implements AutoCloseable {
    */
   static Server start(Settings given, String file) {
     try {
-      return launch(given, file, () -> given.text(SecuritySettings.SECRET), () -> false, ProcessExit::fail);
+      return launch(
+          given, file, () -> given.text(SecuritySettings.SECRET), () -> false, ProcessExit::fail);
     } catch (StorageException e) {
       throw new UserError(UserError.OTHER, String.valueOf(e.getMessage()));
     }
@@ -122,7 +123,8 @@ final class Server implements AutoCloseable {
     FileBudget files = FileBudget.of(settings, FileBudget.processLimit());
     Preflight.check(settings, data);
     HdrMetricRegistry metrics = new HdrMetricRegistry();
-    metrics.gauge(NodeMetrics.SETTINGS_UNUSABLE, () -> () -> areSettingsUnusable.getAsBoolean() ? 1L : 0L);
+    metrics.gauge(
+        NodeMetrics.SETTINGS_UNUSABLE, () -> () -> areSettingsUnusable.getAsBoolean() ? 1L : 0L);
     NodeSecurity security = new NodeSecurity(settings, metrics, secretAtNextStart);
     OptionalLong checkpointMillis = CheckpointMark.find(data);
     OpeningEngine engine = role.openEngine(files.engineFiles(), checkpointMillis.isPresent());

@@ -43,7 +43,11 @@ final class Supervisor {
   /**
    * @param settings read anew for each restart, as a new process would
    */
-  Supervisor(Supplier<Settings> settings, String file, Supplier<String> secretAtNextStart, SettingsWatch watch) {
+  Supervisor(
+      Supplier<Settings> settings,
+      String file,
+      Supplier<String> secretAtNextStart,
+      SettingsWatch watch) {
     this.watch = watch;
     this.settings = settings;
     this.file = file;

@@ -75,8 +75,10 @@ class InitCommandTest {
     assertEquals("127.0.0.1 -::1", texts("a.invalid/gateway.conf").get("resp.bind"));
     assertEquals("y", texts("d.invalid/gateway.conf").get("node.rack"));
     assertTrue(
-        steps.matches("(?s).*gateway\\.socket.*On d.invalid, .*--now cartwheel-gateway\n.*"),
+        steps.contains("ssh -t d.invalid sudo cartwheel install --delete-folder d.invalid\n"),
         steps);
+    // A copy and an installation for each of the four machines, and the doctor.
+    assertEquals(9, steps.lines().filter(line -> line.startsWith("     ")).count(), steps);
     assertTrue(steps.contains("scp -rp '" + out + "/b.invalid' b.invalid:\n"), steps);
     assertTrue(steps.contains("redis://default:$REDISCLI_AUTH@127.0.0.1:6379\n"), steps);
   }

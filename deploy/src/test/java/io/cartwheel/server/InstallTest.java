@@ -79,6 +79,7 @@ class InstallTest {
 
     @Override
     public void start(List<String> units, InetSocketAddress clients) {
+      assertTrue(units.get(units.size() - 1).endsWith(".service"), "the socket starts first");
       units.forEach(unit -> assertTrue(active.add(unit), unit + " is restarted"));
       if (failsToStart) {
         throw new UserError(UserError.OTHER, "it has ended");
@@ -271,15 +272,19 @@ class InstallTest {
   void checkOfAStart_findsATakenPortAndForeignFiles() throws Exception {
     Files.writeString(home.resolve("notes"), "");
     Settings settings;
-    try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
-        ServerSocket peer = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+    try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        ServerSocket peer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       settings =
           new Settings(
               Map.of(
-                  "resp.port", "" + taken.getLocalPort(),
-                  "peer.port", "" + peer.getLocalPort(),
-                  "resp.cluster-port", "0",
-                  "node.data-dir", home.toString()));
+                  "resp.port",
+                  "" + taken.getLocalPort(),
+                  "peer.port",
+                  "" + peer.getLocalPort(),
+                  "resp.cluster-port",
+                  "0",
+                  "node.data-dir",
+                  home.toString()));
       assertRefused("the port is in use", () -> DryRun.checkMachine(settings));
     }
     assertRefused("Cartwheel did not write it", () -> DryRun.checkMachine(settings));
@@ -307,7 +312,8 @@ class InstallTest {
   }
 
   private void assertRefused(String reason, Executable action) throws IOException {
-    List<Object> before = List.of(files(), Set.copyOf(services.active), Set.copyOf(services.enabled));
+    List<Object> before =
+        List.of(files(), Set.copyOf(services.active), Set.copyOf(services.enabled));
     UserError error = assertThrows(UserError.class, action);
     assertTrue(error.getMessage().contains(reason), error.getMessage());
     assertEquals(before, List.of(files(), services.active, services.enabled));
@@ -323,7 +329,8 @@ class InstallTest {
 
   private void install(String folder, List<Role> roles, boolean replaces) throws IOException {
     PosixFileAttributes own = Files.readAttributes(etc, PosixFileAttributes.class);
-    Machine machine = new Machine(root, new ConfigDirectory(etc, own.owner(), own.group()), services);
+    Machine machine =
+        new Machine(root, new ConfigDirectory(etc, own.owner(), own.group()), services);
     new Installer(machine, printed::add)
         .install(new Installer.Request(Folder.open(shop.resolve(folder)), roles, replaces));
   }

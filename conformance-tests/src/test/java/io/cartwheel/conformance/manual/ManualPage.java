@@ -45,6 +45,21 @@ public record ManualPage(String name, String text) {
         .toList();
   }
 
+  /** The only code block that contains a text, without its indentation. */
+  public String codeBlockWith(String part) {
+    List<String> blocks =
+        CODE_BLOCK
+            .matcher(text)
+            .results()
+            .map(block -> block.group(2).stripTrailing().stripIndent())
+            .filter(block -> block.contains(part))
+            .toList();
+    if (blocks.size() != 1) {
+      throw new AssertionError(name + " has " + blocks.size() + " code blocks with: " + part);
+    }
+    return blocks.get(0);
+  }
+
   /** The lines of the code blocks in one language, without the blocks' indentation. */
   public List<String> codeLines(String language) {
     return CODE_BLOCK

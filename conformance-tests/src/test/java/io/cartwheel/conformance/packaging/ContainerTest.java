@@ -129,6 +129,8 @@ class ContainerTest {
     String pods = "spec.template.spec.containers";
     StatefulSet set = new StatefulSet();
     Manifest gateway = Manifest.read(directory + "gateway.yaml").get(0).list(pods).get(0);
+    Manifest template = Manifest.read(directory + "gateway.yaml").get(0).at("spec.template");
+    assertEquals("system-node-critical", template.text("spec.priorityClassName"));
     Containers.Spec spec = set.pod(3, gateway);
     String name = spec.hostname();
     String settings = gateway.list("volumeMounts").get(0).text("mountPath");

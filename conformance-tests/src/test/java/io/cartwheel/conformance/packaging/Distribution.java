@@ -20,6 +20,10 @@ final class Distribution {
 
   private Distribution() {}
 
+  static Path directory() throws IOException {
+    return deb().getParent();
+  }
+
   static Path unpacked() throws IOException {
     return find("cartwheel");
   }

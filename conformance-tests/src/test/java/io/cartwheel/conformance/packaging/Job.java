@@ -63,6 +63,12 @@ public final class Job implements AutoCloseable {
         });
   }
 
+  /** Closes the process's standard input, and returns its exit code. */
+  int endInput() throws Exception {
+    process.getOutputStream().close();
+    return exitCode();
+  }
+
   /** Sends SIGTERM to the first process of a chroot's namespace, and returns its exit code. */
   int terminate() throws Exception {
     process.children().forEach(ProcessHandle::destroy);

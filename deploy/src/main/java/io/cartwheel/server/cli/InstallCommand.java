@@ -19,7 +19,8 @@ import picocli.CommandLine.Parameters;
 /** {@code cartwheel install}: installs a folder of {@code init} on this machine. */
 @Command(
     name = "install",
-    customSynopsis = "sudo cartwheel install FOLDER [--only member|gateway] [--replace] [--delete-folder]",
+    customSynopsis =
+        "sudo cartwheel install FOLDER [--only member|gateway] [--replace] [--delete-folder]",
     description = {
       "Install a folder from init on this machine, and start its nodes.",
       "It needs the Debian package. It checks the settings, the ports and the data directory before it"

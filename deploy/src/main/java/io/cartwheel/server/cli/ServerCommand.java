@@ -32,7 +32,10 @@ final class ServerCommand implements Callable<Integer> {
               + " so the node may be running.")
   private boolean onlyChecks;
 
-  @Option(names = "--check-start", description = "As --check, and test that the ports are free and the data directory is usable.")
+  @Option(
+      names = "--check-start",
+      description =
+          "As --check, and test that the ports are free and the data directory is usable.")
   private boolean checksStart;
 
   private final NodeStarter starter;

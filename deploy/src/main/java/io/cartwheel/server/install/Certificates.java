@@ -36,7 +36,11 @@ final class Certificates {
     List<X509Certificate> earlier = in(other);
     return !later.isEmpty()
         && !earlier.isEmpty()
-        && later.get(0).getNotBefore().toInstant().isAfter(earlier.get(0).getNotBefore().toInstant())
+        && later
+            .get(0)
+            .getNotBefore()
+            .toInstant()
+            .isAfter(earlier.get(0).getNotBefore().toInstant())
         && Arrays.equals(
             later.get(0).getExtensionValue(NAMES), earlier.get(0).getExtensionValue(NAMES));
   }

@@ -171,7 +171,8 @@ final class FilePlan {
       if (DataDirectory.exists(data)) {
         throw new UserError(
             UserError.OTHER,
-            data + " holds the data of an earlier node; move it away, or give --replace if it is this node's");
+            data
+                + " holds the data of an earlier node; move it away, or give --replace if it is this node's");
       }
     }
   }

@@ -53,7 +53,8 @@ public final class Folder {
         && Path.of(folder.settings(Role.MEMBER).getOrDefault("node.data-dir", ""))
             .startsWith(folder.path)) {
       throw UserError.usage(
-          path + " is for a trial on one machine, and holds its own data; start it as init has printed");
+          path
+              + " is for a trial on one machine, and holds its own data; start it as init has printed");
     }
     return folder;
   }

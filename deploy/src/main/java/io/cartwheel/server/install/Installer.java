@@ -20,10 +20,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Installs the nodes of a folder. All checks come first, on a staged copy of the settings. Then each
- * node gets its files, starts, and is enabled last: a unit that has never run must not take a port
- * at the next boot. If a node does not start, its changes are undone. A run that is cut short is
- * completed by the next.
+ * Installs the nodes of a folder. All checks come first, on a staged copy of the settings. Then
+ * each node gets its files, starts, and is enabled last: a unit that has never run must not take a
+ * port at the next boot. If a node does not start, its changes are undone. A run that is cut short
+ * is completed by the next.
  */
 public final class Installer {
   /**
@@ -35,6 +35,8 @@ public final class Installer {
   private interface Undo {
     void run() throws IOException;
   }
+
+  private static final String IN_USE = "the port is in use";
 
   private final Machine machine;
   private final ConfigDirectory config;
@@ -53,7 +55,8 @@ public final class Installer {
    */
   public void install(Request request) throws IOException {
     if (Files.isSameFile(request.folder().path(), config.path())) {
-      throw UserError.usage(config.path() + " is the target; allowed: a folder from cartwheel init");
+      throw UserError.usage(
+          config.path() + " is the target; allowed: a folder from cartwheel init");
     }
     List<FilePlan> plans = new ArrayList<>();
     for (Role role : request.roles()) {
@@ -80,8 +83,8 @@ public final class Installer {
               String.valueOf(e.getMessage()).replace(staged.toString(), config.path().toString());
           throw new UserError(
               e.exitCode(),
-              "nothing was installed, because the %s would not start: %s%s"
-                  .formatted(role.word(), reason, adviceFor(role, reason, plans.size() > 1)));
+              "nothing was installed, because the %s would not start: %s"
+                  .formatted(role.word(), withAdvice(role, reason, plans.size() > 1)));
         }
       }
     } finally {
@@ -89,11 +92,14 @@ public final class Installer {
     }
   }
 
-  private static String adviceFor(Role role, String reason, boolean hasMember) {
-    if (role != Role.GATEWAY || !reason.contains("the port is in use")) {
-      return "";
+  private static String withAdvice(Role role, String reason, boolean hasMember) {
+    int at = reason.indexOf(IN_USE);
+    if (role != Role.GATEWAY || at < 0) {
+      return reason;
     }
-    return "\nIf a Redis has the port, leave it running, and install the gateway at the cut-over; see"
+    // The node's own advice is to stop what has the port.
+    return reason.substring(0, at + IN_USE.length())
+        + ".\nIf a Redis has the port, leave it running, and install the gateway at the cut-over; see"
         + " /usr/share/doc/cartwheel/docs/operating/migration.md."
         + (hasMember ? " Until then, give --only member." : "");
   }
@@ -129,7 +135,9 @@ public final class Installer {
     }
     List<String> running = activeUnits(role);
     if (!running.contains(Units.service(role))) {
-      throw new UserError(UserError.OTHER, "the %s has ended; see journalctl -u %s".formatted(role.word(), role.service()));
+      throw new UserError(
+          UserError.OTHER,
+          "the %s has ended; see journalctl -u %s".formatted(role.word(), role.service()));
     }
     services.enable(running);
     if (!plan.files().isEmpty()) {
@@ -160,7 +168,7 @@ public final class Installer {
     // A socket unit that is open already keeps its addresses.
     if (Units.canUseSocket(settings) && !services.isActive(Units.SOCKET)) {
       writeDropIn(Units.socketDropIn(settings), undo);
-      units.add(Units.SOCKET);
+      units.add(0, Units.SOCKET);
     }
     undo.push(() -> services.stop(units));
     services.start(

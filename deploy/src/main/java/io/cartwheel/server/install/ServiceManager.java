@@ -25,7 +25,7 @@ public interface ServiceManager {
   /**
    * Starts units, and waits until the node accepts clients, whether or not its cluster has formed.
    *
-   * @param units a service, and then its socket if that is to start too
+   * @param units a socket if that is to start too, and then its service
    * @throws UserError if the node ends before that
    */
   void start(List<String> units, InetSocketAddress clients) throws IOException;

@@ -60,10 +60,13 @@ final class Systemd implements ServiceManager {
 
   @Override
   public void start(List<String> units, InetSocketAddress clients) throws IOException {
-    String service = units.get(0);
+    String service = units.get(units.size() - 1);
     String since = "--since=@" + System.currentTimeMillis() / 1_000;
-    // Unlike start, this does not wait out the pause after an earlier failure.
-    systemctl(List.of("restart"), units);
+    // The service may be waiting to fail again, and a socket cannot start after its service.
+    stop(units);
+    for (String unit : units) {
+      systemctl(List.of("start"), List.of(unit));
+    }
     boolean isBehindSocket = service.equals(Units.service(Role.GATEWAY)) && isActive(Units.SOCKET);
     // A unit that fails is soon active again, so only its process tells.
     String process = mainProcess(service);
@@ -112,7 +115,8 @@ final class Systemd implements ServiceManager {
   }
 
   private static String systemctl(List<String> words, List<String> units) throws IOException {
-    List<String> command = Stream.of(List.of("systemctl"), words, units).flatMap(List::stream).toList();
+    List<String> command =
+        Stream.of(List.of("systemctl"), words, units).flatMap(List::stream).toList();
     Ended ended = run(command);
     if (ended.code != 0) {
       throw new IOException(String.join(" ", command) + " has failed: " + ended.output);

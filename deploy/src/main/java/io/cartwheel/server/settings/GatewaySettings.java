@@ -21,7 +21,15 @@ final class GatewaySettings {
    * Some clients try only {@code ::1} for localhost.
    */
   private static final Map<String, String> DEFAULTS =
-      Map.of("node.loops", "1", "row-cache-size", "1MB", "resp.pubsub-scope", "cluster", "resp.bind", "127.0.0.1 -::1");
+      Map.of(
+          "node.loops",
+          "1",
+          "row-cache-size",
+          "1MB",
+          "resp.pubsub-scope",
+          "cluster",
+          "resp.bind",
+          "127.0.0.1 -::1");
 
   /** The data directory is a path that nothing creates. */
   private static final Map<String, String> FIXED =

@@ -1,10 +1,7 @@
 package io.cartwheel.server.setup;
 
-import static io.cartwheel.server.setup.SettingsText.CA_FILE;
 import static io.cartwheel.server.setup.SettingsText.IDENTITY_FILE;
-import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.joining;
-import static java.util.stream.Collectors.toList;
 
 import io.cartwheel.server.setup.PlannedNode.Role;
 import io.cartwheel.server.support.Address;
@@ -13,7 +10,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -24,8 +20,6 @@ import java.util.stream.Stream;
  */
 final class NextSteps {
   static final String ENVIRONMENT_FILE = "admin.env";
-
-  private static final String INSTALL = "sudo install -o cartwheel -g cartwheel -m 600 ";
 
   private final Path root;
   private final ClusterPlan plan;
@@ -42,7 +36,7 @@ final class NextSteps {
   String afterCreating(Instant expiry) {
     wrote(plan.nodes());
     start(plan.nodes());
-    step("When the nodes serve, check the cluster:", withTools(Stream.of("doctor")));
+    check("When the nodes serve, check the cluster:");
     urls(plan.nodes());
     paragraph(
         """
@@ -58,7 +52,7 @@ final class NextSteps {
     List<String> joins =
         withRole(added, Role.MEMBER).map(member -> "ring join " + member.folder()).toList();
     if (joins.isEmpty()) {
-      step("When the gateways serve, check the cluster:", withTools(Stream.of("doctor")));
+      check("When the gateways serve, check the cluster:");
     } else {
       step(
           "When the new members wait to join, give them their share of the data:",
@@ -72,17 +66,11 @@ final class NextSteps {
   String afterRenewing(Instant expiry) {
     paragraph("Renewed %s in each folder, until %s.".formatted(IDENTITY_FILE, date(expiry)));
     if (!plan.isLocal()) {
-      step(
-          "Copy each file to its machine:",
-          plan.nodes().stream().map(node -> copy(node, node.folder() + "/" + IDENTITY_FILE)));
-      step(
-          "On each machine:",
-          Stream.of(INSTALL + IDENTITY_FILE + " /etc/cartwheel && rm " + IDENTITY_FILE));
-      remark("Without the Debian package, move it beside the node's settings file.");
+      step("Copy the folders:", plan.nodes().stream().map(this::copy));
+      install(plan.nodes());
+      remark("Without the Debian package, replace the node's %s.".formatted(IDENTITY_FILE));
     }
-    step(
-        "The nodes load the files within seconds, without a restart. Then check the cluster:",
-        withTools(Stream.of("doctor")));
+    check("The nodes load the files within seconds, without a restart. Then check the cluster:");
     return text.toString();
   }
 
@@ -103,28 +91,36 @@ final class NextSteps {
                 listed(plan.members().stream(), member -> member.peerAddress().port()),
                 listed(plan.members().stream(), PlannedNode::port),
                 listed(plan.members().stream(), PlannedNode::httpPort)),
-        nodes.stream().map(node -> copy(node, node.folder())));
-    nodes.stream()
-        .collect(groupingBy(PlannedNode::units, LinkedHashMap::new, toList()))
-        .forEach(this::install);
-    step(
-        "With the Debian package, delete the copied folders, because they hold secrets.",
-        Stream.empty());
+        nodes.stream().map(this::copy));
+    install(nodes);
+    remark("Where Redis still has a gateway's port, install that gateway at the cut-over.");
+    remark("Without the Debian package, set node.data-dir at the members, and run in each folder:");
+    remark(
+        nodes.stream()
+            .map(PlannedNode::role)
+            .distinct()
+            .map(role -> "cartwheel %s --config %s".formatted(role.subcommand, role.settingsFile))
+            .collect(joining(", or ")));
   }
 
-  private void install(String units, List<PlannedNode> alike) {
-    Role role = alike.get(0).role();
+  private void install(List<PlannedNode> nodes) {
     step(
-        "On %s, in the copied folder:".formatted(listed(alike.stream(), NextSteps::host)),
-        Stream.of(
-            INSTALL + String.join(" ", role.settingsFile, IDENTITY_FILE, CA_FILE, "/etc/cartwheel"),
-            "sudo systemctl enable --now " + units));
-    remark(
-        "Without the Debian package, %srun: cartwheel %s --config %s"
-            .formatted(
-                role == Role.MEMBER ? "set node.data-dir and " : "",
-                role.subcommand,
-                role.settingsFile));
+        "Install each folder on its machine:",
+        nodes.stream().map(node -> asRoot(node, "install --delete-folder " + node.folder())));
+  }
+
+  private void check(String instruction) {
+    if (plan.isLocal()) {
+      step(instruction, withTools(Stream.of("doctor")));
+    } else {
+      step(instruction, Stream.of(asRoot(plan.members().get(0), "doctor")));
+      remark("Or on this machine: " + withTools(Stream.of("doctor")).collect(joining("; ")));
+    }
+  }
+
+  /** With a terminal, sudo can ask for a password. */
+  private static String asRoot(PlannedNode node, String words) {
+    return "ssh -t %s sudo cartwheel %s".formatted(host(node), words);
   }
 
   private String startHere(PlannedNode node) {
@@ -137,10 +133,11 @@ final class NextSteps {
             path(node.folder() + "/" + node.role().word() + ".log"));
   }
 
-  private String copy(PlannedNode node, String source) {
+  private String copy(PlannedNode node) {
     String host = host(node);
     return "scp -rp %s %s"
-        .formatted(path(source), Shell.quote((host.contains(":") ? "[" + host + "]" : host) + ":"));
+        .formatted(
+            path(node.folder()), Shell.quote((host.contains(":") ? "[" + host + "]" : host) + ":"));
   }
 
   private static String host(PlannedNode node) {

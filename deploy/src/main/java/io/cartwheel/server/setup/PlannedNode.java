@@ -179,7 +179,8 @@ public record PlannedNode(Role role, String host, int port, String rack) {
   boolean sharesAPortWith(PlannedNode that) {
     boolean isSameMachine = host.equals(that.host) || (isLoopback() && that.isLoopback());
     boolean isSameAddress =
-        !Collections.disjoint(addresses(), that.addresses()) || List.of(bind(), that.bind()).contains(ALL_ADDRESSES);
+        !Collections.disjoint(addresses(), that.addresses())
+            || List.of(bind(), that.bind()).contains(ALL_ADDRESSES);
     return isSameMachine && isSameAddress && !Collections.disjoint(ports(), that.ports());
   }
 

@@ -36,13 +36,13 @@ class CliTest {
       quoteCharacter = '"',
       textBlock =
           """
-          server --frob           | option '--frob'; allowed: --config FILE, -Dkey=value, --check, --help
-          server --frob --help    | option '--frob'; allowed: --config FILE, -Dkey=value, --check, --help
-          server --conf x         | option '--conf'; allowed: --config FILE, -Dkey=value, --check, --help
-          server --pass=secret    | option '--pass'; allowed: --config FILE, -Dkey=value, --check, --help
-          server -psecret         | option '-p'; allowed: --config FILE, -Dkey=value, --check, --help
-          server -host            | option '-h'; allowed: --config FILE, -Dkey=value, --check, --help
-          server -Dpass secret    | an argument belongs to no option; allowed: --config FILE, -Dkey=value, --check, --help
+          server --frob           | option '--frob'; allowed: --config FILE, -Dkey=value, --check, --check-start, --help
+          server --frob --help    | option '--frob'; allowed: --config FILE, -Dkey=value, --check, --check-start, --help
+          server --conf x         | option '--conf'; allowed: --config FILE, -Dkey=value, --check, --check-start, --help
+          server --pass=secret    | option '--pass'; allowed: --config FILE, -Dkey=value, --check, --check-start, --help
+          server -psecret         | option '-p'; allowed: --config FILE, -Dkey=value, --check, --check-start, --help
+          server -host            | option '-h'; allowed: --config FILE, -Dkey=value, --check, --check-start, --help
+          server -Dpass secret    | an argument belongs to no option; allowed: --config FILE, -Dkey=value, --check, --check-start, --help
           server --config         | option --config has no value
           local --frob            | option '--frob'; allowed: --nodes N, --port PORT, --dir DIR, --standalone, --sentinel, --tls, --consistency LEVEL, --sites N, --gateway PORT, --help
           local --nodes           | option --nodes has no value
