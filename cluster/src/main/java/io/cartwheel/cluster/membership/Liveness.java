@@ -14,6 +14,7 @@ import io.cartwheel.cluster.membership.health.MemberContacts;
 import io.cartwheel.cluster.membership.health.MutualContacts;
 import io.cartwheel.cluster.membership.health.PeerReports;
 import io.cartwheel.cluster.membership.health.Reachability;
+import io.cartwheel.cluster.membership.health.ReturnedPeers;
 import io.cartwheel.cluster.membership.health.SlowPeers;
 import io.cartwheel.cluster.membership.lease.Leases;
 import io.cartwheel.cluster.membership.settings.KeyspaceAgreement;
@@ -57,6 +58,7 @@ public final class Liveness {
   private final VersionAgreement versions;
   private final MemberContacts contacts = new MemberContacts();
   private final MutualContacts mutualContacts;
+  private final ReturnedPeers returned = new ReturnedPeers();
   private final ControlLinks links;
   private final EventLoop loop;
   private final Clock clock;
@@ -99,6 +101,9 @@ public final class Liveness {
   }
 
   void onConnected(NodeName peer) {
+    if (reachability.losses(peer) > 0) {
+      returned.onReturned(peer, clock.monotonicNanos());
+    }
     heartbeats.clocks().onConnected(peer);
     // At once: the peer may be waiting for the time, or sending writes to a drained node.
     sendHeartbeats(new TreeSet<>(Set.of(peer)));
@@ -176,6 +181,7 @@ public final class Liveness {
   void onTick(long now) {
     leases.own().review();
     deafPeers.onRound(now);
+    returned.onTick(now);
     heartbeats.clocks().onTick();
     reachability.health().onSample(clock.runnableThreadsPerCore());
     SortedSet<NodeName> connected = reachability.connected();
@@ -262,6 +268,11 @@ public final class Liveness {
   /** As {@link io.cartwheel.cluster.shard.PeerHealth#isSlow}; from any thread. */
   boolean isSlow(NodeName peer) {
     return slowPeers.isSlow(peer);
+  }
+
+  /** As {@link ReturnedPeers}; from any thread. */
+  boolean hasJustReturned(NodeName peer) {
+    return !returned.isEmpty() && returned.includes(peer, clock.monotonicNanos());
   }
 
   /** As {@link io.cartwheel.cluster.shard.PeerHealth#isOverdue}; from any thread. */

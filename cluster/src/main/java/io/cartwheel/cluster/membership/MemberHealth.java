@@ -86,6 +86,18 @@ final class MemberHealth implements PeerHealth {
   }
 
   @Override
+  public boolean isCold(NodeName member) {
+    return membership.liveness().hasJustReturned(member) && isRecovering(member);
+  }
+
+  @Override
+  public boolean isHintedBesides(NodeName owner, int partition) {
+    Predicate<NodeName> holdsHints =
+        node -> !node.equals(owner) && membership.liveness().holdsHints(node, partition);
+    return holdsHints.test(self) || reachable().stream().anyMatch(holdsHints);
+  }
+
+  @Override
   public boolean isDeaf(NodeName peer) {
     return membership.liveness().isDeaf(peer);
   }

@@ -176,7 +176,7 @@ public final class OwnerChoice {
    */
   public NodeName promptLockCoordinator(
       Owners owners, QuorumPolicy policy, NodeName usual, Set<NodeName> suspects) {
-    return mayBeBypassed(usual)
+    return mayBeBypassed(owners, usual)
         ? bypass(
             owners, policy, usual, node -> !suspects.contains(node) && !health.isStopping(node))
         : usual;
@@ -184,12 +184,20 @@ public final class OwnerChoice {
 
   /** As {@link #promptLockCoordinator}, for a query: any of the {@link #coordinators} will do. */
   public NodeName promptQueryCoordinator(Owners owners, QuorumPolicy policy, NodeName usual) {
-    return mayBeBypassed(usual) ? bypass(owners, policy, usual, coordinators(owners)) : usual;
+    return mayBeBypassed(owners, usual)
+        ? bypass(owners, policy, usual, coordinators(owners))
+        : usual;
   }
 
-  private boolean mayBeBypassed(NodeName usual) {
-    // A new process is often slow, and would never get in sync while it is passed over.
-    return health.isLagging(usual) && (!health.isRecovering(usual) || health.isOverdue(usual));
+  /**
+   * A new process is often slow, and would never get in sync while it is passed over. But where it
+   * waits for hints, it cannot get in sync anyway.
+   */
+  private boolean mayBeBypassed(Owners owners, NodeName usual) {
+    return health.isLagging(usual)
+        && (!health.isRecovering(usual)
+            || health.isOverdue(usual)
+            || (health.isCold(usual) && health.isHintedBesides(usual, owners.partition())));
   }
 
   private NodeName bypass(

@@ -55,11 +55,19 @@ public interface PeerHealth {
   boolean isOverdue(NodeName node);
 
   /**
+   * Whether a member has returned a moment ago, and is still {@linkplain #isRecovering recovering}.
+   */
+  boolean isCold(NodeName member);
+
+  /** Whether a reachable member, other than this owner, holds hints of the partition. */
+  boolean isHintedBesides(NodeName owner, int partition);
+
+  /**
    * Whether a node is better avoided where there is a choice. It has not failed, so no fallback may
    * replace it.
    */
   default boolean isLagging(NodeName node) {
-    return isSlow(node) || isOverdue(node);
+    return isSlow(node) || isOverdue(node) || isCold(node);
   }
 
   /** Whether a peer's heartbeats show that it receives nothing from this node. */

@@ -189,6 +189,16 @@ public class FakeRing implements Ring, PeerHealth, LeaseStatus {
   }
 
   @Override
+  public boolean isCold(NodeName member) {
+    return false;
+  }
+
+  @Override
+  public boolean isHintedBesides(NodeName owner, int partition) {
+    return false;
+  }
+
+  @Override
   public boolean isOverdue(NodeName node) {
     return false;
   }

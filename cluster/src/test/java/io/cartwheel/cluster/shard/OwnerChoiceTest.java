@@ -77,6 +77,11 @@ class OwnerChoiceTest {
           overdue:a               | abcd   | a    | b           | b     | b         | false
           slow:a recovering:a     | abcd   | a    | a           | a     | b         | false
           overdue:a recovering:a  | abcd   | a    | b           | b     | b         | false
+          cold:a                  | abcd   | a    | a           | a     | b         | false
+          cold:a hinted:a         | abcd   | a    | b           | b     | b         | false
+          recovering:a hinted:a   | abcd   | a    | a           | a     | b         | false
+          cold:ab hinted:a        | abcd   | a    | a           | a     | b         | false
+          cold:a hinted:a down:b  | acd    | a    | a           | a     | c         | false
           slow:ab                 | abcd   | a    | a           | a     | b         | false
           slow:a stalled:c        | abcd   | a    | a           | a     | b         | false
           slow:a recovering:c     | abcd   | a    | a           | a     | b         | false
@@ -119,6 +124,7 @@ class OwnerChoiceTest {
           drained:a               | abcd         | a
           slow:a                  | bcad         | b
           overdue:b               | acbd         | a
+          cold:a                  | bcad         | b
           slow:ab                 | cabd         | c
           slow:abc                | abcd         | a
           stalled:a slow:bc       | abcd         | b
@@ -175,6 +181,16 @@ class OwnerChoiceTest {
     }
 
     @Override
+    public boolean isCold(NodeName member) {
+      return with("cold").contains(member);
+    }
+
+    @Override
+    public boolean isHintedBesides(NodeName owner, int partition) {
+      return with("hinted").contains(owner);
+    }
+
+    @Override
     public boolean isStalled(NodeName node) {
       return with("stalled").contains(node);
     }
@@ -201,7 +217,7 @@ class OwnerChoiceTest {
 
     @Override
     public boolean isRecovering(NodeName node) {
-      return with("recovering").contains(node);
+      return with("recovering").contains(node) || isCold(node);
     }
   }
 }
