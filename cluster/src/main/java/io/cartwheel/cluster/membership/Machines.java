@@ -5,11 +5,11 @@ import io.cartwheel.cluster.message.Control.TellMachine;
 import io.cartwheel.cluster.ring.MachineIdentity;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
+import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
@@ -36,8 +36,8 @@ final class Machines {
   private final Predicate<NodeName> mayAsk;
   private final BiConsumer<NodeName, Control> send;
 
-  /** This node and the members. Gateways come and go, and are never witnesses. */
-  private final Map<NodeName, Location> locations = new ConcurrentHashMap<>();
+  /** This node and the members; gateways are never witnesses. Replaced, never changed. */
+  private volatile Map<NodeName, Location> locations;
 
   private final SortedSet<NodeName> unanswered = new TreeSet<>();
 
@@ -53,7 +53,7 @@ final class Machines {
     this.own = new Location(hostOf(self), machine.id());
     this.mayAsk = mayAsk;
     this.send = send;
-    locations.put(self.name(), own);
+    this.locations = Map.of(self.name(), own);
   }
 
   /** As {@link io.cartwheel.cluster.shard.Ring#proximity}; from any thread. */
@@ -74,7 +74,7 @@ final class Machines {
     String host = machine.addresses().contains(hostOf(peer)) ? own.host : hostOf(peer);
     // Until the answer comes, the member is most likely where it was.
     Location before = locations.get(peer.name());
-    locations.put(peer.name(), new Location(host, before == null ? "" : before.machineId));
+    locate(peer.name(), new Location(host, before == null ? "" : before.machineId));
     if (!own.machineId.isEmpty()) {
       unanswered.add(peer.name());
       ask(peer.name());
@@ -86,7 +86,10 @@ final class Machines {
   }
 
   void onTold(NodeName peer, TellMachine told) {
-    locations.computeIfPresent(peer, (name, known) -> new Location(known.host, told.id()));
+    Location known = locations.get(peer);
+    if (known != null) {
+      locate(peer, new Location(known.host, told.id()));
+    }
     unanswered.remove(peer);
     if (told.wantsAnswer()) {
       send.accept(peer, new TellMachine(own.machineId, false));
@@ -95,6 +98,12 @@ final class Machines {
 
   void onTick() {
     unanswered.forEach(this::ask);
+  }
+
+  private void locate(NodeName member, Location location) {
+    Map<NodeName, Location> next = new HashMap<>(locations);
+    next.put(member, location);
+    locations = next;
   }
 
   private void ask(NodeName member) {

@@ -1,6 +1,8 @@
 package io.cartwheel.cluster.ring;
 
+import java.util.Collections;
 import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -15,7 +17,7 @@ public record MachineIdentity(String id, Set<String> addresses) {
   public static final MachineIdentity UNKNOWN = of("");
 
   public MachineIdentity {
-    addresses = Set.copyOf(addresses);
+    addresses = Collections.unmodifiableSortedSet(new TreeSet<>(addresses));
   }
 
   /** A machine whose addresses are not known. */
