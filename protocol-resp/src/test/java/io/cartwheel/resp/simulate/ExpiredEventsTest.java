@@ -4,15 +4,19 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.format.VersionRange;
 import io.cartwheel.cluster.kit.VirtualNetwork;
+import io.cartwheel.cluster.membership.stored.Build;
 import io.cartwheel.cluster.message.ClusterEvent;
 import io.cartwheel.cluster.message.EventMessages;
+import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.Consistency;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -152,6 +156,10 @@ class ExpiredEventsTest extends MessageFixture {
   @EnumSource(names = {"EVENTUAL", "TRANSACTIONAL"})
   void keyThatIsWrittenAgainAtOnce_getsEachEventInOrder(Consistency level) {
     startWithGateways(3, level);
+    assertEventsAlternate();
+  }
+
+  private void assertEventsAlternate() {
     at(gateway(0)).expect("CONFIG SET notify-keyspace-events K$x", "+OK");
     InlineClient subscriber = subscribe(gateway(0), "__keyspace@0__:k");
     List<InlineClient> clients = allNodes().stream().map(this::at).toList();
@@ -166,6 +174,64 @@ class ExpiredEventsTest extends MessageFixture {
         payloads(subscriber));
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"EVENTUAL", "TRANSACTIONAL"})
+  void clusterOfVersionSix_announcesEachExpiry_withoutDeadlines(Consistency level) {
+    prepare(3);
+    member(0).build = new Build(new VersionRange(1, 6), version -> true);
+    simulation.startAt(level);
+    startGateway();
+    pass(DETECTION_MILLIS);
+    simulation.network.setWeather(
+        (from, to, message, nanos) -> {
+          assertTrue(eventsIn(message).allMatch(event -> event.expiryMillis() == 0));
+          return new VirtualNetwork.Passage(List.of(nanos), false);
+        });
+
+    assertEventsAlternate();
+
+    InlineClient subscriber = subscribeToExpiries(gateway(0));
+    InlineClient client = at(gateway(0));
+    for (int i = 0; i < 10; i++) {
+      client.expect("SET hot v PX 30", "+OK");
+      pass(31);
+    }
+    client.expect("SET {k}session v EX 4", "+OK");
+    pass(100);
+    SimulatedNode first = ownersOf("k").get(0);
+    first.setPaused(true);
+    pass(DETECTION_MILLIS);
+    client.expect("PERSIST {k}session", ":1");
+    pass(4_000);
+    first.setPaused(false);
+    pass(REMOVAL_MILLIS);
+    assertEquals(
+        Collections.nCopies(10, "hot"),
+        payloads(subscriber).stream().filter(key -> !key.equals("k")).toList());
+  }
+
+  @Test
+  void oneOfTwoMembers_announcesAlone() {
+    start(2, Consistency.EVENTUAL);
+    simulation.setKeyspace("k", "R", "1", "W", "1", "FORCE");
+    InlineClient subscriber = subscribeToExpiries(ownersOf("k").get(1));
+    at(member(0)).expect("SET k v EX 3", "+OK");
+    pass(100);
+
+    ownersOf("k").get(0).kill();
+    pass(3_500);
+
+    assertEquals(List.of("k"), payloads(subscriber));
+  }
+
+  private static Stream<ClusterEvent.Happened> eventsIn(Message message) {
+    return message instanceof EventMessages.Notify batch
+        ? batch.notices().stream()
+            .filter(ClusterEvent.Happened.class::isInstance)
+            .map(ClusterEvent.Happened.class::cast)
+        : Stream.empty();
+  }
+
   /** Receivers can drop only so many duplicates. */
   @ParameterizedTest
   @EnumSource(names = {"EVENTUAL", "TRANSACTIONAL"})
@@ -178,10 +244,8 @@ class ExpiredEventsTest extends MessageFixture {
     AtomicInteger sent = new AtomicInteger();
     simulation.network.setWeather(
         (from, to, message, nanos) -> {
-          if (to.equals(receiver.address) && message instanceof EventMessages.Notify batch) {
-            batch.notices().stream()
-                .filter(ClusterEvent.Happened.class::isInstance)
-                .forEach(notice -> sent.incrementAndGet());
+          if (to.equals(receiver.address)) {
+            eventsIn(message).forEach(event -> sent.incrementAndGet());
           }
           return new VirtualNetwork.Passage(List.of(nanos), false);
         });
