@@ -245,7 +245,7 @@ class SystemdClusterTest {
     hosts.on(2, "sudo systemctl start cartwheel-backup");
     assertEquals("1", atFirstGateway("DEL order:1"));
 
-    hosts.on(2, "sudo cartwheel restore /var/backups/cartwheel --prefix order:1");
+    hosts.on(2, "sudo cartwheel restore /var/backups/cartwheel --merge");
 
     assertEquals("paid", atThirdGateway("GET order:1"));
   }
