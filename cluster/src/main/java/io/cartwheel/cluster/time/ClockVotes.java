@@ -25,6 +25,12 @@ record ClockVotes(long ownMillis, Collection<PeerClock> peers, int members, long
   /** A wall clock this close to cluster time is more precise than what heartbeats can measure. */
   private static final long PRECISE_MILLIS = 50;
 
+  /**
+   * A less precise reading moves no time. A node that wakes finds old heartbeats in its sockets,
+   * and the clock that they show may have been set back since.
+   */
+  private static final long MAX_ERROR_MILLIS = STEP_MILLIS;
+
   int count() {
     return peers.size() + 1;
   }
@@ -38,7 +44,8 @@ record ClockVotes(long ownMillis, Collection<PeerClock> peers, int members, long
       return null;
     }
     long guess = guessNear(currentMillis);
-    long[] walls = walls(wall -> wall.estimateNear(guess));
+    long[] walls = 
+        walls(wall -> wall.errorMillis() > MAX_ERROR_MILLIS ? guess : wall.estimateNear(guess));
     long earlier = walls[(walls.length - 1) / 2];
     long later = walls[walls.length / 2];
     if (count() >= LEAST_CLOCKS && later - earlier <= STEP_MILLIS) {
