@@ -69,6 +69,18 @@ class LongCutTest extends MessageFixture {
     again.forEach(subscriber -> assertEquals(List.of("m"), payloads(subscriber)));
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {0, 5_000})
+  void publisherAtTheZonesGateway_failsEarlyInTheCut_andClosesNoSubscriber(int afterMillis) {
+    List<InlineClient> subscribers = others().stream().map(node -> subscribe(node, "c")).toList();
+    InlineClient publisher = at(gateway(0));
+
+    cutOffZone(afterMillis, () -> publisher.expect("PUBLISH c m", "-NOQUORUM"));
+
+    publisher.expect("PUBLISH c later", ":" + subscribers.size());
+    subscribers.forEach(subscriber -> assertEquals(List.of("later"), payloads(subscriber)));
+  }
+
   @Test
   void notificationLateInTheCut_closesItsSubscribers() {
     List<InlineClient> subscribers = zone().stream().map(this::subscribeToSets).toList();

@@ -103,10 +103,25 @@ public final class Routes {
 
   /**
    * Whether this node reaches no member, and so is probably the one that has failed. One of only
-   * two members cannot tell.
+   * two members cannot tell. A gateway can also be cut off together with a member.
    */
   public boolean isCutOff() {
-    return ring.health().isAlone() && (ring.isOutside() || ring.members().size() > 2);
+    return (ring.health().isAlone() && (ring.isOutside() || ring.members().size() > 2))
+        || isCutOffWithMember();
+  }
+
+  /**
+   * Whether this gateway has a link to only one member, which reports that it has lost another. The
+   * member loses its peers one by one, and a message for the first must not count as missed either.
+   */
+  private boolean isCutOffWithMember() {
+    if (!ring.isOutside() || ring.members().size() <= 2) {
+      return false;
+    }
+    SortedSet<NodeName> linked = ring.health().reachable();
+    return linked.size() == 1
+        && reports.containsKey(linked.first())
+        && !ring.members().stream().allMatch(this::reaches);
   }
 
   /**
@@ -153,9 +168,9 @@ public final class Routes {
     known = new NodeNames(nodes.stream().filter(node -> !node.equals(ring.self())).toList());
   }
 
-  /** Notes the time at which this node has lost its last member. */
+  /** Notes the time at which this node was cut off. */
   void reviewCut() {
-    if (!ring.health().isAlone()) {
+    if (!ring.health().isAlone() && !isCutOffWithMember()) {
       cutNanos = null;
     } else if (cutNanos == null) {
       cutNanos = clock.monotonicNanos();
