@@ -44,7 +44,7 @@ record ClockVotes(long ownMillis, Collection<PeerClock> peers, int members, long
       return null;
     }
     long guess = guessNear(currentMillis);
-    long[] walls = 
+    long[] walls =
         walls(wall -> wall.errorMillis() > MAX_ERROR_MILLIS ? guess : wall.estimateNear(guess));
     long earlier = walls[(walls.length - 1) / 2];
     long later = walls[walls.length / 2];

@@ -1,8 +1,8 @@
 package io.cartwheel.cluster.time;
-import io.cartwheel.cluster.message.Control.ClockReading;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.cartwheel.cluster.message.Control.ClockReading;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;

@@ -37,6 +37,9 @@ final class Call {
   /** The start of an error that it may get in any state of the cluster; null for none. */
   @Nullable String expectedError;
 
+  /** Whether it is a slow script, or may wait for one. */
+  boolean mayTakeLong;
+
   /** The node that it was sent to. */
   SimulatedNode node;
 
@@ -102,6 +105,11 @@ final class Call {
 
   boolean isUnknown() {
     return outcome == Outcome.UNKNOWN;
+  }
+
+  boolean hasFaultError() {
+    return texts().stream()
+        .anyMatch(text -> Simulation.FAULT_ERRORS.stream().anyMatch(text::startsWith));
   }
 
   /** Whether it was acknowledged before the other began. */

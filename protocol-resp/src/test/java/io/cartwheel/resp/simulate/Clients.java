@@ -23,6 +23,21 @@ final class Clients {
   /** Each client takes part in one of so many bursts, on average. */
   int burstsPerTurn = 1;
 
+  /** The same, but it applies from the next burst on, and spares the steady clients. */
+  int thinning = 1;
+
+  /** Each new client draws its {@link Connection#patienceMillis} from these. */
+  List<Integer> patiencesMillis = List.of();
+
+  private enum Role {
+    /** The client runs while the load is on. */
+    USUAL,
+    /** The client runs while the load is on, however thin that is. */
+    STEADY,
+    /** The client runs until the end, and may block for ever. */
+    WORKER
+  }
+
   /** One or more round trips on one connection. */
   @FunctionalInterface
   interface Operation {
@@ -36,17 +51,22 @@ final class Clients {
 
   /** Adds clients that run while the load is on. Each of their operations must end. */
   void add(int count, Operation operation) {
-    add(count, operation, false);
+    add(count, operation, Role.USUAL);
+  }
+
+  /** The same for clients that {@link #thinning} spares. */
+  void addSteady(int count, Operation operation) {
+    add(count, operation, Role.STEADY);
   }
 
   /** Adds clients that run until the end, and whose operations may block for ever. */
   void addWorkers(int count, Operation operation) {
-    add(count, operation, true);
+    add(count, operation, Role.WORKER);
   }
 
-  private void add(int count, Operation operation, boolean isWorker) {
+  private void add(int count, Operation operation, Role role) {
     for (int i = 0; i < count; i++) {
-      Client client = new Client(operation, isWorker);
+      Client client = new Client(operation, role);
       all.add(client);
       client.awaitBurst();
     }
@@ -58,7 +78,7 @@ final class Clients {
 
   /** Whether no client but the workers waits for a reply. */
   boolean areIdle() {
-    return all.stream().noneMatch(client -> client.isBusy && !client.isWorker);
+    return all.stream().noneMatch(client -> client.isBusy && client.role != Role.WORKER);
   }
 
   /** Resets about a third of the connections. */
@@ -66,6 +86,20 @@ final class Clients {
     for (Client client : all) {
       if (client.connection != null && client.connection.isOpen() && random.nextInt(3) == 0) {
         client.connection.reset();
+      }
+    }
+  }
+
+  /** Spreads the idle clients over all nodes again, except for those that await pushes. */
+  void rebalance() {
+    for (Client client : all) {
+      Connection connection = client.connection;
+      if (connection != null
+          && connection.isOpen()
+          && !client.isBusy
+          && connection.onMessage == null
+          && connection.onInvalidation == null) {
+        connection.reset();
       }
     }
   }
@@ -79,36 +113,51 @@ final class Clients {
 
   private final class Client {
     private final Operation operation;
-    private final boolean isWorker;
+    private final Role role;
+    private final int patienceMillis;
     private final int database = simulation.database;
     private @Nullable Connection connection;
     private boolean isBusy;
 
-    Client(Operation operation, boolean isWorker) {
+    Client(Operation operation, Role role) {
       this.operation = operation;
-      this.isWorker = isWorker;
+      this.role = role;
+      this.patienceMillis = patiencesMillis.isEmpty() ? 0 : simulation.any(patiencesMillis);
     }
 
     void awaitBurst() {
-      long skipped = burstsPerTurn == 1 || isWorker ? 0 : random.nextInt(2 * burstsPerTurn - 1);
+      long skipped =
+          burstsPerTurn == 1 || role != Role.USUAL ? 0 : random.nextInt(2 * burstsPerTurn - 1);
       simulation.time.after(nanosToBurst() + skipped * BURST_PERIOD_NANOS, this::begin);
     }
 
     private void begin() {
       if (connection == null || !connection.isOpen()) {
-        connection = simulation.connect(database);
+        connection =
+            connection != null && connection.givenUp != null
+                ? simulation.connectAwayFrom(connection.givenUp, database)
+                : simulation.connect(database);
       }
-      if (connection != null && (loadIsOn || isWorker)) {
+      if (connection != null && takesTurn()) {
         isBusy = true;
+        connection.patienceMillis = patienceMillis;
         operation.run(connection, this::onDone);
       } else {
         awaitBurst();
       }
     }
 
+    private boolean takesTurn() {
+      return switch (role) {
+        case USUAL -> loadIsOn && (thinning == 1 || random.nextInt(thinning) == 0);
+        case STEADY -> loadIsOn;
+        case WORKER -> true;
+      };
+    }
+
     private void onDone() {
       isBusy = false;
-      if (isWorker || random.nextInt(3) == 0) {
+      if (role == Role.WORKER || random.nextInt(3) == 0) {
         simulation.time.after(random.nextLong(BURST_SPREAD_NANOS), this::begin);
       } else {
         awaitBurst();

@@ -63,6 +63,11 @@ record Combination(long seed, Set<Feature> features, Consistency level, List<Set
     return new Setup(seed, nodes, random.nextInt(1, 3), faults, random.nextBoolean(), number);
   }
 
+  /** Whether the gateways run beside members, and are killed with them; half of the seeds. */
+  boolean sharesMachines() {
+    return Long.bitCount(seed) % 2 == 0;
+  }
+
   boolean has(Feature feature) {
     return features.contains(feature);
   }

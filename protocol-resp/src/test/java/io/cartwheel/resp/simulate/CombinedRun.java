@@ -118,6 +118,7 @@ final class CombinedRun {
   private void start(Simulation site) {
     for (SimulatedNode node : site.nodes) {
       node.useTinyBlocks();
+      node.machine = combination.sharesMachines() ? node.name : "";
       node.hasSitePort = combination.has(Feature.SITES);
       node.rack = combination.has(Feature.RACKS) ? "rack" + site.nodes.indexOf(node) % RACKS : "";
     }

@@ -11,7 +11,7 @@ import io.cartwheel.cluster.simulate.Mutants;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.EnumSet;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -108,8 +108,11 @@ class CommandMutantTest {
   @Tag("long")
   void takeover_passesWithPartitions() throws IOException {
     run("takeover", Consistency.EVENTUAL, Fault.ONE_WAY);
-    // Witnesses that stay up tell the outcome of a batch, and then nothing is retried.
-    run("takeover", Consistency.EVENTUAL, Fault.ONE_WAY, Fault.KILL_MANY);
+    long withRetries =
+        run("takeover", Consistency.EVENTUAL, Fault.LOST_CONFIRMATIONS).stream()
+            .filter(report -> report.counts().containsKey(TakeoverWorkload.RETRIES))
+            .count();
+    assertTrue(withRetries >= SEEDS * 3 / 4, "only " + withRetries + " seeds have retried a batch");
   }
 
   @Test
@@ -130,12 +133,19 @@ class CommandMutantTest {
     run(workload, level, Fault.CUT);
   }
 
-  private void run(String workload, Consistency level, Fault partition, Fault... others)
+  private List<Simulation.Report> run(String workload, Consistency level, Fault partition)
       throws IOException {
+    List<Simulation.Report> reports = new ArrayList<>();
     for (int seed = 0; seed < SEEDS; seed++) {
-      Setup setup = new Setup(seed, Setup.N, 1, EnumSet.of(partition, others), true);
-      WorkloadRun.run(
-          setup, level, List.of(workload), Files.createTempDirectory(directory, "seed"), false);
+      Setup setup = new Setup(seed, Setup.N, 1, Set.of(partition), true);
+      reports.add(
+          WorkloadRun.run(
+              setup,
+              level,
+              List.of(workload),
+              Files.createTempDirectory(directory, "seed"),
+              false));
     }
+    return reports;
   }
 }

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -35,6 +36,9 @@ class CommandSimulationTest {
 
   private static final String WORKLOADS =
       System.getProperty("cartwheel.workloads", String.join(",", WorkloadRun.WORKLOADS.keySet()));
+
+  /** They have found blocked keys, late writes, lost locks, false events, gaps and a wrong time. */
+  private static final List<Integer> MACHINE_SEEDS = List.of(5, 9, 11, 13, 18, 32, 45, 56, 59);
 
   private static final Logger LOG = (Logger) LoggerFactory.getLogger("io.cartwheel");
   private static @Nullable Level levelBefore;
@@ -188,6 +192,29 @@ class CommandSimulationTest {
         seed ->
             PartialFailureRun.of(seed)
                 .run(Files.createTempDirectory(directory, "seed"), seeds.isSingle()));
+  }
+
+  @Test
+  @Tag("long")
+  @Tag("safety")
+  void machineOutages_breakNoPromise() throws IOException {
+    List<Seeds> ranges =
+        Tier.isLong() || System.getProperty("cartwheel.seeds") != null
+            ? List.of(Seeds.chosenOr(Tier.size(100, 500)))
+            : MACHINE_SEEDS.stream().map(seed -> new Seeds(seed, seed)).toList();
+    boolean verbose = ranges.size() == 1 && ranges.get(0).isSingle();
+    LongFunction<MachineRun.Plan> plans =
+        System.getProperty("cartwheel.workloads") == null
+            ? MachineRun.Plan::of
+            : seed -> MachineRun.Plan.of(seed).with(List.of(WORKLOADS.split(",")));
+    for (Seeds seeds : ranges) {
+      seeds.run(
+          "CommandSimulationTest#machine*",
+          plans,
+          seed ->
+              MachineRun.run(
+                  plans.apply(seed), Files.createTempDirectory(directory, "seed"), verbose));
+    }
   }
 
   @ParameterizedTest

@@ -56,6 +56,12 @@ final class Connection {
   /** When the node has closed this subscriber because it had missed messages. */
   @Nullable Long gapNanos;
 
+  /** After waiting so long for a reply, the client closes the connection; 0 for never. */
+  int patienceMillis;
+
+  /** The node, once the client has given up on it. */
+  @Nullable SimulatedNode givenUp;
+
   private record Pending(Call call, Runnable then) {}
 
   Connection(Simulation simulation, SimulatedNode node) {
@@ -147,8 +153,19 @@ final class Connection {
               channel.writeInbound(Unpooled.wrappedBuffer(bytes.toByteArray()));
             }
           });
+      if (patienceMillis > 0) {
+        time.afterMillis(patienceMillis, () -> giveUpUnlessEnded(Call.last(calls)));
+      }
     } else {
       endAll(Call.Outcome.REFUSED);
+    }
+  }
+
+  private void giveUpUnlessEnded(Call call) {
+    if (call.outcome == Call.Outcome.PENDING) {
+      simulation.count("clients that gave up");
+      givenUp = node;
+      endOutput();
     }
   }
 

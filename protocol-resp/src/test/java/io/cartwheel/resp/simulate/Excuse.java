@@ -43,6 +43,13 @@ enum Excuse {
       "using/pubsub.md",
       "This order holds within one site, while no node fails or is suspended and the key keeps its coordinator."),
   UNREPORTED_GAP("using/pubsub.md", "If several failures overlap, a gap can go unreported."),
+  MISSING_EVENT("using/pubsub.md", "While nodes fail, an event can be missing or arrive twice."),
+  SENT_WRITE(
+      "reference/failover.md",
+      "A write that its node had already sent off when it failed can still take effect later."),
+  CLOSED_WITHOUT_PAUSE(
+      "reference/failover.md",
+      "A node that was not paused runs the commands of a client that sends and then closes."),
   POPPED_TWICE("reference/failures.md", "An item can be popped once on each side."),
 
   STALE_WAITER(
@@ -74,7 +81,7 @@ enum Excuse {
       case SIBLINGS, CONCURRENT_DOCUMENTS, IN_DOUBT, PARTIAL_RESULT, STALE_WAITER ->
           setup.losesNodes();
       case MESSAGE_ORDER -> setup.losesNodes() || setup.hasAny(Fault.LOW_DISK);
-      case UNREPORTED_GAP -> setup.losesNodes();
+      case UNREPORTED_GAP, MISSING_EVENT, SENT_WRITE, CLOSED_WITHOUT_PAUSE -> setup.losesNodes();
       case SEVERAL_FAULTS -> exposure.hasSeveralFaults();
       // While two owners are well, they store every write and answer every read.
       case FALLBACKS, PUSH_ORDER ->
@@ -89,6 +96,9 @@ enum Excuse {
         || this == POP_IN_DOUBT
         || this == MESSAGE_ORDER
         || this == UNREPORTED_GAP
+        || this == MISSING_EVENT
+        || this == SENT_WRITE
+        || this == CLOSED_WITHOUT_PAUSE
         || level == Consistency.EVENTUAL
         || (level == Consistency.TRANSACTIONAL && exposure.hasSeveralFaults());
   }

@@ -12,9 +12,9 @@ import java.util.Set;
  *
  * @param faults the run's setup, with only those faults
  * @param faultyOwners how many of the key's owners they have struck, or cut off from another node
- * @param faultyNodes the same among all nodes: any of them can be the witness of a transaction
+ * @param faultyMachines the same among all machines: any node can be the witness of a transaction
  */
-record Exposure(Setup faults, int faultyOwners, int faultyNodes) {
+record Exposure(Setup faults, int faultyOwners, int faultyMachines) {
   /**
    * @param uses the commands on the key
    */
@@ -41,11 +41,13 @@ record Exposure(Setup faults, int faultyOwners, int faultyNodes) {
       windows.forEach(window -> faults.add(window.fault));
     }
     return new Exposure(
-        setup.with(faults), (int) owners.stream().filter(faulty::contains).count(), faulty.size());
+        setup.with(faults),
+        (int) owners.stream().filter(faulty::contains).count(),
+        SimulatedNode.machinesAmong(faulty));
   }
 
-  /** Whether links have failed, or two nodes at once; stalls are no failures. */
+  /** Whether links have failed, or two machines at once; stalls are no failures. */
   boolean hasSeveralFaults() {
-    return faults.hasSeveralFaults() && faultyNodes > 1;
+    return faults.hasSeveralFaults() && faultyMachines > 1;
   }
 }

@@ -10,7 +10,10 @@ enum Fault {
   LATE,
   /** Two groups of nodes lose their connections. */
   CUT,
-  /** One direction of a link silently drops everything, or all links to a node that commits. */
+  /**
+   * One direction of a link silently drops everything, or all links to a node that commits; or that
+   * node gets {@linkplain LostConfirmations no confirmations}.
+   */
   ONE_WAY,
   /** One node at a time is killed, and restarted. */
   KILL,
@@ -51,6 +54,14 @@ enum Fault {
 
   /** One {@link PartialFailure}, which lasts for many seconds. Never with another fault. */
   PARTIAL,
+
+  /**
+   * The {@link MachineOutages} of a {@link MachineRun}, which times them. Never with another fault.
+   */
+  MACHINE,
+
+  /** The third form of {@link #ONE_WAY} by itself, which makes batches retry their overwrites. */
+  LOST_CONFIRMATIONS,
 
   // The rest is only for a Combination, in which one node of each site is faulty at a time.
 

@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.BiPredicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Turns each fault of a run on and off at random times, independently of the others. */
@@ -62,6 +61,7 @@ final class FaultInjector {
 
   private FaultTimeline.Window latest;
   private final Stalls<SimulatedNode> stalls;
+  private final LostConfirmations confirmations;
   private boolean stopped;
   private @Nullable ClockFaults clocks;
   private boolean awaitsCommit;
@@ -74,11 +74,14 @@ final class FaultInjector {
     this.nodes = simulation.nodes;
     this.percent = random.nextInt(1, 20);
     this.stalls = new Stalls<>(simulation.time, random, this::onStall);
+    this.confirmations = new LostConfirmations(simulation);
   }
 
   void start() {
     network.setWeather(this::passage);
-    simulation.setup.faults().forEach(this::beginLater);
+    simulation.setup.faults().stream()
+        .filter(fault -> fault != Fault.MACHINE)
+        .forEach(this::beginLater);
     if (simulation.setup.hasWrongClocks()) {
       List<ClockFaults.Host> hosts =
           nodes.stream()
@@ -159,9 +162,15 @@ final class FaultInjector {
     List<SimulatedNode> group =
         nodes.stream().filter(node -> node == victim || random.nextInt(3) == 0).toList();
     return switch (fault) {
-      case LOST, DOUBLED, LATE -> () -> {};
+      case LOST, DOUBLED, LATE, MACHINE -> () -> {};
       case CUT -> cut(group);
-      case ONE_WAY -> random.nextBoolean() ? mute(victim) : deafenNextCommitter();
+      case ONE_WAY ->
+          switch (random.nextInt(3)) {
+            case 0 -> mute(victim);
+            case 1 -> deafenNextCommitter();
+            default -> confirmations.begin(latest);
+          };
+      case LOST_CONFIRMATIONS -> confirmations.begin(latest);
       case KILL -> restart(operator.admitVictim(simulation.gateways.victimOr(victim, fault)));
       case KILL_MANY -> kill(group);
       case PAUSE -> pause(simulation.gateways.victimOr(victim, fault));
@@ -344,7 +353,7 @@ final class FaultInjector {
     if (victim.isRunning()) {
       simulation.count("restarts");
     }
-    return kill(List.of(victim));
+    return kill(simulation.machineOf(victim));
   }
 
   private Runnable kill(List<SimulatedNode> victims) {
@@ -366,7 +375,9 @@ final class FaultInjector {
     if (from.endsWith(SimulatedNode.SITE_PORT)) {
       long distanceNanos = (1 + simulation.setup.seed() % MAX_SITE_DELAY_MILLIS) * 1_000_000;
       return new VirtualNetwork.Passage(List.of(delayNanos + distanceNanos), false);
-    } else if (isOfLostStep.test(to, message) || hits(Fault.LOST, from, to)) {
+    } else if (confirmations.loses(from, to, message)
+        || isOfLostStep.test(to, message)
+        || hits(Fault.LOST, from, to)) {
       return new VirtualNetwork.Passage(List.of(), false);
     } else if (hits(Fault.DOUBLED, from, to)) {
       // The copy must not hold up the messages behind it: that would be the next fault.
@@ -386,8 +397,6 @@ final class FaultInjector {
   }
 
   private List<SimulatedNode> nodesAt(String address) {
-    return Stream.concat(nodes.stream(), simulation.gateways.all.stream())
-        .filter(node -> node.address.equals(address))
-        .toList();
+    return simulation.allNodes().stream().filter(node -> node.address.equals(address)).toList();
   }
 }

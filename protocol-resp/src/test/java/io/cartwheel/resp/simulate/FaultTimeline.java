@@ -50,6 +50,10 @@ final class FaultTimeline {
       return beganNanos <= toNanos && fromNanos <= recoveredNanos;
     }
 
+    boolean isClosed() {
+      return recoveredNanos != Long.MAX_VALUE;
+    }
+
     /** To be called when the fault itself has ended. */
     void closeOnRecovery() {
       time.afterMillis(

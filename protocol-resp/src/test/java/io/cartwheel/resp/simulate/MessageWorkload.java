@@ -98,6 +98,7 @@ final class MessageWorkload implements Workload {
     this.database = simulation.database;
     this.channel = "room" + database;
     this.notifies = notifies;
+    simulation.keyspaceEvents += notifies ? "Kz" : "";
     simulation.clients.add(3, this::subscribe);
     simulation.clients.add(5, this::publish);
     simulation.clients.add(notifies ? 3 : 0, this::toggle);
@@ -137,7 +138,8 @@ final class MessageWorkload implements Workload {
           }
         };
     if (notifies) {
-      connection.send(new Call("CONFIG", "SET", "notify-keyspace-events", "Kz"), () -> {});
+      connection.send(
+          new Call("CONFIG", "SET", "notify-keyspace-events", simulation.keyspaceEvents), () -> {});
       connection.send(new Call("SUBSCRIBE", "__keyspace@" + database + "__:" + SWITCH), () -> {});
     }
     connection.send(subscriber.subscribe, done);
@@ -264,7 +266,7 @@ final class MessageWorkload implements Workload {
   }
 
   private static int failuresOf(FaultTimeline.Window window) {
-    return window.peers.isEmpty() ? window.nodes.size() : 1;
+    return window.peers.isEmpty() ? SimulatedNode.machinesAmong(window.nodes) : 1;
   }
 
   private void checkClosing(Call subscribe, long closedNanos) {
@@ -272,9 +274,33 @@ final class MessageWorkload implements Workload {
         simulation.timeline.untilRecovery(closedNanos - LATE_EVENT_NANOS, closedNanos);
     assertTrue(
         windows.size() > 1
+            || (!windows.isEmpty() && hasPublishedAlone(closedNanos))
             || windows.stream().anyMatch(window -> mayCutOff(window, subscribe.node)),
-        () -> subscribe + " was closed although its node could be reached");
+        () ->
+            "%s has closed %s at %.6f s, although it could be reached"
+                .formatted(subscribe.node, subscribe, closedNanos / 1e9));
     simulation.count("closed subscribers", 1);
+  }
+
+  /**
+   * "A member that is still alone after ten seconds serves its own subscribers again"
+   * (using/pubsub.md). The other nodes' subscribers then miss its messages.
+   */
+  private boolean hasPublishedAlone(long untilNanos) {
+    long aloneNanos = TimeUnit.MILLISECONDS.toNanos(Timeout.RECENT_CUT.millis);
+    return simulation.outages.all.stream()
+        .filter(outage -> outage.beganNanos() < untilNanos)
+        .reduce((earlier, later) -> later)
+        .filter(outage -> outage.kind() == MachineOutages.Kind.CUT)
+        .filter(
+            cut ->
+                posts.stream()
+                    .map(Post::call)
+                    .anyMatch(
+                        call ->
+                            cut.strikes(call.node, call.endedNanos)
+                                && call.endedNanos > cut.beganNanos() + aloneNanos))
+        .isPresent();
   }
 
   private boolean mayCutOff(FaultTimeline.Window window, SimulatedNode node) {
@@ -282,7 +308,7 @@ final class MessageWorkload implements Workload {
       return window.nodes.contains(node) && window.peers.containsAll(simulation.nodes);
     }
     return window.peers.isEmpty()
-        ? window.nodes.contains(node) || window.nodes.size() > 1
+        ? window.nodes.contains(node) || failuresOf(window) > 1
         : window.nodes.size() + window.peers.size() > 2;
   }
 

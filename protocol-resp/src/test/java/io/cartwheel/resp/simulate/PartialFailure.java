@@ -147,7 +147,7 @@ final class PartialFailure {
   }
 
   private Stream<SimulatedNode> allNodes() {
-    return Stream.concat(simulation.nodes.stream(), simulation.gateways.all.stream());
+    return simulation.allNodes().stream();
   }
 
   private SimulatedNode anyNodeBut(SimulatedNode excluded) {
@@ -167,10 +167,7 @@ final class PartialFailure {
   void check(Call call) {
     if (covers(call) && call.reply != null) {
       simulation.count(call.outcome + " during a detected fault");
-      boolean hasFailed =
-          call.texts().stream()
-              .anyMatch(text -> Simulation.FAULT_ERRORS.stream().anyMatch(text::startsWith));
-      if (call.isUnknown() || (hasFailed && !withoutQuorum.contains(call.node))) {
+      if (call.isUnknown() || (call.hasFaultError() && !withoutQuorum.contains(call.node))) {
         throw new AssertionError("a detected fault has failed " + call + " at " + call.node);
       }
     }

@@ -93,7 +93,13 @@ record Setup(long seed, int nodes, int loops, Set<Fault> faults, boolean isAcros
 
   /** Whether links between running nodes can fail, or two nodes at once. */
   boolean hasSeveralFaults() {
-    return hasAny(Fault.LOST, Fault.LATE, Fault.CUT, Fault.ONE_WAY, Fault.KILL_MANY)
+    return hasAny(
+            Fault.LOST,
+            Fault.LATE,
+            Fault.CUT,
+            Fault.ONE_WAY,
+            Fault.LOST_CONFIRMATIONS,
+            Fault.KILL_MANY)
         || (hasAny(Fault.KILL) && hasAny(Fault.PAUSE));
   }
 
@@ -113,9 +119,11 @@ record Setup(long seed, int nodes, int loops, Set<Fault> faults, boolean isAcros
             Fault.LATE,
             Fault.CUT,
             Fault.ONE_WAY,
+            Fault.LOST_CONFIRMATIONS,
             Fault.PAUSE,
             Fault.KILL_MANY,
-            Fault.PARTIAL)
+            Fault.PARTIAL,
+            Fault.MACHINE)
         || stalls();
   }
 

@@ -38,12 +38,18 @@ final class SimulatedGateways {
     return gateway;
   }
 
-  /** Starts two gateways with the members' limits, and waits for their leases. */
+  /**
+   * Starts two gateways with the members' limits, and waits for their leases. They share the
+   * machines of the first two members, if those have names.
+   */
   void startTwo() {
     for (int i = 0; i < 2; i++) {
       SimulatedNode gateway = add();
       gateway.nodeLimits = simulation.nodes.get(0).nodeLimits;
       gateway.rack = simulation.nodes.get(i).rack;
+      if (!simulation.nodes.get(i).machine.isEmpty()) {
+        gateway.placeBeside(simulation.nodes.get(i));
+      }
       gateway.start();
     }
     simulation.awaitConvergence();
@@ -69,7 +75,8 @@ final class SimulatedGateways {
       return member;
     }
     simulation.count(fault + " of gateways");
-    return simulation.any(all);
+    // A machine's member stands for it, because only one member may be faulty at a time.
+    return simulation.machineOf(simulation.any(all)).get(0);
   }
 
   /** By how much a fault that has just begun outlasts its drawn time. */

@@ -38,6 +38,7 @@ import io.cartwheel.storage.Table;
 import io.cartwheel.storage.memory.MemoryProvider;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -86,13 +87,16 @@ final class SimulatedNode implements LastingFault.Host {
 
   // These two take effect only after makeFallible.
   boolean isDiskLow;
-  final MachineClock clock;
+  MachineClock clock;
 
   /** While set, nothing starts it. */
   boolean isRetired;
 
   /** From its start on an empty disk until it is a member again. */
   boolean isJoining;
+
+  /** Whether its {@linkplain SimulatedThreads scripts} take time, from its next start on. */
+  boolean hasSlowScripts;
 
   /** Whether it opens a site port, from its next start on. */
   boolean hasSitePort;
@@ -159,6 +163,25 @@ final class SimulatedNode implements LastingFault.Host {
     return "10.0." + site + "." + (index + 1) + ":16379";
   }
 
+  /** Before the first start: puts it on the machine of a member, which must have been named. */
+  void placeBeside(SimulatedNode member) {
+    machine = member.machine;
+    rack = member.rack;
+    clock = member.clock;
+  }
+
+  boolean sharesMachineWith(SimulatedNode other) {
+    return machineName().equals(other.machineName());
+  }
+
+  static int machinesAmong(Collection<SimulatedNode> nodes) {
+    return (int) nodes.stream().map(SimulatedNode::machineName).distinct().count();
+  }
+
+  private String machineName() {
+    return machine.isEmpty() ? address : machine;
+  }
+
   String siteName() {
     return "s" + site;
   }
@@ -217,6 +240,16 @@ final class SimulatedNode implements LastingFault.Host {
     repair =
         new NodeSettings.Repair(
             REPAIR.hintsMaxBytes(), REPAIR.hintsMaxAgeMillis(), dayMillis, dayMillis);
+  }
+
+  /** Before the first start. */
+  void dropHintsAfter(long millis) {
+    repair =
+        new NodeSettings.Repair(
+            REPAIR.hintsMaxBytes(),
+            millis,
+            REPAIR.antiEntropyIntervalMillis(),
+            REPAIR.reapFloorMillis());
   }
 
   /** While no process runs. */
@@ -305,7 +338,7 @@ final class SimulatedNode implements LastingFault.Host {
                     task.run();
                   }
                 });
-    scriptThreads = new SimulatedThreads(time, meter);
+    scriptThreads = new SimulatedThreads(time, meter, hasSlowScripts);
     Commands.Catalogue commands = Commands.forNode(scriptThreads);
     metrics
         .getCounters()

@@ -17,14 +17,26 @@ import org.jspecify.annotations.Nullable;
  * its state on the stack, but they act as coroutines: one runs only while the simulation's thread
  * waits for it, so the seed decides every interleaving. A thread gets its turn after a random
  * delay, during which its transaction may be wounded.
+ *
+ * <p>Scripts take no virtual time, unless they are slow. Then a thread stands still for a second
+ * after each {@link #COMMANDS_PER_SECOND} commands, which short scripts never reach.
  */
 final class SimulatedThreads implements ScriptThreads {
+  static final int COMMANDS_PER_SECOND = 250;
+
+  /** Enough to have a script's reads validated, and so locked. It then only waits. */
+  private static final long FIRST_SECOND_PROCESSOR_NANOS = 300_000_000;
+
   private static final long MAX_DELAY_NANOS = 300_000;
   private static final ScriptThreads REAL = new PooledThreads();
+
+  /** How many commands the calling thread has run in its present task. */
+  private static final ThreadLocal<Integer> COMMANDS = new ThreadLocal<>();
 
   private final SimulatedTime time;
   private final CostMeter meter;
   private final SplittableRandom random;
+  private final boolean isSlow;
   private final Semaphore simulationTurn = new Semaphore(0);
 
   /** What lets each suspended thread run. */
@@ -40,7 +52,8 @@ final class SimulatedThreads implements ScriptThreads {
     private static final long serialVersionUID = 1;
   }
 
-  SimulatedThreads(SimulatedTime time, CostMeter meter) {
+  SimulatedThreads(SimulatedTime time, CostMeter meter, boolean isSlow) {
+    this.isSlow = isSlow;
     this.meter = meter;
     this.time = time;
     this.random = time.newRandom();
@@ -52,6 +65,7 @@ final class SimulatedThreads implements ScriptThreads {
   }
 
   private void runToEnd(Runnable task) {
+    COMMANDS.set(0);
     try {
       meter.count(task);
     } catch (Killed expected) {
@@ -76,15 +90,23 @@ final class SimulatedThreads implements ScriptThreads {
     }
   }
 
-  /** Scripts take no virtual time. */
   @Override
   public long monotonicNanos() {
     return time.monotonicNanos();
   }
 
+  /** A script's supervisor asks before each command. */
   @Override
   public long processorNanos() {
-    return 0;
+    if (!isSlow) {
+      return 0;
+    }
+    int count = COMMANDS.get() + 1;
+    COMMANDS.set(count);
+    if (count % COMMANDS_PER_SECOND == 0) {
+      suspend(resume -> time.afterMillis(1_000, resume));
+    }
+    return count < COMMANDS_PER_SECOND ? 0 : FIRST_SECOND_PROCESSOR_NANOS;
   }
 
   private void later(Runnable wake) {

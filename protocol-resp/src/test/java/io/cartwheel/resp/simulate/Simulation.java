@@ -30,7 +30,7 @@ final class Simulation {
   /** How long a command may wait for a node that was killed, and for one that is only silent. */
   private static final long KILLED_WAIT_MILLIS = 2_000;
 
-  private static final long SILENT_WAIT_MILLIS = 4_000;
+  static final long SILENT_WAIT_MILLIS = 4_000;
 
   /** How long a node goes on with a command whose client has lost the connection. */
   private static final long IN_DOUBT_NANOS = 1_000_000_000;
@@ -49,6 +49,7 @@ final class Simulation {
   final FaultTimeline timeline;
   final Operator operator;
   final PartialFailure partialFailure = new PartialFailure(this);
+  final MachineOutages outages = new MachineOutages(this);
 
   /** All clusters of the run, this one included. They share time, network and counts. */
   final List<Simulation> sites;
@@ -56,11 +57,15 @@ final class Simulation {
   /** That of the clients that are added from now on, and of queries. */
   int database;
 
+  /** The flags of {@code notify-keyspace-events} that the workloads need, all together. */
+  String keyspaceEvents = "";
+
   /** The victim of {@link Fault#OUTAGE}. */
   @Nullable SimulatedNode failedNode;
 
   private final FaultInjector faults;
   private final KeyUses keyUses = new KeyUses(this);
+  private final List<VirtualNetwork.Observer> observers = new ArrayList<>();
   private final boolean verbose;
   private final Map<String, Long> counts;
   private boolean healthy = true;
@@ -255,6 +260,24 @@ final class Simulation {
     return nodes.stream().map(node -> node.process().node());
   }
 
+  /** The members and the gateways. */
+  List<SimulatedNode> allNodes() {
+    return Stream.concat(nodes.stream(), gateways.all.stream()).toList();
+  }
+
+  /** The node, and those that share its machine; a member comes first. */
+  List<SimulatedNode> machineOf(SimulatedNode node) {
+    return allNodes().stream().filter(node::sharesMachineWith).toList();
+  }
+
+  /** Adds an observer of the messages between nodes. */
+  void observe(VirtualNetwork.Observer observer) {
+    observers.add(observer);
+    network.observe(
+        (from, to, message, arrives) ->
+            observers.forEach(each -> each.onSent(from, to, message, arrives)));
+  }
+
   /** Lets time pass until the condition holds. */
   void await(String what, BooleanSupplier condition) {
     await(() -> what, condition);
@@ -288,6 +311,14 @@ final class Simulation {
   @Nullable Connection connect(int selected) {
     List<SimulatedNode> serving = gateways.orMembers(servingMembers());
     return serving.isEmpty() ? null : new Connection(this, any(serving), selected);
+  }
+
+  /** Connects to a gateway on another machine than this node's, or else to such a member. */
+  Connection connectAwayFrom(SimulatedNode node, int selected) {
+    List<SimulatedNode> others =
+        allNodes().stream().filter(it -> it.takesClients() && !it.sharesMachineWith(node)).toList();
+    List<SimulatedNode> preferred = others.stream().filter(gateways.all::contains).toList();
+    return new Connection(this, any(preferred.isEmpty() ? others : preferred), selected);
   }
 
   /** Runs a command to its end, for an oracle that reads the recovered cluster. */
@@ -386,6 +417,7 @@ final class Simulation {
       count("replies of gateways");
     }
     partialFailure.check(call);
+    outages.check(call);
     call.healthy &= healthy;
     boolean mayFail = !call.healthy && (setup.causesErrors() || hasLastingFault);
     if (failedNode != null && node != failedNode) {

@@ -8,6 +8,9 @@ import java.util.List;
  * it sees that, and then writes the key itself. Its write must survive the writer's retries.
  */
 final class TakeoverWorkload implements Workload {
+  /** The name of a count: batches that were retried after the second client had seen them. */
+  static final String RETRIES = "retries after a takeover";
+
   private static final String DONE = "done";
 
   private final Simulation simulation;
@@ -64,12 +67,18 @@ final class TakeoverWorkload implements Workload {
 
   private void send(Job job, Connection connection, Runnable done) {
     unseen.add(job);
-    connection.send(
+    List<Call> calls =
         simulation.random.nextInt(4) == 0
             ? List.of(job.overwrite)
-            : inBatch(job.key, job.overwrite),
+            : inBatch(job.key, job.overwrite);
+    connection.send(
+        calls,
         () -> {
-          unseen.remove(job);
+          boolean isTakenOver = !unseen.remove(job);
+          // Only a retry can answer the overwrite of a batch that has ended in doubt.
+          if (isTakenOver && calls.get(0).isUnknown() && job.overwrite.isAcknowledged()) {
+            simulation.count(RETRIES);
+          }
           done.run();
         });
   }

@@ -6,6 +6,12 @@ package io.cartwheel.resp.simulate;
  * time.
  */
 interface Workload {
+  /** Long enough for a slow script to have locked its keys. */
+  long NOTICE_MILLIS = 1_500;
+
+  /** Called {@link #NOTICE_MILLIS} before a machine fails for so long. */
+  default void beforeOutage(long millis) {}
+
   /** Called when the cluster has recovered from all faults, before the load resumes. */
   default void checkRecovered() {}
 

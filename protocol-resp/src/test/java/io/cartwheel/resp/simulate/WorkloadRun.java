@@ -126,13 +126,23 @@ final class WorkloadRun {
 
   /** Runs the workloads on a started cluster, and on the sites that are linked with it. */
   static void runPhases(Simulation first, List<Workload> workloads, long faultyMillis) {
+    runPhases(first, workloads, () -> runLoad(first, faultyMillis), RECOVERY_MILLIS);
+  }
+
+  /**
+   * The same with a faulty phase that turns the load on by itself, and with another rest after the
+   * recovery.
+   */
+  static void runPhases(
+      Simulation first, List<Workload> workloads, Runnable faultyPhase, long restMillis) {
     List<Simulation> sites = first.sites;
     sites.forEach(Simulation::startFaults);
-    runLoad(first, faultyMillis);
+    faultyPhase.run();
+    sites.forEach(site -> site.clients.setLoad(false));
     sites.forEach(Simulation::stopFaults);
     sites.forEach(site -> first.await("end of the operator's changes", site.operator::isIdle));
     first.awaitAllSites();
-    first.time.advanceMillis(first.isHealthy() ? 0 : RECOVERY_MILLIS);
+    first.time.advanceMillis(first.isHealthy() ? 0 : restMillis);
     sites.forEach(Simulation::declareHealthy);
     workloads.forEach(Workload::checkRecovered);
 
