@@ -1,5 +1,7 @@
 package io.cartwheel.cluster.coordinate;
 
+import io.cartwheel.cluster.coordinate.read.bulk.BulkReader;
+import io.cartwheel.cluster.coordinate.read.GatewayReads;
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.coordinate.operation.AttemptResult;
 import io.cartwheel.cluster.coordinate.operation.CoordinatorPorts;
@@ -11,7 +13,6 @@ import io.cartwheel.cluster.coordinate.read.CopiesOperation;
 import io.cartwheel.cluster.coordinate.read.ExpiryRead;
 import io.cartwheel.cluster.coordinate.read.GetOperation;
 import io.cartwheel.cluster.coordinate.read.Queries;
-import io.cartwheel.cluster.coordinate.read.QueryOperation;
 import io.cartwheel.cluster.coordinate.transaction.Transactions;
 import io.cartwheel.cluster.coordinate.walk.CountOperation;
 import io.cartwheel.cluster.coordinate.walk.RandomKeyOperation;
@@ -72,6 +73,8 @@ public final class CoordinatorShard implements ShardService {
   private final long process;
   private final WritePipeline writes;
   private final Queries queries;
+  private final BulkReader bulkReader;
+  private final GatewayReads reads;
   private final ForwardedWrites forwarded;
   private final CollectionMaintenance maintenance;
   private final EvictionWrites evictions;
@@ -91,6 +94,8 @@ public final class CoordinatorShard implements ShardService {
     this.shard = new RequestShard(ports, settings, registry);
     this.writes = new WritePipeline(shard);
     this.queries = new Queries(shard, decoder);
+    this.bulkReader = new BulkReader(shard);
+    this.reads = new GatewayReads(shard, bulkReader);
     this.forwarded = new ForwardedWrites(shard, writes, decoder);
     this.maintenance = new CollectionMaintenance(ports.shard(), shard, writes, this::nextRequest);
     this.evictions = new EvictionWrites(shard, writes, this::nextRequest);
@@ -110,7 +115,7 @@ public final class CoordinatorShard implements ShardService {
   /** Reads one key of this shard. */
   void get(GetRequest request, Consumer<Result<Reading>> done) {
     if (admit(done)) {
-      new GetOperation(shard, request, done).start();
+      reads.get(request, done);
     }
   }
 
@@ -145,7 +150,7 @@ public final class CoordinatorShard implements ShardService {
     if (admit(done)) {
       RequestId id = nextRequest();
       request.update().onNamed(id);
-      new QueryOperation<>(shard, queries, request, id, done).start();
+      reads.query(queries, request, id, done);
     }
   }
 
@@ -247,7 +252,7 @@ public final class CoordinatorShard implements ShardService {
       refusal = STOPPING;
     } else if (shard.ring().table() == null) {
       refusal = new Failure.NotReady("the partition table is not known yet");
-    } else if (shard.underWay().count() >= shard.settings().limits().requestsInFlight()) {
+    } else if (shard.underWay().count() + reads.size() >= shard.settings().limits().requestsInFlight()) {
       shard.metrics().busy.inc();
       refusal = new Failure.Busy("too many requests in flight");
     }

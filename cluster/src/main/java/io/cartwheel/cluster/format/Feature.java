@@ -183,6 +183,9 @@ public enum Feature {
 
   /** A member tells its peers that it has broken a lock which others may still hold. */
   LOST_LOCKS(7),
+
+  /** One message reads many small keys, without locks. */
+  BULK_READS(7),
   ;
 
   private final int version;

@@ -54,6 +54,7 @@ public final class MessageCodec {
               GatewayFormats.ALL,
               ElementFormats.ALL,
               BulkFormats.ALL,
+              BulkReadFormats.ALL,
               TransactionFormats.ALL)
           .flatMap(List::stream)
           .toList();

@@ -19,6 +19,9 @@ public interface OptimisticReads {
    */
   @Nullable PackBase peek(Key key);
 
+  /** The same keys for readers that never lock. */
+  SmallKeys small();
+
   /** Which collections this node packs; from any thread. */
   Pack.Limits packing();
 

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.transport;
 
+import io.cartwheel.cluster.message.BulkReadMessages;
 import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.message.EventMessages;
 import io.cartwheel.cluster.message.MergeAll;
@@ -38,6 +39,9 @@ public interface Transport {
     }
     if (message instanceof MergeAll all) {
       return shardOf(all.parts().get(0), shards);
+    }
+    if (message instanceof BulkReadMessages.ReadAll all && !all.keys().isEmpty()) {
+      return Share.shardOf(all.keys().get(0).partition(), shards);
     }
     if (message instanceof Message.Request request) {
       return Share.shardOf(request.partition(), shards);

@@ -71,10 +71,20 @@ class CostBudgetTest {
   @ParameterizedTest(name = "{0} members")
   @ValueSource(ints = {3, 5})
   void transactionalWritesAtAGateway_stayWithinTheirBudgets(int members) throws IOException {
+    checkAtGateway(members, CostRows.unpipelined());
+  }
+
+  @ParameterizedTest(name = "{0} members")
+  @ValueSource(ints = {3, 5})
+  void transactionalReadsAtAGateway_stayWithinTheirBudgets(int members) throws IOException {
+    checkAtGateway(members, CostRows.unpipelinedReads());
+  }
+
+  private void checkAtGateway(int members, Map<String, Function<Simulation, CostLoad>> loads)
+      throws IOException {
     Map<String, Function<Simulation, CostLoad>> rows = new LinkedHashMap<>();
-    CostRows.unpipelined()
-        .forEach(
-            (name, load) -> rows.put("gateway-" + name, load.compose(CostBudgetTest::withGateway)));
+    loads.forEach(
+        (name, load) -> rows.put("gateway-" + name, load.compose(CostBudgetTest::withGateway)));
     check(members, 1, Consistency.TRANSACTIONAL, rows);
   }
 

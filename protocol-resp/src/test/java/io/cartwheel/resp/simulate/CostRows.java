@@ -54,15 +54,29 @@ final class CostRows {
     return rows;
   }
 
+  /** The same for reads. */
+  static Map<String, Function<Simulation, CostLoad>> unpipelinedReads() {
+    Map<String, Function<Simulation, CostLoad>> rows = new LinkedHashMap<>();
+    rows.put("get", cluster -> new PipelinedLoad(filled(cluster, CostRows::set), 1, 1, CostRows::get));
+    rows.put("hgetall", cluster -> new PipelinedLoad(filled(cluster, CostRows::hset), 1, 1, CostRows::hgetall));
+    rows.put("48-gets", cluster -> new PipelinedLoad(filled(cluster, CostRows::set), 48, 1, CostRows::get));
+    rows.put("48-hgetalls", cluster -> new PipelinedLoad(filled(cluster, CostRows::hset), 48, 1, CostRows::hgetall));
+    return rows;
+  }
+
   /** Runs a whole load of writes before the measured one. */
   private static CostLoad after(
       Simulation cluster, IntFunction<Operation> write, IntFunction<Operation> measured) {
+    return new PipelinedLoad(filled(cluster, write), measured);
+  }
+
+  private static Simulation filled(Simulation cluster, IntFunction<Operation> write) {
     CostLoad writes = new PipelinedLoad(cluster, write);
     writes.warmUp();
     for (int run = 0; run < writes.runs(); run++) {
       writes.run();
     }
-    return new PipelinedLoad(cluster, measured);
+    return cluster;
   }
 
   private static Operation set(int i) {

@@ -28,6 +28,9 @@ public final class CoordinatorMetrics {
           counter(READ_REPAIRS, "stale copies brought up to date after a read"),
           counter(
               HEDGED_READS, "reads that asked one more replica because one of the first was slow"),
+          counter(
+              "coordinator.bulk-reads",
+              "reads of small keys that this gateway answered after one shared round trip"),
           counter(FORWARDS, "writes and queries passed on to the node that coordinates them"),
           counter("coordinator.retries", "attempts at a write or a query after the first"),
           counter(
@@ -42,6 +45,7 @@ public final class CoordinatorMetrics {
   public final Histogram siblingsPerRead;
   public final Counter readRepairs;
   public final Counter hedgedReads;
+  public final Counter bulkReads;
   public final Counter forwards;
   public final Counter retries;
   public final Counter noQuorums;
@@ -55,6 +59,7 @@ public final class CoordinatorMetrics {
     siblingsPerRead = registry.histogram("coordinator.siblings-per-read");
     readRepairs = registry.counter(READ_REPAIRS);
     hedgedReads = registry.counter(HEDGED_READS);
+    bulkReads = registry.counter("coordinator.bulk-reads");
     forwards = registry.counter(FORWARDS);
     retries = registry.counter("coordinator.retries");
     noQuorums = registry.counter("coordinator.no-quorums");

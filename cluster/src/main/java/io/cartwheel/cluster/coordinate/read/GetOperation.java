@@ -228,7 +228,7 @@ public final class GetOperation {
     finish(new Result<>(only == null ? reading : reading.with(only.slices()), null));
   }
 
-  private static Reading show(RequestShard shard, Keyspace keyspace, Row row, long askedMillis) {
+  static Reading show(RequestShard shard, Keyspace keyspace, Row row, long askedMillis) {
     boolean newest = keyspace.conflicts() == Keyspace.Conflicts.NEWEST;
     long nowMillis = row.mayExpire() ? shard.hybrid().expiry().nowMillis() : 0;
     // A later write was live when it was made, so its timestamp need not be trusted here.

@@ -10,6 +10,9 @@
  * node whose {@code Queries} run it, as a {@code CollectionOperation}. Queries, and writes that
  * depend on what is stored, begin with a {@link io.cartwheel.cluster.coordinate.read.ReadCheck}.
  *
+ * <p>A gateway tries a faster path for small keys first: {@link
+ * io.cartwheel.cluster.coordinate.read.GatewayReads}, on the subpackage {@code bulk}.
+ *
  * <p>Large values that wait for other replicas reserve memory, or are read again.
  *
  * <p>May import {@code operation}. Start with {@code GetOperation}, then {@code ReadCheck}.

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.coordinate.transaction;
 
+import io.cartwheel.cluster.coordinate.read.bulk.BulkReadService;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.transaction.commit.Fences;
 import io.cartwheel.cluster.coordinate.transaction.commit.StoredRecord;
@@ -74,6 +75,7 @@ public final class Transactions implements TransactionRoute {
   private final AtomicInteger overdueRecords = new AtomicInteger();
   private final OverdraftBudget<RequestId> records;
   private final BatchScheduler scheduler;
+  private final BulkReadService bulkReads;
 
   /**
    * @param ports in order of the shards' indices
@@ -112,6 +114,11 @@ public final class Transactions implements TransactionRoute {
               fences));
       gates.add(new ReadGate(of.shard, of.replica));
     }
+    this.bulkReads =
+        new BulkReadService(
+            ports.stream()
+                .map(of -> new BulkReadService.Part(of.shard, of.storage.reads().small()))
+                .toList());
     this.scheduler = new BatchScheduler(shards.stream().map(TransactionShard::executor).toList());
   }
 
@@ -202,7 +209,7 @@ public final class Transactions implements TransactionRoute {
   public ShardService service(int shard) {
     TransactionShard own = shards.get(shard);
     BulkRequests bulk = new BulkRequests(own.executor().shard(), own.witness(), shards);
-    return (from, message) -> own.onMessage(from, message) || bulk.onMessage(from, message);
+    return (from, message) -> own.onMessage(from, message) || bulk.onMessage(from, message) || bulkReads.onMessage(from, message);
   }
 
   /**

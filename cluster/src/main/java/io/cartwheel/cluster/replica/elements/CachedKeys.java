@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.replica.elements;
 
+import io.cartwheel.cluster.shard.SmallKeys;
 import io.cartwheel.cluster.collection.KeyDigest;
 import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.collection.PackBase;
@@ -10,7 +11,7 @@ import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Serves optimistic reads from the row cache. */
-record CachedKeys(ElementPorts ports, KeyStates states, ResidentKeys keys)
+record CachedKeys(ElementPorts ports, KeyStates states, ResidentKeys keys, SmallKeys small)
     implements OptimisticReads {
   @Override
   public @Nullable PackBase peek(Key key) {

@@ -21,6 +21,7 @@ public final class ElementShard implements LocalElements {
   private final ResidentKeys keys;
   private final KeyStates states;
   private final WholePacks packs;
+  private final RemovalCounts removals;
 
   /**
    * @param cacheBytes the approximate heap for indexes that are not in use
@@ -31,6 +32,7 @@ public final class ElementShard implements LocalElements {
     this.keys = new ResidentKeys(ports, partitions, cacheBytes, caches, upkeep::onUnsettled);
     this.states = new KeyStates(ports, keys);
     this.packs = new WholePacks(ports, keys);
+    this.removals = new RemovalCounts(ports.shard().incarnation());
   }
 
   /** Makes the indexes and packs follow the row store's changes. Call once. */
@@ -38,6 +40,7 @@ public final class ElementShard implements LocalElements {
     ElementCommits commits = new ElementCommits(keys, upkeep, packs);
     ports.rows().maintain(commits);
     ports.rows().consult(commits);
+    ports.rows().listen(removals);
   }
 
   public ElementUpkeep upkeep() {
@@ -51,7 +54,7 @@ public final class ElementShard implements LocalElements {
 
   /** The part that serves optimistic transactions. */
   public OptimisticReads optimisticReads() {
-    return new CachedKeys(ports, states, keys);
+    return new CachedKeys(ports, states, keys, new CachedSmallKeys(ports, states, keys, packs, removals));
   }
 
   private PinnedKey open(Key key) {

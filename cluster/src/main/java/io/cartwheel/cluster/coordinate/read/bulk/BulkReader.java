@@ -1,0 +1,65 @@
+package io.cartwheel.cluster.coordinate.read.bulk;
+
+import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
+import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.format.Feature;
+import io.cartwheel.cluster.ring.Quorum;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads small keys of any partitions. The reads that begin in one turn of the loop share one message
+ * to each owner. On the shard's loop only.
+ */
+public final class BulkReader {
+  /** What is wanted of a key. */
+  public enum Need {
+    /** Its own row: a string, or the head of a collection of any size. */
+    HEAD,
+    /** All its rows. */
+    ALL_ROWS,
+    /** Only the version that a read of all its rows would get. */
+    VERSION
+  }
+
+  private final RequestShard shard;
+
+  /** Takes reads until it is full or has been sent. */
+  private @Nullable Round gathering;
+
+  public BulkReader(RequestShard shard) {
+    this.shard = shard;
+  }
+
+  /**
+   * Whether a read of the key can be expected to succeed. Only keys that are always written under
+   * locks qualify: the replicas of others often differ. While a keyspace changes, the nodes do not
+   * agree on which keys those are.
+   */
+  public boolean canRead(KeyReplicas key, Quorum quorum) {
+    return key.keyspace().consistency().isTransactional()
+        && shard.ring().isActive(Feature.BULK_READS)
+        && !shard.ring().keyspaceChange().isUnderWay()
+        && KeyTally.isMet(key.owners(), quorum, shard.choice().promptPlaces(key.owners()));
+  }
+
+  /**
+   * @param done called in a later phase or turn, within a replica timeout and a half
+   */
+  public void read(KeyReplicas key, Quorum quorum, Need need, Consumer<Outcome> done) {
+    if (gathering == null || gathering.isFull()) {
+      Round round = new Round(shard);
+      gathering = round;
+      shard.loop().atTurnEnd(EventLoop.Phase.STAMP, () -> start(round));
+    }
+    gathering.add(key, quorum, need, done);
+  }
+
+  private void start(Round round) {
+    if (round.equals(gathering)) {
+      gathering = null;
+    }
+    round.start();
+  }
+}
