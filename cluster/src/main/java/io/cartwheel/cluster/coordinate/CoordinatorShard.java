@@ -1,7 +1,5 @@
 package io.cartwheel.cluster.coordinate;
 
-import io.cartwheel.cluster.coordinate.read.bulk.BulkReader;
-import io.cartwheel.cluster.coordinate.read.GatewayReads;
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.coordinate.operation.AttemptResult;
 import io.cartwheel.cluster.coordinate.operation.CoordinatorPorts;
@@ -11,8 +9,10 @@ import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.operation.Requester;
 import io.cartwheel.cluster.coordinate.read.CopiesOperation;
 import io.cartwheel.cluster.coordinate.read.ExpiryRead;
+import io.cartwheel.cluster.coordinate.read.GatewayReads;
 import io.cartwheel.cluster.coordinate.read.GetOperation;
 import io.cartwheel.cluster.coordinate.read.Queries;
+import io.cartwheel.cluster.coordinate.read.bulk.BulkReader;
 import io.cartwheel.cluster.coordinate.transaction.Transactions;
 import io.cartwheel.cluster.coordinate.walk.CountOperation;
 import io.cartwheel.cluster.coordinate.walk.RandomKeyOperation;
@@ -156,7 +156,7 @@ public final class CoordinatorShard implements ShardService {
 
   /** What the node's transactions need of this shard; from any thread. */
   public Transactions.Ports transactionPorts(ShardService replica, TransactionStorage storage) {
-    return new Transactions.Ports(shard, writes, this::nextRequest, replica, storage);
+    return new Transactions.Ports(shard, writes, bulkReader, this::nextRequest, replica, storage);
   }
 
   private RequestId nextRequest() {
@@ -252,7 +252,8 @@ public final class CoordinatorShard implements ShardService {
       refusal = STOPPING;
     } else if (shard.ring().table() == null) {
       refusal = new Failure.NotReady("the partition table is not known yet");
-    } else if (shard.underWay().count() + reads.size() >= shard.settings().limits().requestsInFlight()) {
+    } else if (shard.underWay().count() + reads.size()
+        >= shard.settings().limits().requestsInFlight()) {
       shard.metrics().busy.inc();
       refusal = new Failure.Busy("too many requests in flight");
     }

@@ -23,6 +23,11 @@ public enum Trait {
   /** The update is sent as a write, but may turn out to only read, as a script can. */
   MAY_ONLY_READ(Inherited.FROM_ALL),
 
+  /**
+   * The update is sent as a write, but is expected to change nothing. It is first tried without
+   * locks, so a wrong guess costs only time.
+   */
+  LIKELY_READ_ONLY(Inherited.NEVER),
   /** The update's deletes may also take elements that have not reached the coordinator. */
   DELETES_UNSEEN(Inherited.FROM_ALL),
 

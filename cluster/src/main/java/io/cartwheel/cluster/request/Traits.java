@@ -68,6 +68,11 @@ public final class Traits {
     return (bits & bit(trait)) != 0;
   }
 
+  /** Whether it is a query, or has {@link Trait#LIKELY_READ_ONLY}. */
+  public boolean isLikelyReadOnly() {
+    return access == Access.QUERY || has(Trait.LIKELY_READ_ONLY);
+  }
+
   public Traits with(Access other) {
     return of(other, bits);
   }

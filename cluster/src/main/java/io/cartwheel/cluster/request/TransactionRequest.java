@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param thread starts a thread for a body that blocks, and that ends its run before it returns.
  *     Such bodies that follow each other in a batch share the thread of the first
  * @param caller the client that waits for it
+ * @param isLikelyReadOnly whether to try it without locks first; it may write all the same
  * @param <R> the result
  */
 public record TransactionRequest<R>(
@@ -30,7 +31,8 @@ public record TransactionRequest<R>(
     Permit permit,
     boolean awaitsBlockedKeys,
     @Nullable Executor thread,
-    Caller caller) {
+    Caller caller,
+    boolean isLikelyReadOnly) {
   public static final Failure BLOCKED = new Failure.Busy("a key is blocked");
 
   /**
@@ -62,11 +64,6 @@ public record TransactionRequest<R>(
 
   public TransactionRequest(
       List<Key> keys, int w, Consumer<TransactionRun<R>> body, ValueNeed values) {
-    this(keys, w, body, values, Permit.NONE, true, null, Caller.NONE);
-  }
-
-  public TransactionRequest<R> from(Caller client) {
-    return new TransactionRequest<>(
-        keys, w, body, values, permit, awaitsBlockedKeys, thread, client);
+    this(keys, w, body, values, Permit.NONE, true, null, Caller.NONE, false);
   }
 }

@@ -1,9 +1,9 @@
 package io.cartwheel.cluster.shard;
 
-import java.util.function.Consumer;
-import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.cluster.message.BulkReadMessages.Answer;
 import io.cartwheel.cluster.message.BulkReadMessages.Wanted;
+import io.cartwheel.cluster.version.StoredRow;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 

@@ -272,7 +272,8 @@ class SharedDraftTest extends TransactionCluster {
           threads++;
           cluster.time.after(1_000, task);
         },
-        Caller.NONE);
+        Caller.NONE,
+        false);
   }
 
   /** Executes a command that misses nothing. */

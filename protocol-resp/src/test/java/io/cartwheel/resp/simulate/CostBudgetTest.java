@@ -80,6 +80,15 @@ class CostBudgetTest {
     checkAtGateway(members, CostRows.unpipelinedReads());
   }
 
+  /** Readers that took turns would need five times the rounds at five gateways. */
+  @Test
+  void readersOfTheSameKeys_stayWithinTheirBudgets() throws IOException {
+    Map<String, Function<Simulation, CostLoad>> rows = new LinkedHashMap<>();
+    rows.put("gateway-mget", cluster -> CostRows.sameKeys(withGateway(cluster)));
+    rows.put("5-gateway-mget", cluster -> CostRows.sameKeys(withGateways(cluster, 5)));
+    check(3, 1, Consistency.TRANSACTIONAL, rows);
+  }
+
   private void checkAtGateway(int members, Map<String, Function<Simulation, CostLoad>> loads)
       throws IOException {
     Map<String, Function<Simulation, CostLoad>> rows = new LinkedHashMap<>();
@@ -94,9 +103,15 @@ class CostBudgetTest {
   }
 
   private static Simulation withGateway(Simulation cluster) {
-    SimulatedNode gateway = cluster.gateways.add();
-    gateway.meter = cluster.meter;
-    gateway.start();
+    return withGateways(cluster, 1);
+  }
+
+  private static Simulation withGateways(Simulation cluster, int count) {
+    for (int i = 0; i < count; i++) {
+      SimulatedNode gateway = cluster.gateways.add();
+      gateway.meter = cluster.meter;
+      gateway.start();
+    }
     cluster.awaitConvergence();
     cluster.time.advanceMillis(5_000);
     return cluster;

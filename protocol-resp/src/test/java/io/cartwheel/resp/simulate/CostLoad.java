@@ -18,14 +18,14 @@ interface CostLoad {
   }
 
   /**
-   * The clients share the loops of the gateway, or else of the first node, and are equally far
+   * The clients share the loops of the gateways, or else of the first node, and are equally far
    * away.
    */
   static Connection connect(Simulation simulation, int client) {
     List<SimulatedNode> gateways = simulation.gateways.all;
     return new Connection(
         simulation,
-        (gateways.isEmpty() ? simulation.nodes : gateways).get(0),
+        gateways.isEmpty() ? simulation.nodes.get(0) : gateways.get(client % gateways.size()),
         100_000,
         client % simulation.setup.loops());
   }

@@ -2,11 +2,13 @@ package io.cartwheel.resp.simulate;
 
 import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.resp.simulate.PipelinedLoad.Operation;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 
 /** The loads of the table of budgets. Each needs only an empty cluster. */
 final class CostRows {
@@ -57,11 +59,29 @@ final class CostRows {
   /** The same for reads. */
   static Map<String, Function<Simulation, CostLoad>> unpipelinedReads() {
     Map<String, Function<Simulation, CostLoad>> rows = new LinkedHashMap<>();
-    rows.put("get", cluster -> new PipelinedLoad(filled(cluster, CostRows::set), 1, 1, CostRows::get));
-    rows.put("hgetall", cluster -> new PipelinedLoad(filled(cluster, CostRows::hset), 1, 1, CostRows::hgetall));
-    rows.put("48-gets", cluster -> new PipelinedLoad(filled(cluster, CostRows::set), 48, 1, CostRows::get));
-    rows.put("48-hgetalls", cluster -> new PipelinedLoad(filled(cluster, CostRows::hset), 48, 1, CostRows::hgetall));
+    rows.put(
+        "get", cluster -> new PipelinedLoad(filled(cluster, CostRows::set), 1, 1, CostRows::get));
+    rows.put(
+        "hgetall",
+        cluster -> new PipelinedLoad(filled(cluster, CostRows::hset), 1, 1, CostRows::hgetall));
+    rows.put(
+        "48-gets",
+        cluster -> new PipelinedLoad(filled(cluster, CostRows::set), 48, 1, CostRows::get));
+    rows.put(
+        "48-hgetalls",
+        cluster -> new PipelinedLoad(filled(cluster, CostRows::hset), 48, 1, CostRows::hgetall));
     return rows;
+  }
+
+  /** Sixteen clients read the same ten keys. */
+  static CostLoad sameKeys(Simulation cluster) {
+    List<String> keys = IntStream.range(0, 10).mapToObj(i -> "flag:" + i).toList();
+    keys.forEach(key -> cluster.query("SET", key, VALUE));
+    return new PipelinedLoad(
+        cluster,
+        16,
+        1,
+        i -> new Operation(List.of(new Call("MGET", keys)), Collections.nCopies(10, VALUE)));
   }
 
   /** Runs a whole load of writes before the measured one. */

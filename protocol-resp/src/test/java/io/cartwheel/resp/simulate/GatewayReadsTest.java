@@ -1,10 +1,10 @@
 package io.cartwheel.resp.simulate;
 
-import io.cartwheel.cluster.collection.Pack;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.message.BulkMessages;
 import io.cartwheel.cluster.message.BulkReadMessages;
@@ -107,7 +107,6 @@ class GatewayReadsTest extends BulkReadFixture {
       waits[2] += millis;
       pass(5);
     }
-    System.out.println(hasBulkReads + " waits " + java.util.Arrays.toString(waits));
     return waits;
   }
 
@@ -118,7 +117,6 @@ class GatewayReadsTest extends BulkReadFixture {
     Map<Cost, Double> before = costOfUncachedReads(false, command);
     Map<Cost, Double> after = costOfUncachedReads(true, command);
 
-    System.out.println(before + "\n" + after + " " + gateway.count(BULK_READS));
     assertTrue(before.get(Cost.READS) > 500, "the keys are cached: " + before);
     for (Cost cost : List.of(Cost.READS, Cost.ROUNDS, Cost.MESSAGES)) {
       assertTrue(after.get(cost) <= before.get(cost), after + " against " + before);
@@ -129,7 +127,8 @@ class GatewayReadsTest extends BulkReadFixture {
   private Map<Cost, Double> costOfUncachedReads(boolean hasBulkReads, String command)
       throws IOException {
     NodeSettings.Limits small =
-        new NodeSettings.Limits(16 << 20, 10, 100, 86_400_000L, 5_000, 200 << 10, 1 << 20, 64 << 20).withPacking(new Pack.Limits(32, 300));
+        new NodeSettings.Limits(16 << 20, 10, 100, 86_400_000L, 5_000, 200 << 10, 1 << 20, 64 << 20)
+            .withPacking(new Pack.Limits(32, 300));
     beginAnew(
         hasBulkReads,
         5,
@@ -239,7 +238,7 @@ class GatewayReadsTest extends BulkReadFixture {
             .mapToLong(one -> one.message().batchedBytes())
             .max()
             .orElseThrow();
-    assertTrue(longest > 2 * value.length(), "no reply is shared");
+    assertTrue(longest > 2L * value.length(), "no reply is shared");
     assertTrue(longest < BulkMessages.FULL_BYTES + BulkReadMessages.MAX_CONTENT_BYTES);
   }
 

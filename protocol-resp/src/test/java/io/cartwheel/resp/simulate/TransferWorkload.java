@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,13 @@ final class TransferWorkload implements Workload {
         redis.call('SET', KEYS[i], (old[i]:match('[^:]+') + sign * ARGV[1]) .. ':' .. ARGV[2])
       end
       return old""";
+
+  /** Reads the declared keys, or else the undeclared ones, one after the other. */
+  private static final String AUDIT =
+      """
+      local all = {}
+      for i, key in ipairs(#KEYS > 0 and KEYS or ARGV) do all[i] = redis.call('GET', key) or '0:0' end
+      return all""";
 
   private final Simulation simulation;
   private final List<Bank> banks = new ArrayList<>();
@@ -58,6 +66,26 @@ final class TransferWorkload implements Workload {
     simulation.clients.add(2, this::transferWatched);
     simulation.clients.add(1, this::transferScripted);
     simulation.clients.add(1, this::audit);
+  }
+
+  /** With audits by MGET and by scripts too, for keys that stay transactional. */
+  static TransferWorkload withAllAudits(Simulation simulation) {
+    TransferWorkload workload = new TransferWorkload(simulation);
+    workload.addAuditor(accounts -> new Call("MGET", accounts));
+    workload.addAuditor(accounts -> new Call("EVAL", AUDIT, accounts.size(), accounts));
+    workload.addAuditor(accounts -> new Call("EVAL_RO", AUDIT, 0, accounts));
+    return workload;
+  }
+
+  private void addAuditor(Function<List<String>, Call> auditOf) {
+    simulation.clients.add(
+        1,
+        (connection, done) -> {
+          Bank bank = bank();
+          Call audit = auditOf.apply(bank.accounts);
+          bank.audits.add(audit);
+          connection.send(audit, done);
+        });
   }
 
   private Bank bank() {

@@ -26,6 +26,7 @@ public final class TransactionMetrics {
           counter(
               "transaction.split-batches",
               "shared batches whose transactions ran again apart, so that none delays another"),
+          counter("transaction.unlocked-reads", "transactions that only read, and needed no lock"),
           counter(
               "transaction.fetches",
               "round trips for parts of a collection that did not come with its lock"),
@@ -55,6 +56,7 @@ public final class TransactionMetrics {
   public final Histogram batchSize;
   public final Counter sharedBatches;
   public final Counter splitBatches;
+  public final Counter unlockedReads;
   public final Counter fetches;
   public final Counter rounds;
   public final Counter staleReads;
@@ -70,6 +72,7 @@ public final class TransactionMetrics {
     batchSize = registry.histogram("transaction.batch-size");
     sharedBatches = registry.counter("transaction.shared-batches");
     splitBatches = registry.counter("transaction.split-batches");
+    unlockedReads = registry.counter("transaction.unlocked-reads");
     fetches = registry.counter("transaction.fetches");
     rounds = registry.counter("transaction.rounds");
     staleReads = registry.counter("transaction.stale-reads");

@@ -56,7 +56,9 @@ public final class GatewayReads {
 
   /** Reads a key in either way. A read of ranges needs no content, and so no owner's disk. */
   public void get(GetRequest request, Consumer<Result<Reading>> done) {
-    if (shard.ring().isOutside() && request.ranges() == null && request.entry() instanceof Key key) {
+    if (shard.ring().isOutside()
+        && request.ranges() == null
+        && request.entry() instanceof Key key) {
       read(
           key,
           request.r(),

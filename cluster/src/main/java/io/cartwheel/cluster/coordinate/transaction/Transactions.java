@@ -1,7 +1,8 @@
 package io.cartwheel.cluster.coordinate.transaction;
 
-import io.cartwheel.cluster.coordinate.read.bulk.BulkReadService;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.coordinate.read.bulk.BulkReadService;
+import io.cartwheel.cluster.coordinate.read.bulk.BulkReader;
 import io.cartwheel.cluster.coordinate.transaction.commit.Fences;
 import io.cartwheel.cluster.coordinate.transaction.commit.StoredRecord;
 import io.cartwheel.cluster.coordinate.transaction.commit.Witness;
@@ -58,6 +59,7 @@ public final class Transactions implements TransactionRoute {
   public record Ports(
       RequestShard shard,
       WritePipeline writes,
+      BulkReader reader,
       Supplier<RequestId> ids,
       ShardService replica,
       TransactionStorage storage) {}
@@ -104,6 +106,7 @@ public final class Transactions implements TransactionRoute {
                   of.shard,
                   of.ids,
                   replica,
+                  of.reader,
                   contention,
                   memory,
                   workers,
@@ -209,7 +212,10 @@ public final class Transactions implements TransactionRoute {
   public ShardService service(int shard) {
     TransactionShard own = shards.get(shard);
     BulkRequests bulk = new BulkRequests(own.executor().shard(), own.witness(), shards);
-    return (from, message) -> own.onMessage(from, message) || bulk.onMessage(from, message) || bulkReads.onMessage(from, message);
+    return (from, message) ->
+        own.onMessage(from, message)
+            || bulk.onMessage(from, message)
+            || bulkReads.onMessage(from, message);
   }
 
   /**

@@ -1,11 +1,11 @@
 package io.cartwheel.cluster.replica.elements;
 
-import io.cartwheel.cluster.shard.SmallKeys;
 import io.cartwheel.cluster.collection.KeyDigest;
 import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.collection.PackBase;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.shard.OptimisticReads;
+import io.cartwheel.cluster.shard.SmallKeys;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;

@@ -1,12 +1,11 @@
 package io.cartwheel.cluster.replica.elements;
 
-import java.util.function.Consumer;
-import io.cartwheel.cluster.environment.EventLoop;
 import static io.cartwheel.cluster.message.BulkReadMessages.MAX_CONTENT_BYTES;
 
 import io.cartwheel.cluster.collection.KeyDigest;
 import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.collection.PackRecord;
+import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.message.BulkReadMessages.Answer;
 import io.cartwheel.cluster.message.BulkReadMessages.Status;
 import io.cartwheel.cluster.message.BulkReadMessages.Wanted;
@@ -15,6 +14,7 @@ import io.cartwheel.cluster.shard.SmallKeys;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.Arrays;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -73,7 +73,8 @@ record CachedSmallKeys(
 
   private @Nullable Answer findRow(Wanted wanted, int index, @Nullable StoredRow loaded) {
     Key key = wanted.key();
-    StoredRow stored = loaded == null && wanted.wantsContent() ? packs.lookup.ifResident(key) : loaded;
+    StoredRow stored =
+        loaded == null && wanted.wantsContent() ? packs.lookup.ifResident(key) : loaded;
     boolean isResident = stored != null;
     stored = isResident ? stored : packs.lookup.latestVersions(key);
     if (stored == null) {
@@ -105,16 +106,17 @@ record CachedSmallKeys(
     if (!wanted.wantsContent()) {
       return Answer.ofDigest(index, fingerprint, 0);
     }
-    Answer cached = packs
-        .lookup
-        .records()
-        .read(
-            wanted.key(),
-            (bytes, from, length) ->
-                length > MAX_CONTENT_BYTES
-                    ? Answer.refusal(index, Status.TOO_LARGE)
-                    : Answer.ofPack(
-                        index, fingerprint, Arrays.copyOfRange(bytes, from, from + length)));
+    Answer cached =
+        packs
+            .lookup
+            .records()
+            .read(
+                wanted.key(),
+                (bytes, from, length) ->
+                    length > MAX_CONTENT_BYTES
+                        ? Answer.refusal(index, Status.TOO_LARGE)
+                        : Answer.ofPack(
+                            index, fingerprint, Arrays.copyOfRange(bytes, from, from + length)));
     // A pack is answered from the cache, so it is no use to load one that a tiny cache would drop.
     return cached != null || packs.lookup.cache().takes(ports.packing().bytes())
         ? cached
@@ -137,7 +139,7 @@ record CachedSmallKeys(
     }
     switch (formOf(wanted)) {
       case ROW -> {
-        if (!ports.rows().tryRead(key, onLoaded::accept)) {
+        if (!ports.rows().tryRead(key, onLoaded)) {
           onRefused.run();
         }
       }

@@ -54,7 +54,8 @@ public final class ElementShard implements LocalElements {
 
   /** The part that serves optimistic transactions. */
   public OptimisticReads optimisticReads() {
-    return new CachedKeys(ports, states, keys, new CachedSmallKeys(ports, states, keys, packs, removals));
+    return new CachedKeys(
+        ports, states, keys, new CachedSmallKeys(ports, states, keys, packs, removals));
   }
 
   private PinnedKey open(Key key) {

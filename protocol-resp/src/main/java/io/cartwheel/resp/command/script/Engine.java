@@ -21,6 +21,7 @@ record Engine(
     RecentlyUsed<Chunk> scripts,
     RecentlyUsed<Chunk> libraries,
     DistinctMicros micros,
+    WriteHistory writes,
     LongSupplier clockNanos) {
   private static final long COMPILED_BYTES = 8 << 20;
 
@@ -30,6 +31,7 @@ record Engine(
         new RecentlyUsed<>(COMPILED_BYTES, Chunk::sizeBytes),
         new RecentlyUsed<>(COMPILED_BYTES, Chunk::sizeBytes),
         new DistinctMicros(),
+        new WriteHistory(),
         clockNanos);
   }
 

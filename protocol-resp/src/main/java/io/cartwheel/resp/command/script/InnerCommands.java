@@ -54,6 +54,8 @@ final class InnerCommands {
   /** The reply of TIME; 0 until it is called. */
   private long toldMicros;
 
+  private boolean hasWritten;
+
   InnerCommands(
       Engine engine, ScriptCall script, ScriptKeys keys, Effects effects, ScriptRecorder recorder) {
     this.table = engine.commands();
@@ -63,6 +65,11 @@ final class InnerCommands {
     this.effects = effects;
     this.recorder = recorder;
     this.database = script.caller().database();
+  }
+
+  /** Whether the script has called a command that may write or publish. */
+  boolean hasWritten() {
+    return hasWritten;
   }
 
   boolean knows(byte[][] argv) {
@@ -106,6 +113,7 @@ final class InnerCommands {
     if (script.isReadOnly() && (spec.isWrite() || isMessage)) {
       return READ_ONLY;
     }
+    hasWritten |= spec.isWrite() || isMessage;
     Call call =
         new InnerCall(
             spec.name(),

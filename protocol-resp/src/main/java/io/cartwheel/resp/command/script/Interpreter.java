@@ -56,18 +56,20 @@ final class Interpreter {
 
   private UpdateResult evaluate(Chunk chunk) {
     Effects effects = new Effects();
-    RedisLibrary redis =
-        new RedisLibrary(new InnerCommands(engine, call, keys, effects, recorder), effects);
+    InnerCommands commands = new InnerCommands(engine, call, keys, effects, recorder);
+    RedisLibrary redis = new RedisLibrary(commands, effects);
     Sandbox sandbox = new Sandbox(meter, call.caller().seed(), Libraries.STRING_METATABLE);
     ReadOnlyTable api = redis.table();
     ReadOnlyTable globals = Libraries.globals().with("redis", api).with(RedisLibrary.ALIAS, api);
     meter.onSlowCall();
+    boolean hasReturned = false;
     try {
       LuaValue result =
           call.source().isFunction()
               ? runFunction(sandbox, chunk, globals, effects)
               : sandbox.run(
                   chunk, globals.with("KEYS", keys(sandbox)).with("ARGV", arguments(sandbox)));
+      hasReturned = true;
       return effects.with(
           new LuaToReply(
                   sandbox,
@@ -83,6 +85,11 @@ final class Interpreter {
     } catch (StackOverflowError deep) {
       // Calls and nesting are bounded, so this thread has an unusually small stack.
       throw Halt.beyond("the stack");
+    } finally {
+      // A run that was broken off may only not have come to its writes.
+      if (hasReturned || commands.hasWritten()) {
+        engine.writes().onRun(call.source(), commands.hasWritten());
+      }
     }
   }
 

@@ -98,9 +98,19 @@ final class ScriptTransaction implements Plan.ScriptRun {
             thread,
             innerSteps == null,
             resources.threads::start,
-            call.client().caller());
+            call.client().caller(),
+            isLikelyReadOnly());
     thread.acquire(() -> transact(request, done));
     return this;
+  }
+
+  private boolean isLikelyReadOnly() {
+    for (int i = 0; i < steps.size(); i++) {
+      if (!steps.get(i).update().traits().isLikelyReadOnly()) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** The backlog of messages may have filled while this transaction waited for a thread. */

@@ -73,7 +73,8 @@ record ScriptUpdate(Engine engine, ScriptCall call, boolean isNew, @Nullable Rep
     return Traits.of(call.isReadOnly() ? Access.QUERY : Access.READ_MODIFY_WRITE)
         .with(Trait.USES_ELEMENTS)
         .with(Trait.USES_UNDECLARED_KEYS, call.caller().trace() != null)
-        .with(Trait.MAY_ONLY_READ);
+        .with(Trait.MAY_ONLY_READ)
+        .with(Trait.LIKELY_READ_ONLY, engine.writes().isLikelyReadOnly(call.source()));
   }
 
   /** A script without keys needs no coordinator. */

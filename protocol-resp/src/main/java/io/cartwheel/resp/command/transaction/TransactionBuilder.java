@@ -278,7 +278,8 @@ public class TransactionBuilder extends AtomicExecutor {
             TransactionRequest.Permit.NONE,
             awaitsBlockedKeys(),
             null,
-            call.client().caller());
+            call.client().caller(),
+            !mayWrite && update.traits().isLikelyReadOnly());
     call.services().coordinator().transact(request, onLoop(done));
   }
 

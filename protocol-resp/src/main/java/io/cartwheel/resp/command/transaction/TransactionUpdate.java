@@ -9,6 +9,7 @@ import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.resp.command.plan.AtomicStep;
 import io.cartwheel.resp.command.update.CommandUpdate;
+import io.cartwheel.resp.command.update.MessageStep;
 import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.command.update.SliceQuery;
 import io.cartwheel.resp.command.update.UpdateResult;
@@ -57,7 +58,19 @@ public record TransactionUpdate(List<AtomicStep> steps, long maxBytes) implement
   public Traits traits() {
     return Traits.ofSteps(steps, step -> step.update().traits())
         .with(readsSlicesOfOneKey() ? Access.QUERY : Access.READ_MODIFY_WRITE)
-        .with(Trait.MAY_ONLY_READ);
+        .with(Trait.MAY_ONLY_READ)
+        .with(Trait.LIKELY_READ_ONLY, isLikelyReadOnly());
+  }
+
+  /** A message needs its place among the writes of the keys, and so their locks. */
+  private boolean isLikelyReadOnly() {
+    for (int i = 0; i < steps.size(); i++) {
+      CommandUpdate step = steps.get(i).update();
+      if (step instanceof MessageStep || !step.traits().isLikelyReadOnly()) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /**

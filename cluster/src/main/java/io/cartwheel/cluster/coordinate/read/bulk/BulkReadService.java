@@ -1,6 +1,5 @@
 package io.cartwheel.cluster.coordinate.read.bulk;
 
-import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.message.BulkMessages;
@@ -15,14 +14,15 @@ import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.shard.ShardService;
 import io.cartwheel.cluster.shard.SmallKeys;
+import io.cartwheel.cluster.version.StoredRow;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers bulk reads at an owner. Each key is looked up on its own shard's loop, and what the shards
- * find at once leaves as one reply. Called on the loop of any shard.
+ * Answers bulk reads at an owner. Each key is looked up on its own shard's loop, and what the
+ * shards find at once leaves as one reply. Called on the loop of any shard.
  *
  * @param shards all of this node's, in order of their indices
  */

@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads small keys of any partitions. The reads that begin in one turn of the loop share one message
- * to each owner. On the shard's loop only.
+ * Reads small keys of any partitions. The reads that begin in one turn of the loop share one
+ * message to each owner. On the shard's loop only.
  */
 public final class BulkReader {
   /** What is wanted of a key. */

@@ -30,8 +30,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reads that leave together. Each ends by itself, as soon as its own owners have answered. After
- * the usual answer time the remaining ones ask their other owners too.
+ * The reads that leave together. Each ends by itself, as soon as its own owners have answered.
+ * After the usual answer time the remaining ones ask their other owners too.
  */
 final class Round extends Operation {
   private final List<Read> reads = new ArrayList<>();

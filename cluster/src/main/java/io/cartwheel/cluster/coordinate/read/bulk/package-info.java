@@ -2,8 +2,8 @@
  * Reading many small keys in one round trip, without locks.
  *
  * <p>{@link io.cartwheel.cluster.coordinate.read.bulk.BulkReader} collects the reads of one turn of
- * a loop. A {@code Round} sends each owner one message, and hedges. {@code KeyTally} decides whom to
- * ask about a key, and what their answers say together. {@link
+ * a loop. A {@code Round} sends each owner one message, and hedges. {@code KeyTally} decides whom
+ * to ask about a key, and what their answers say together. {@link
  * io.cartwheel.cluster.coordinate.read.bulk.BulkReadService} answers at the owners.
  *
  * <p>This is only a fast path. It repairs nothing and gives no errors: unless a read quorum of

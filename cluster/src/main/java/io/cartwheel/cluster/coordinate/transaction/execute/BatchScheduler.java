@@ -27,6 +27,8 @@ public final class BatchScheduler {
   /** A batch takes no more members once it has so many declared keys. */
   private static final int MAX_KEYS = 1_024;
 
+  private static final Failure TOO_MANY = new Failure.Busy("too many transactions in flight");
+
   /** The batches that follow each other on some keys, on one shard. */
   private final class Lane implements Batch.Listener {
     private final ExecutorShard executor;
@@ -63,6 +65,9 @@ public final class BatchScheduler {
   /** Filled by the constructor, and never iterated over. */
   private final Map<RequestShard, BatchSharing> sharing = new HashMap<>();
 
+  /** The same. */
+  private final Map<RequestShard, UnlockedReads> readers = new HashMap<>();
+
   private int waiting;
   private int nextShard;
 
@@ -72,14 +77,44 @@ public final class BatchScheduler {
   public BatchScheduler(List<ExecutorShard> shards) {
     this.shards = List.copyOf(shards);
     shards.forEach(executor -> sharing.put(executor.shard(), new BatchSharing(executor)));
+    for (ExecutorShard executor : shards) {
+      RequestShard shard = executor.shard();
+      readers.put(shard, new UnlockedReads(executor, member -> lockForReader(shard, member)));
+    }
   }
 
   /** Runs a transaction; the node has a partition table. */
   public <R> void submit(TransactionRequest<R> request, Consumer<Result<R>> done) {
     RequestShard any = shards.get(0).shard();
-    if (!tryEnqueue(new Member<>(request, done, any.time().exactMachineNanos()), true)) {
+    Member<R> member = new Member<>(request, done, any.time().exactMachineNanos());
+    if (request.isLikelyReadOnly() && tryWithoutLocks(member)) {
+      return;
+    }
+    if (!tryEnqueue(member, true)) {
       any.metrics().busy.inc();
-      done.accept(new Result<>(null, new Failure.Busy("too many transactions in flight")));
+      done.accept(new Result<>(null, TOO_MANY));
+    }
+  }
+
+  /** Such a reader joins no lane, so it waits for no other transaction of this node. */
+  private boolean tryWithoutLocks(Member<?> member) {
+    RequestShard shard = nearestShard().shard();
+    UnlockedReads reads = Objects.requireNonNull(readers.get(shard));
+    if (!reads.mayTake(member.request())) {
+      return false;
+    }
+    if (shard.loop().inLoop()) {
+      reads.submit(member);
+    } else {
+      shard.loop().execute(() -> reads.submit(member));
+    }
+    return true;
+  }
+
+  private void lockForReader(RequestShard shard, Member<?> member) {
+    if (!tryEnqueue(member, true)) {
+      shard.metrics().busy.inc();
+      member.fail(shard, TOO_MANY);
     }
   }
 
@@ -122,7 +157,7 @@ public final class BatchScheduler {
   }
 
   /** The caller's, if it runs on one. */
-  private ExecutorShard nearestShard() {
+  private synchronized ExecutorShard nearestShard() {
     for (ExecutorShard executor : shards) {
       if (executor.shard().loop().inLoop()) {
         return executor;

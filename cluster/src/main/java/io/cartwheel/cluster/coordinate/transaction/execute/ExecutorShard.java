@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.coordinate.transaction.execute;
 
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.coordinate.read.bulk.BulkReader;
 import io.cartwheel.cluster.version.RequestId;
 import java.util.Map;
 import java.util.concurrent.Executor;
@@ -17,6 +18,7 @@ public record ExecutorShard(
     RequestShard shard,
     Supplier<RequestId> ids,
     OwnReplica replica,
+    BulkReader reader,
     Contention contention,
     ExecutorMemory memory,
     Executor workers,

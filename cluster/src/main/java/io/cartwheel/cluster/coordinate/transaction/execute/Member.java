@@ -65,6 +65,11 @@ final class Member<R> {
     hasChanges = withChanges;
   }
 
+  /** Whether its last run has left messages to publish. */
+  boolean hasMessages() {
+    return !Publishing.messagesOf(result).isEmpty();
+  }
+
   /** Puts a receipt into a result that has messages; returns null if it stays as it is. */
   Publication.@Nullable Messages takeMessages(RequestEvents events) {
     List<ChannelMessage> messages = Publishing.messagesOf(result);

@@ -2,6 +2,8 @@ package io.cartwheel.cluster.coordinate.transaction.execute;
 
 import io.cartwheel.cluster.request.Caller;
 import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.request.Trait;
+import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.request.TransactionRequest;
 import io.cartwheel.cluster.request.TransactionRun;
 import io.cartwheel.cluster.request.Update;
@@ -29,13 +31,28 @@ public final class SingleUpdate<R> {
 
   public void submit(BatchScheduler scheduler, int w, Caller caller, Consumer<Result<R>> done) {
     scheduler.submit(
-        new TransactionRequest<Result<R>>(keys, w, this::run, ValueNeed.of(update)).from(caller),
+        new TransactionRequest<Result<R>>(
+            keys,
+            w,
+            this::run,
+            ValueNeed.of(update),
+            TransactionRequest.Permit.NONE,
+            true,
+            null,
+            caller,
+            isLikelyReadOnly()),
         outcome ->
             done.accept(
                 outcome.failure() != null
                     ? new Result<>(null, outcome.failure())
                     : new Result<>(
                         outcome.value().value(), outcome.value().failure(), outcome.owners())));
+  }
+
+  /** A probe must not answer as of an earlier moment: it would park a client after a push. */
+  private boolean isLikelyReadOnly() {
+    Traits traits = update.traits();
+    return (isQuery || traits.isLikelyReadOnly()) && !traits.has(Trait.PROBE);
   }
 
   private void run(TransactionRun<Result<R>> run) {

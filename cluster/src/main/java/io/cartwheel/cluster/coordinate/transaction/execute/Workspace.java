@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.coordinate.transaction.execute;
 
 import io.cartwheel.cluster.collection.Excerpt;
+import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.message.TransactionMessages;
 import io.cartwheel.cluster.request.Publication;
@@ -174,6 +175,11 @@ final class Workspace {
   void onLockedEverywhere(WorkspaceKey key) {
     key.onLockedEverywhere();
     time.onLoaded(key);
+  }
+
+  void onReadUnlocked(WorkspaceKey key, Pack rows) {
+    key.loadUnlocked(rows);
+    onLoaded(key);
   }
 
   List<WorkspaceKey> takeKeysToLoad() {

@@ -39,7 +39,9 @@ final class WorkspaceKey {
     /** The coordinator's replica, with its actor; to be validated. */
     COORDINATOR,
     /** The same once a read-check or {@link ParallelLocks} have locked a quorum. */
-    QUORUM
+    QUORUM,
+    /** A bulk read, for an {@link UnlockedAttempt}; to be validated. */
+    BULK_READ
   }
 
   private KeyReplicas replicas;
@@ -178,6 +180,14 @@ final class WorkspaceKey {
     originalBytes += RemoteKey.packedBytes(pack);
     unconfirmedDot = dot;
     return true;
+  }
+
+  /** Loads what a bulk read has found. Changes to it are never stored. */
+  void loadUnlocked(Pack pack) {
+    source = Source.BULK_READ;
+    onHead(pack.head().row());
+    original = () -> new RemoteKey(key(), pack, RemoteKey.UNUSED_DOT);
+    originalBytes += RemoteKey.packedBytes(pack);
   }
 
   /** Its writes may travel as a swap of the record that was loaded. */
