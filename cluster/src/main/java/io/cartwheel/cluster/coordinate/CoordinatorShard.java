@@ -70,6 +70,7 @@ public final class CoordinatorShard implements ShardService {
 
   private final RequestShard shard;
   private final int index;
+  private final int numberAsGateway;
   private final long process;
   private final WritePipeline writes;
   private final Queries queries;
@@ -92,6 +93,8 @@ public final class CoordinatorShard implements ShardService {
     this.process = process;
     this.index = ports.shard().index();
     this.shard = new RequestShard(ports, settings, registry);
+    this.numberAsGateway =
+        Message.AboutAttempt.shardNumberOf(shard.self(), index, ports.shard().share().shards());
     this.writes = new WritePipeline(shard);
     this.queries = new Queries(shard, decoder);
     this.bulkReader = new BulkReader(shard);
@@ -160,7 +163,8 @@ public final class CoordinatorShard implements ShardService {
   }
 
   private RequestId nextRequest() {
-    return new RequestId(process, ++sequence << Message.SHARD_BITS | index);
+    int number = shard.ring().isOutside() ? numberAsGateway : index;
+    return new RequestId(process, ++sequence << Message.SHARD_BITS | number);
   }
 
   /** As {@link CollectionMaintenance#settleAt}. */

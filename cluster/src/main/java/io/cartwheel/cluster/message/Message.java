@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.message;
 
+import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.version.RequestId;
 import java.util.List;
@@ -241,6 +242,15 @@ public sealed interface Message
     /** The shard for an attempt at a node with so many; at its executor, the one that runs it. */
     static int shardOf(RequestId attemptId, int shards) {
       return (int) (attemptId.sequence() & ((1 << SHARD_BITS) - 1)) % shards;
+    }
+
+    /**
+     * The number under which members know a gateway's shard: it ends the ids of its attempts, and
+     * selects the loop of its lane. Most gateways have one shard, so its index would send them all
+     * to the members' first loops. Modulo the gateway's own shards, the number is that index.
+     */
+    static int shardNumberOf(NodeName gateway, int index, int shards) {
+      return Math.floorMod(gateway.hashCode(), (1 << SHARD_BITS) / shards) * shards + index;
     }
 
     @Override

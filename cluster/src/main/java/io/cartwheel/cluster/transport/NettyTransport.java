@@ -52,7 +52,8 @@ import org.slf4j.LoggerFactory;
  * {@code i + 1} lives on the loop of shard {@code i} at the node that dialled, and on loop {@code
  * i} modulo the number of loops at the other; so there is one lane more than the dialer has shards.
  * Both directions use the same lanes. If the acceptor has more shards than that, several of them
- * share a lane.
+ * share a lane. A gateway's lanes begin at a loop that its name selects, so that gateways spread
+ * over a member's loops.
  *
  * <p>Links are made and ended on the control loop, in {@link LinkTable}; {@link Dialer} keeps
  * dialling.
@@ -357,7 +358,16 @@ final class NettyTransport implements Network.Links {
   private final class AcceptedSockets implements AcceptorHandshake.Host {
     @Override
     public NettyEventLoop homeOf(Hello hello) {
-      return hello.lane() == 0 ? loops.control() : loops.loop((hello.lane() - 1) % loops.count());
+      if (hello.lane() == 0) {
+        return loops.control();
+      }
+      Member peer = hello.card().member();
+      int shard = hello.lane() - 1;
+      int number =
+          peer.isGateway()
+              ? Message.AboutAttempt.shardNumberOf(peer.name(), shard, hello.lanes() - 1)
+              : shard;
+      return loops.loop(number % loops.count());
     }
 
     @Override

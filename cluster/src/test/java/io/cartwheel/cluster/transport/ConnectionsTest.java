@@ -1,5 +1,10 @@
 package io.cartwheel.cluster.transport;
 
+import java.util.HashSet;
+import java.util.Set;
+import io.cartwheel.cluster.version.RequestId;
+import io.cartwheel.cluster.message.TransactionMessages.ForgetRecord;
+import io.cartwheel.cluster.message.Message.AboutAttempt;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -91,6 +96,56 @@ class ConnectionsTest {
     int lanes = loopsOfA + 1;
     SocketNode.await("one socket for each lane", () -> a.links.connections() == lanes);
     SocketNode.await("one socket for each lane", () -> b.links.connections() == lanes);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2,1", "3,1", "4,2"})
+  void gateways_spreadOverAMembersLoops_eachWhereItsAttemptsAreHandled(int loops, int ofGateway) {
+    SocketNode member = nodes.start(new SocketNode.Builder("member").loops(loops));
+    Set<Integer> used = new HashSet<>();
+    for (int i = 0; i < loops / ofGateway; i++) {
+      SocketNode gateway =
+          nodes.start(
+              new SocketNode.Builder("gateway-" + i).loops(ofGateway).announced("127.0.0.1:0"));
+      gateway.links.dial(member.config.address());
+      SocketNode.await("linked", () -> gateway.sees(member) && member.sees(gateway));
+      for (int shard = 0; shard < ofGateway; shard++) {
+        RequestId attempt =
+            new RequestId(1, AboutAttempt.shardNumberOf(gateway.name, shard, ofGateway));
+        assertEquals(shard, AboutAttempt.shardOf(attempt, ofGateway));
+        int home = AboutAttempt.shardOf(attempt, loops);
+        used.add(home);
+
+        // The message arrives only if its lane needs no other loop.
+        CountDownLatch goOn = holdAllLoopsBut(member, home);
+        try {
+          int before = member.arrived.size();
+          assertTrue(gateway.send(shard, member.name, new ForgetRecord(1, attempt)));
+          SocketNode.await("it arrives", () -> member.arrived.size() > before);
+        } finally {
+          goOn.countDown();
+        }
+      }
+    }
+    assertEquals(loops, used.size());
+  }
+
+  private static CountDownLatch holdAllLoopsBut(SocketNode node, int free) {
+    CountDownLatch goOn = new CountDownLatch(1);
+    CountDownLatch held = new CountDownLatch(node.config.loops() - 1);
+    for (int i = 0; i < node.config.loops(); i++) {
+      if (i != free) {
+        node.loops
+            .loop(i)
+            .execute(
+                () -> {
+                  held.countDown();
+                  SocketNode.awaitUnchecked(goOn);
+                });
+      }
+    }
+    SocketNode.awaitUnchecked(held);
+    return goOn;
   }
 
   @Test
