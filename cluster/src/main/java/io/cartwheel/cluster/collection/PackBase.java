@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.collection;
 
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.version.MalformedException;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +18,17 @@ public record PackBase(Pack pack, long fingerprint) {
   /** A key that has never had elements. */
   public static PackBase ofPlain(StoredRow head) {
     return head.isAbsent() ? ABSENT : new PackBase(new Pack(head, List.of()), PackRecord.UNKNOWN);
+  }
+
+  /** A pack that a peer has sent; null if the bytes are none. */
+  public static @Nullable PackBase tryDecode(byte[] bytes) {
+    try {
+      return new PackBase(
+          PackCodec.decode(bytes, 0, bytes.length),
+          PackRecord.fingerprintOf(bytes, 0, bytes.length));
+    } catch (MalformedException noPack) {
+      return null;
+    }
   }
 
   /** Merges the transaction's rows as an owner would; null if they have to travel as rows. */

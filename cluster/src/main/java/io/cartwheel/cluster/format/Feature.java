@@ -172,6 +172,9 @@ public enum Feature {
   /** Nodes tell each other on which machines they run. */
   MACHINE_IDS(7),
 
+  /** The reply to claims brings the keys, so an executor that is no owner can commit swaps. */
+  LOCK_AND_FETCH(7),
+
   /** The question which members and gateways a member reaches, if its release supports it. */
   LINK_REPORTS(7),
 

@@ -76,7 +76,7 @@ final class BulkFormats {
         in.readLong(), TransactionFormats.readAttempt(in), in.readList(BulkFormats::readClaim));
   }
 
-  private static void writeClaim(ByteWriter out, Claim claim) {
+  static void writeClaim(ByteWriter out, Claim claim) {
     Dot dot = claim.dot();
     Fields.entry(out.writeVarint(claim.partition()).writeVarint(claim.epoch()), claim.key());
     out.writeVarint(claim.copies())
@@ -87,7 +87,7 @@ final class BulkFormats {
     }
   }
 
-  private static Claim readClaim(ByteReader in) {
+  static Claim readClaim(ByteReader in) {
     return new Claim(
         Fields.partition(in),
         in.readVarint(),
@@ -97,11 +97,11 @@ final class BulkFormats {
         in.readBoolean() ? TransactionFormats.readDot(in) : null);
   }
 
-  private static void writeResult(ByteWriter out, ClaimResult result) {
+  static void writeResult(ByteWriter out, ClaimResult result) {
     out.writeVarint(STATUSES.indexOf(result.status())).writeLong(result.digest());
   }
 
-  private static ClaimResult readResult(ByteReader in) {
+  static ClaimResult readResult(ByteReader in) {
     return new ClaimResult(STATUSES.get(in.readVarint(STATUSES.size() - 1)), in.readLong());
   }
 

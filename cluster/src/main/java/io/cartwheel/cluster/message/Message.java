@@ -200,6 +200,7 @@ public sealed interface Message
           BulkMessages.LockedAll,
           BulkMessages.AppliedAll,
           TransactionMessages.Fetched,
+          FetchMessages.LockedAndFetched,
           TransactionMessages.Verdict {}
 
   /** A message of the bus, which a member may forward; see {@link EventMessages.Routed}. */
@@ -232,6 +233,7 @@ public sealed interface Message
       permits TransactionMessages.Wound,
           BulkMessages.LockAll,
           BulkMessages.TryLockAll,
+          FetchMessages.LockAndFetch,
           BulkMessages.ApplyAll,
           TransactionMessages.Inquire,
           TransactionMessages.StoreRecord,

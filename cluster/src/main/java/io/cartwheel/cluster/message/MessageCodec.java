@@ -55,6 +55,7 @@ public final class MessageCodec {
               ElementFormats.ALL,
               BulkFormats.ALL,
               BulkReadFormats.ALL,
+              FetchFormats.ALL,
               TransactionFormats.ALL)
           .flatMap(List::stream)
           .toList();

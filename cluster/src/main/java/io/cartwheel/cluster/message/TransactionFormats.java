@@ -261,19 +261,23 @@ public final class TransactionFormats {
         in.readLong(), in.readList(share -> new OwnedShare(count(share), share.readVarint())));
   }
 
-  private static void granted(ByteWriter out, Granted m) {
-    RowCodec.write(out.writeLong(m.id()), m.head());
-    // Only the reply to a LockWithoutValue omits values, so older nodes never meet these lengths.
-    for (int i = 0; i < m.head().count(); i++) {
-      if (m.head().sibling(i).form() == Sibling.Form.OMITTED) {
-        out.writeVarint(m.head().sibling(i).storedBytes());
+  static void writeGrantedHead(ByteWriter out, Row head) {
+    RowCodec.write(out, head);
+    // Values are omitted only on request, so older nodes never meet these lengths.
+    for (int i = 0; i < head.count(); i++) {
+      if (head.sibling(i).form() == Sibling.Form.OMITTED) {
+        out.writeVarint(head.sibling(i).storedBytes());
       }
     }
+  }
+
+  static void granted(ByteWriter out, Granted m) {
+    writeGrantedHead(out.writeLong(m.id()), m.head());
     m.spent().write(out.writeLong(m.dot().actor()).writeVarint(m.dot().counter()));
     excerpt(out.writeBytes(m.index()), m.excerpt());
   }
 
-  private static Granted readGranted(ByteReader in) {
+  static Granted readGranted(ByteReader in) {
     return new Granted(
         in.readLong(),
         readGrantedHead(in),
@@ -283,7 +287,7 @@ public final class TransactionFormats {
         readExcerpt(in));
   }
 
-  private static Row readGrantedHead(ByteReader in) {
+  static Row readGrantedHead(ByteReader in) {
     Row head = RowCodec.read(in);
     if (head.isWhole()) {
       return head;

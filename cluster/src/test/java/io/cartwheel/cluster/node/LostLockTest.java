@@ -8,6 +8,7 @@ import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.format.VersionRange;
 import io.cartwheel.cluster.message.BulkMessages.LockAll;
 import io.cartwheel.cluster.message.BulkMessages.TryLockAll;
+import io.cartwheel.cluster.message.FetchMessages.LockAndFetch;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.TransactionMessages.Lock;
 import io.cartwheel.cluster.node.SimulatedCluster.Machine;
@@ -117,7 +118,10 @@ class LostLockTest extends TransactionCluster {
   }
 
   private static boolean isLockRequest(Message message) {
-    return message instanceof Lock || message instanceof LockAll || message instanceof TryLockAll;
+    return message instanceof Lock
+        || message instanceof LockAll
+        || message instanceof TryLockAll
+        || message instanceof LockAndFetch;
   }
 
   private void cutSilently(Machine one, Machine other) {

@@ -4,6 +4,7 @@ import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.message.BulkMessages;
 import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.message.EventMessages;
+import io.cartwheel.cluster.message.FetchMessages;
 import io.cartwheel.cluster.message.ForwardMessages;
 import io.cartwheel.cluster.message.MergeMessages;
 import io.cartwheel.cluster.message.Message;
@@ -140,6 +141,13 @@ final class Narrator {
       return "lock " + join(all.claims().stream().map(claim -> text(claim.key())));
     } else if (message instanceof BulkMessages.LockedAll all) {
       return join(all.results().stream().map(Narrator::words));
+    } else if (message instanceof FetchMessages.LockAndFetch all) {
+      return join(
+          all.claims().stream()
+              .map(
+                  one -> (one.wantsKey() ? "lock and fetch " : "lock ") + text(one.claim().key())));
+    } else if (message instanceof FetchMessages.LockedAndFetched all) {
+      return join(all.results().stream().map(one -> words(one)));
     } else if (message instanceof TransactionMessages.StoreRecord record) {
       return "store the commit record" + (record.merge() == null ? "" : ", then merge its rows");
     } else if (message instanceof TransactionMessages.Apply apply) {
@@ -156,6 +164,19 @@ final class Narrator {
       return "forget the commit record";
     }
     return unfold(message.getClass().getSimpleName());
+  }
+
+  private String words(FetchMessages.FetchResult fetched) {
+    FetchMessages.Content content = fetched.content();
+    if (content instanceof FetchMessages.PlainRow plain) {
+      return "locked, it is "
+          + words(plain.row())
+          + ", write "
+          + dot(plain.dot().actor(), plain.dot().counter());
+    }
+    return content instanceof FetchMessages.NoContent
+        ? words(fetched.result())
+        : "locked, with its rows";
   }
 
   private static String words(BulkMessages.ClaimResult result) {

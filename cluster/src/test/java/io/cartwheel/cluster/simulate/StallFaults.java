@@ -2,6 +2,7 @@ package io.cartwheel.cluster.simulate;
 
 import io.cartwheel.cluster.kit.Stalls;
 import io.cartwheel.cluster.message.BulkMessages;
+import io.cartwheel.cluster.message.FetchMessages.LockedAndFetched;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.TransactionMessages;
 import java.util.HashMap;
@@ -60,7 +61,9 @@ final class StallFaults {
 
   /** Now and then strikes both nodes that hold a lock, just as the executor sends its record. */
   boolean mayStrikeAt(List<Message> sent, Machine from, Machine to) {
-    if (sent.stream().anyMatch(BulkMessages.LockedAll.class::isInstance)) {
+    if (sent.stream()
+        .anyMatch(
+            one -> one instanceof BulkMessages.LockedAll || one instanceof LockedAndFetched)) {
       grantors.merge(
           to, from, (earlier, later) -> earlier.index == plan.victim() ? earlier : later);
     }

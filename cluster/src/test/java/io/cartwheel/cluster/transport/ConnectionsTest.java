@@ -1,19 +1,19 @@
 package io.cartwheel.cluster.transport;
 
-import java.util.HashSet;
-import java.util.Set;
-import io.cartwheel.cluster.version.RequestId;
-import io.cartwheel.cluster.message.TransactionMessages.ForgetRecord;
-import io.cartwheel.cluster.message.Message.AboutAttempt;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.message.Control;
+import io.cartwheel.cluster.message.Message.AboutAttempt;
 import io.cartwheel.cluster.message.ReadMessages.ReadRow;
+import io.cartwheel.cluster.message.TransactionMessages.ForgetRecord;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Share;
+import io.cartwheel.cluster.version.RequestId;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;

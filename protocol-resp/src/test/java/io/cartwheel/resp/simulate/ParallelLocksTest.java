@@ -155,7 +155,7 @@ class ParallelLocksTest extends GatewayFixture {
           boolean isHeld =
               from.equals(gateway.address)
                   && owners.stream().anyMatch(owner -> owner.address.equals(to))
-                  && FaultInjector.isOfStep(message, "LockAll");
+                  && FaultInjector.isOfStep(message, "LockAll|LockAndFetch");
           if (isHeld) {
             held.add(() -> simulation.network.inject(from, to, message));
           }

@@ -3,6 +3,7 @@ package io.cartwheel.cluster.coordinate.transaction;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.transaction.commit.Witness;
 import io.cartwheel.cluster.coordinate.transaction.lock.LockManager;
+import io.cartwheel.cluster.coordinate.transaction.lock.ReplySpace;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.message.BulkMessages.AppliedAll;
 import io.cartwheel.cluster.message.BulkMessages.ApplyAll;
@@ -12,6 +13,10 @@ import io.cartwheel.cluster.message.BulkMessages.LockAll;
 import io.cartwheel.cluster.message.BulkMessages.LockedAll;
 import io.cartwheel.cluster.message.BulkMessages.Part;
 import io.cartwheel.cluster.message.BulkMessages.TryLockAll;
+import io.cartwheel.cluster.message.FetchMessages.FetchClaim;
+import io.cartwheel.cluster.message.FetchMessages.FetchResult;
+import io.cartwheel.cluster.message.FetchMessages.LockAndFetch;
+import io.cartwheel.cluster.message.FetchMessages.LockedAndFetched;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.TransactionMessages.StoreRecord;
 import io.cartwheel.cluster.ring.NodeName;
@@ -49,6 +54,8 @@ record BulkRequests(RequestShard home, Witness witness, List<TransactionShard> s
       lock(from, all, home.settings().lockPollMillis());
     } else if (message instanceof TryLockAll tried) {
       lock(from, tried.all(), TRY_LOCK_MILLIS);
+    } else if (message instanceof LockAndFetch asked) {
+      lockAndFetch(from, asked);
     } else if (message instanceof ApplyAll all) {
       apply(from, all);
     } else if (message instanceof StoreRecord asked) {
@@ -67,6 +74,17 @@ record BulkRequests(RequestShard home, Witness witness, List<TransactionShard> s
         results -> home.send(from, new LockedAll(all.id(), results)));
   }
 
+  private void lockAndFetch(NodeName from, LockAndFetch asked) {
+    LockAll all = asked.locks();
+    long waitMillis = asked.isTry() ? TRY_LOCK_MILLIS : home.settings().lockPollMillis();
+    ReplySpace space = new ReplySpace();
+    this.<FetchClaim, FetchResult>scatter(
+        asked.claims(),
+        wanted -> wanted.claim().partition(),
+        (locks, wanted, done) -> locks.onFetchClaim(from, all, wanted, waitMillis, space, done),
+        results -> home.send(from, new LockedAndFetched(asked.id(), results)));
+  }
+
   private void apply(NodeName from, ApplyAll all) {
     this.<Part, Boolean>scatter(
         all.parts(),
@@ -76,6 +94,7 @@ record BulkRequests(RequestShard home, Witness witness, List<TransactionShard> s
   }
 
   private void onApplied(NodeName from, ApplyAll all, List<Boolean> stored) {
+    witness.onMerged(all.attemptId());
     if (all.hasRows()) {
       List<Integer> refused = new ArrayList<>(0);
       for (int i = 0; i < stored.size(); i++) {

@@ -3,6 +3,7 @@ package io.cartwheel.cluster.coordinate.transaction;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.read.bulk.BulkReadService;
 import io.cartwheel.cluster.coordinate.read.bulk.BulkReader;
+import io.cartwheel.cluster.coordinate.transaction.commit.DeliveredRecords;
 import io.cartwheel.cluster.coordinate.transaction.commit.Fences;
 import io.cartwheel.cluster.coordinate.transaction.commit.StoredRecord;
 import io.cartwheel.cluster.coordinate.transaction.commit.Witness;
@@ -111,7 +112,8 @@ public final class Transactions implements TransactionRoute {
                   memory,
                   workers,
                   new LinkedHashMap<>(),
-                  new StrictAttempts()),
+                  new StrictAttempts(),
+                  new DeliveredRecords(of.shard)),
               new LockManager(of.shard, of.writes, of.replica, of.storage, locks),
               new Witness(of.shard, of.storage, records, overdueRecords, fences),
               fences));

@@ -33,6 +33,8 @@ public final class CommitRecord {
 
   private static final int CHUNK_BYTES = 256 << 10;
 
+  private static final int TINY_BYTES = 16 << 10;
+
   /**
    * The locked keys of one partition that have the same owners.
    *
@@ -208,6 +210,15 @@ public final class CommitRecord {
   /** Whether {@link #readParts} can read it. */
   public boolean isSmall() {
     return chunks.size() == 1 && chunks.get(0).size() == shares.size();
+  }
+
+  /** Whether it takes too little of a witness's memory to make another record wait. */
+  boolean isTiny() {
+    long bytes = 0;
+    for (Share share : shares) {
+      bytes += share.largestSliceBytes();
+    }
+    return isSmall() && bytes <= TINY_BYTES;
   }
 
   List<Share> shares() {

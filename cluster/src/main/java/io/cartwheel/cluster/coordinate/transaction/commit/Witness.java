@@ -45,6 +45,7 @@ public final class Witness {
   private final Map<RequestId, SecondOpinion> opinions = new LinkedHashMap<>();
   private final Fences fences;
   private final RecordQueue queue;
+  private final Confirmations confirmations;
   private final RecoveryHistory history = new RecoveryHistory();
 
   /**
@@ -63,6 +64,7 @@ public final class Witness {
     this.budget = budget;
     this.overdue = overdue;
     this.queue = new RecordQueue(shard, budget);
+    this.confirmations = new Confirmations(shard);
   }
 
   /** Takes over a record from the disk, which has been counted as overdue. */
@@ -103,7 +105,7 @@ public final class Witness {
               asked.toDisk() ? Durability.SYNCED : Durability.BUFFERED,
               () -> {
                 taken.isStored |= asked.index() == asked.count() - 1;
-                shard.send(from, new Verdict(asked.id(), true));
+                confirmations.onStored(from, asked);
                 mergeOwnShares(from, asked, merger);
               });
     }
@@ -121,6 +123,11 @@ public final class Witness {
     } else {
       merger.accept(new ApplyAll(merge.id(), asked.attemptId(), asked.sentTime(), parts));
     }
+  }
+
+  /** This node has merged rows of the attempt, and is about to say so. */
+  public void onMerged(RequestId attempt) {
+    confirmations.release(attempt);
   }
 
   private void refuseMerge(NodeName from, StoreRecord asked) {

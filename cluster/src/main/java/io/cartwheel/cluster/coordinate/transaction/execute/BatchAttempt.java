@@ -11,7 +11,6 @@ import io.cartwheel.cluster.coordinate.transaction.commit.RecordSender;
 import io.cartwheel.cluster.coordinate.transaction.commit.WitnessMerges;
 import io.cartwheel.cluster.message.Attempt;
 import io.cartwheel.cluster.message.ForwardMessages.Forwarded.Outcome;
-import io.cartwheel.cluster.message.TransactionMessages.ForgetRecord;
 import io.cartwheel.cluster.request.Publication;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.ValueNeed;
@@ -307,6 +306,7 @@ final class BatchAttempt implements Run.Host {
     }
     isRecordSent = true;
     boolean toDisk = KeyReplicas.durability(replicas) == Durability.SYNCED;
+    executor.delivered().tell(attempt.witnesses());
     merges.plan(attempt, record);
     new RecordSender(shard, attempt, record, merges, toDisk, decision -> onSent(record, decision))
         .start();
@@ -354,11 +354,7 @@ final class BatchAttempt implements Run.Host {
           public void onEnded(boolean isDelivered) {
             if (isDelivered) {
               close();
-              attempt
-                  .witnesses()
-                  .forEach(
-                      witness ->
-                          shard.calls().tell(witness, id -> new ForgetRecord(id, attempt.id())));
+              executor.delivered().add(attempt, record);
             } else if (shard.health().isWhole()) {
               // The witnesses reach no owner that this node does not.
               executor.strict().onInDoubt(attempt);

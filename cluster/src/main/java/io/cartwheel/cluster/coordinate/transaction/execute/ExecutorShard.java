@@ -2,6 +2,7 @@ package io.cartwheel.cluster.coordinate.transaction.execute;
 
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.read.bulk.BulkReader;
+import io.cartwheel.cluster.coordinate.transaction.commit.DeliveredRecords;
 import io.cartwheel.cluster.version.RequestId;
 import java.util.Map;
 import java.util.concurrent.Executor;
@@ -23,4 +24,5 @@ public record ExecutorShard(
     ExecutorMemory memory,
     Executor workers,
     Map<RequestId, Runnable> active,
-    StrictAttempts strict) {}
+    StrictAttempts strict,
+    DeliveredRecords delivered) {}

@@ -20,7 +20,6 @@ import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.Quorum;
-import io.cartwheel.cluster.version.HybridClock;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -35,7 +34,7 @@ final class KeyRequests {
   private static final int AT_ONCE = 128;
 
   /** A silent coordinator's heartbeats are checked so often in each replica timeout. */
-  private static final int CHECKS_PER_TIMEOUT = 3;
+  static final int CHECKS_PER_TIMEOUT = 3;
 
   private final LockScope scope;
   private final Workspace workspace;
@@ -71,6 +70,12 @@ final class KeyRequests {
             key -> waiting.add(() -> key.lacksValue() ? new ValueAsk(key) : new FetchAsk(key)));
 
     advance();
+  }
+
+  /** Starts within a round trip that a {@link LockRound} counts. */
+  void startBesideLocks() {
+    hasAskedPeer = true;
+    start();
   }
 
   /** Asks for more, or ends; also to be called when the workspace has been aborted. */
@@ -147,27 +152,15 @@ final class KeyRequests {
       }
     }
 
-    /**
-     * An older batch waits for its coordinator, so that a series of pauses cannot keep undoing a
-     * long run.
-     */
-    private boolean mayBypassTarget() {
-      long ageMillis = shard.hybrid().nowMillis() - HybridClock.millisOf(scope.attempt().age());
-      return route.isAnyQuorumEnough(shard.ring())
-          && ageMillis < shard.settings().requestTimeoutMillis();
-    }
-
     private void watchTarget() {
-      if (mayBypassTarget()) {
+      if (scope.sources().mayBypassCoordinator(route)) {
         setTimer(shard.settings().replicaTimeoutNanos() / CHECKS_PER_TIMEOUT);
       }
     }
 
     @Override
     protected void onStillWaiting() {
-      if (mayBypassTarget()
-          && shard.health().isOverdue(target)
-          && !target.equals(scope.sources().promptCoordinatorOf(route))) {
+      if (scope.sources().shouldBypass(target, route)) {
         workspace.abort(Abort.of(Abort.Cause.UNCONFIRMED));
         advance();
       } else {

@@ -5,6 +5,7 @@ import io.cartwheel.cluster.collection.PackBase;
 import io.cartwheel.cluster.collection.PackRecord;
 import io.cartwheel.cluster.collection.SharedSnapshot;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
+import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.transaction.execute.WorkspaceKey.Source;
 import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.Attempt;
@@ -15,6 +16,7 @@ import io.cartwheel.cluster.shard.OwnerChoice;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.version.Dot;
 import io.cartwheel.cluster.version.ErasedValues;
+import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.List;
@@ -82,6 +84,24 @@ record KeySources(
   }
 
   /**
+   * Whether to give the attempt up, so that the next one can turn to another coordinator. An older
+   * batch waits, so that a series of pauses cannot keep undoing a long run.
+   */
+  boolean shouldBypass(NodeName coordinator, KeyReplicas key) {
+    return mayBypassCoordinator(key)
+        && executor.shard().health().isOverdue(coordinator)
+        && !coordinator.equals(promptCoordinatorOf(key));
+  }
+
+  /** Whether {@link #shouldBypass} can come true. */
+  boolean mayBypassCoordinator(KeyReplicas key) {
+    RequestShard shard = executor.shard();
+    long ageMillis = shard.hybrid().nowMillis() - HybridClock.millisOf(attempt.age());
+    return key.isAnyQuorumEnough(shard.ring())
+        && ageMillis < shard.settings().requestTimeoutMillis();
+  }
+
+  /**
    * The node that orders the key's messages. Executors must agree on it, whichever owner they find
    * to lag.
    */
@@ -101,8 +121,17 @@ record KeySources(
         key.source() == Source.OWN_REPLICA
             ? executor.replica().peek(key.replicas(), attempt)
             : null;
-    if (base == null
-        || ErasedValues.areIn(base.pack().head().row(), executor.shard().hybrid().expiry())) {
+    if (base == null) {
+      return false;
+    }
+    StoredRow head = base.pack().head();
+    StoredRow.Mint next = executor.shard().dots().next(head.mint(), head.row().context());
+    return load(key, base, new Dot(next.actor(), next.counter()), maxValueBytes);
+  }
+
+  /** Loads all rows of a small key; returns false if they are known to be stale. */
+  boolean load(WorkspaceKey key, PackBase base, Dot dot, long maxValueBytes) {
+    if (ErasedValues.areIn(base.pack().head().row(), executor.shard().hybrid().expiry())) {
       return false;
     }
     Pack pack = base.pack();
@@ -110,9 +139,7 @@ record KeySources(
       Row head = pack.head().row().omittingValueOver(maxValueBytes);
       pack = new Pack(new StoredRow(head, pack.head().mint()), List.of());
     }
-    StoredRow.Mint next =
-        executor.shard().dots().next(pack.head().mint(), pack.head().row().context());
-    boolean isLoaded = key.load(pack, new Dot(next.actor(), next.counter()));
+    boolean isLoaded = key.load(pack, dot);
     if (isLoaded
         && base.fingerprint() != PackRecord.UNKNOWN
         && executor.shard().ring().isActive(Feature.PACK_SUMMARY)) {

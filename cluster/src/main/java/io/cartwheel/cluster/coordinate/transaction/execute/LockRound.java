@@ -11,6 +11,10 @@ import io.cartwheel.cluster.message.BulkMessages.LockAll;
 import io.cartwheel.cluster.message.BulkMessages.LockedAll;
 import io.cartwheel.cluster.message.BulkMessages.Role;
 import io.cartwheel.cluster.message.BulkMessages.TryLockAll;
+import io.cartwheel.cluster.message.FetchMessages.FetchClaim;
+import io.cartwheel.cluster.message.FetchMessages.FetchResult;
+import io.cartwheel.cluster.message.FetchMessages.LockAndFetch;
+import io.cartwheel.cluster.message.FetchMessages.LockedAndFetched;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.Calls;
@@ -20,6 +24,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Locks keys at single replicas and gets their digests, with one message per node. It waits for
@@ -55,6 +60,9 @@ final class LockRound extends Operation {
   /** How much longer than usual it waits for a replica; 0 unless the round is large. */
   private long graceNanos;
 
+  /** Whether the coordinators send the keys with their locks. */
+  private boolean isFetching;
+
   /**
    * @param done run when all are locked, or the workspace is aborted; never before {@link #start}
    *     returns
@@ -74,6 +82,12 @@ final class LockRound extends Operation {
     }
   }
 
+  /** Also loads each key, unless its coordinator leaves it out of the reply. */
+  void startFetching(List<Item> items) {
+    isFetching = true;
+    start(items);
+  }
+
   /** Starts within a round trip that {@link KeyRequests} has already counted. */
   void startBesideFetch(List<Item> items) {
     graceNanos = items.size() > Turns.KEYS ? items.size() * FALLBACK_NANOS_PER_KEY : 0;
@@ -81,8 +95,14 @@ final class LockRound extends Operation {
       peers.computeIfAbsent(item.node, Peer::new).waiting.add(item);
     }
 
-    setTimer(shard.settings().replicaTimeoutNanos());
+    setTimer(checkIntervalNanos());
     advance();
+  }
+
+  private long checkIntervalNanos() {
+    // Rounded up, so that the last check comes no earlier than the timeout.
+    int checks = isFetching ? KeyRequests.CHECKS_PER_TIMEOUT : 1;
+    return (shard.settings().replicaTimeoutNanos() + checks - 1) / checks;
   }
 
   /** Asks for more, or ends; also to be called when the workspace has been aborted. */
@@ -118,9 +138,13 @@ final class LockRound extends Operation {
       if (peer.inFlight > 0
           && shard.time().nanos() - peer.askedNanos >= patienceNanos + graceNanos()) {
         giveUp();
+      } else if (peer.inFlight > 0
+          && peer.fetched != null
+          && scope.sources().shouldBypass(peer.node, peer.fetched)) {
+        giveUp();
       }
     }
-    setTimer(shard.settings().replicaTimeoutNanos());
+    setTimer(checkIntervalNanos());
     advance();
   }
 
@@ -129,6 +153,9 @@ final class LockRound extends Operation {
     private final ArrayDeque<Item> waiting = new ArrayDeque<>();
     private int inFlight;
     private long askedNanos;
+
+    /** A key that it has been asked for, as its coordinator. */
+    private @Nullable KeyReplicas fetched;
 
     /** It has refused a claim, and is asked again at the next timer. */
     private boolean isBackingOff;
@@ -161,6 +188,9 @@ final class LockRound extends Operation {
         scope.onAsking(item.key);
         items.add(item);
         claims.add(claim);
+        if (fetches(item)) {
+          peer.fetched = item.key.replicas();
+        }
         bytes += claim.sizeBytes();
       }
       peer.inFlight++;
@@ -170,7 +200,21 @@ final class LockRound extends Operation {
       }
     }
 
+    private boolean fetches(Item item) {
+      return isFetching && item.role == Role.COORDINATOR;
+    }
+
     private Message message(long id, List<Claim> claims) {
+      if (peer.fetched != null) {
+        List<FetchClaim> wanted = new ArrayList<>(claims.size());
+        for (int i = 0; i < claims.size(); i++) {
+          long maxValueBytes =
+              fetches(items.get(i)) ? workspace.maxValueBytes(items.get(i).key) : 0;
+          wanted.add(
+              new FetchClaim(claims.get(i), (int) Math.min(maxValueBytes, Integer.MAX_VALUE)));
+        }
+        return new LockAndFetch(id, scope.attempt(), scope.isShared(), wanted);
+      }
       LockAll all = new LockAll(id, scope.attempt(), claims);
       return scope.isShared() ? new TryLockAll(all) : all;
     }
@@ -195,6 +239,10 @@ final class LockRound extends Operation {
         for (int i = 0; i < items.size(); i++) {
           onResult(items.get(i), all.results().get(i));
         }
+      } else if (reply instanceof LockedAndFetched all && all.results().size() == items.size()) {
+        for (int i = 0; i < items.size(); i++) {
+          onFetched(items.get(i), all.results().get(i));
+        }
       } else {
         giveUp();
       }
@@ -212,6 +260,15 @@ final class LockRound extends Operation {
         case WAITING -> onWaiting(item);
         case CONFLICT -> workspace.abort(Abort.stale(item.key.key()));
         case REFUSED -> onRefused(item);
+      }
+    }
+
+    private void onFetched(Item item, FetchResult fetched) {
+      onResult(item, fetched.result());
+      if (fetches(item)
+          && workspace.aborted() == null
+          && !workspace.onContent(item.key, fetched.content())) {
+        workspace.abort(Abort.stale(item.key.key()));
       }
     }
 

@@ -2,15 +2,22 @@ package io.cartwheel.cluster.coordinate.transaction.execute;
 
 import io.cartwheel.cluster.collection.Excerpt;
 import io.cartwheel.cluster.collection.Pack;
+import io.cartwheel.cluster.collection.PackBase;
 import io.cartwheel.cluster.environment.ByteBudget;
+import io.cartwheel.cluster.message.FetchMessages.Content;
+import io.cartwheel.cluster.message.FetchMessages.PackedRows;
+import io.cartwheel.cluster.message.FetchMessages.PlainRow;
+import io.cartwheel.cluster.message.FetchMessages.Snapshot;
 import io.cartwheel.cluster.message.TransactionMessages;
 import io.cartwheel.cluster.request.Publication;
 import io.cartwheel.cluster.request.RequestEvents;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.request.ValueNeed;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.version.Dot;
 import io.cartwheel.cluster.version.ErasedValues;
 import io.cartwheel.cluster.version.Row;
+import io.cartwheel.cluster.version.StoredRow;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -231,6 +238,32 @@ final class Workspace {
     boolean isLoaded =
         key.load(
             mayOmit ? grant.omittingValueOver(maxValueBytes(key)) : grant, sources.snapshotOf(key));
+    if (isLoaded) {
+      onLoaded(key);
+    }
+    return isLoaded;
+  }
+
+  /** These keys come with their locks, so {@link KeyRequests} need not ask for them. */
+  void expectWithLocks(List<WorkspaceKey> expected) {
+    expected.forEach(toLoad::remove);
+  }
+
+  /** Loads what has come with a key's lock, if anything; returns false if it is stale. */
+  boolean onContent(WorkspaceKey key, Content content) {
+    if (content instanceof Snapshot snapshot) {
+      return onGranted(key, snapshot.granted());
+    } else if (content instanceof PlainRow plain) {
+      return load(key, PackBase.ofPlain(new StoredRow(plain.row(), null)), plain.dot());
+    } else if (content instanceof PackedRows packed) {
+      PackBase base = PackBase.tryDecode(packed.bytes());
+      return base != null && load(key, base, packed.dot());
+    }
+    return true;
+  }
+
+  private boolean load(WorkspaceKey key, PackBase base, Dot dot) {
+    boolean isLoaded = sources.load(key, base, dot, maxValueBytes(key));
     if (isLoaded) {
       onLoaded(key);
     }

@@ -2,6 +2,7 @@ package io.cartwheel.cluster.coordinate.transaction.execute;
 
 import io.cartwheel.cluster.coordinate.transaction.execute.LockRound.Item;
 import io.cartwheel.cluster.coordinate.transaction.execute.WorkspaceKey.Source;
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.BulkMessages.Role;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Owners;
@@ -150,17 +151,39 @@ final class WorkspaceLoader {
       request(then);
       return;
     }
-    Runnable afterBoth =
-        onSecondCall(
-            () -> {
-              if (workspace.aborted() == null) {
-                keys.forEach(workspace::onLockedEverywhere);
-              }
-              then.run();
-            });
-    request(afterBoth);
-    round = new LockRound(scope, afterBoth);
-    round.startBesideFetch(claims);
+    Runnable onLocked =
+        () -> {
+          if (workspace.aborted() == null) {
+            keys.forEach(workspace::onLockedEverywhere);
+          }
+          then.run();
+        };
+    if (scope.shard().ring().isActive(Feature.LOCK_AND_FETCH)) {
+      Runnable afterBoth = onSecondCall(() -> requestLeftOut(keys, onLocked));
+      workspace.expectWithLocks(keys);
+      requests = new KeyRequests(scope, afterBoth);
+      requests.startBesideLocks();
+      round = new LockRound(scope, afterBoth);
+      round.startFetching(claims);
+    } else {
+      Runnable afterBoth = onSecondCall(onLocked);
+      request(afterBoth);
+      round = new LockRound(scope, afterBoth);
+      round.startBesideFetch(claims);
+    }
+  }
+
+  /** Gets the keys that have not come with their locks. They must match the owners' digests too. */
+  private void requestLeftOut(List<WorkspaceKey> keys, Runnable then) {
+    boolean areLoaded = true;
+    for (WorkspaceKey key : keys) {
+      areLoaded &= workspace.require(key);
+    }
+    if (areLoaded) {
+      then.run();
+    } else {
+      request(then);
+    }
   }
 
   private void request(Runnable then) {

@@ -14,18 +14,25 @@ import io.cartwheel.cluster.shard.OptimisticReads;
 import io.cartwheel.cluster.version.Dot;
 import io.cartwheel.cluster.version.DotAllocator;
 import io.cartwheel.cluster.version.StoredRow;
-import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Answers one {@link Claim} with this replica's digest. On the shard's loop only. */
 final class ClaimRequest extends LockRequest {
   /** What the claims of one shard share. */
   record Ports(RequestShard shard, Holders holders, OptimisticReads reads) {}
 
+  interface Outcome {
+    /**
+     * @param head of the key if the lock is held, perhaps without values; else null
+     */
+    void accept(ClaimRequest request, ClaimResult result, @Nullable StoredRow head);
+  }
+
   private final Ports ports;
   private final Claim claim;
-  private final Consumer<ClaimResult> done;
+  private final Outcome done;
 
-  ClaimRequest(Ports ports, NodeName from, LockAll all, Claim claim, Consumer<ClaimResult> done) {
+  ClaimRequest(Ports ports, NodeName from, LockAll all, Claim claim, Outcome done) {
     super(
         ports.shard,
         from,
@@ -70,7 +77,7 @@ final class ClaimRequest extends LockRequest {
             && ports.holders.lend(asked.attempt().id(), claim.partition(), claim.key(), dot))) {
       fail(Status.CONFLICT);
     } else {
-      done.accept(new ClaimResult(Status.HELD, digest));
+      done.accept(this, new ClaimResult(Status.HELD, digest), head);
     }
   }
 
@@ -96,6 +103,6 @@ final class ClaimRequest extends LockRequest {
   }
 
   private void fail(Status status) {
-    done.accept(new ClaimResult(status, 0));
+    done.accept(this, new ClaimResult(status, 0), null);
   }
 }

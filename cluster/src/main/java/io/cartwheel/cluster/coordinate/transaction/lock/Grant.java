@@ -146,24 +146,33 @@ final class Grant {
       shard.send(from, unchecked.toRefusal(asked.id()));
     } else {
       checkedArrivals = pin().arrivals();
-      grant(from, asked, replicas, false);
+      grant(asked, replicas, false, reply -> shard.send(from, reply));
     }
   }
 
   /** The executor asks for a snapshot of this replica alone, for the first time or again. */
   void onOpen(NodeName from, Lock asked) {
-    grant(from, asked, List.of(KeyReplicas.of(shard.ring(), key)), from.equals(shard.self()));
+    grant(
+        asked,
+        List.of(KeyReplicas.of(shard.ring(), key)),
+        from.equals(shard.self()),
+        reply -> shard.send(from, reply));
   }
 
-  private void grant(NodeName to, Lock asked, List<KeyReplicas> replicas, boolean isShared) {
+  /** The same for a snapshot that travels to another node in the reply to a claim. */
+  void open(Lock asked, Consumer<Message.Reply> send) {
+    grant(asked, List.of(KeyReplicas.of(shard.ring(), key)), false, send);
+  }
+
+  private void grant(
+      Lock asked, List<KeyReplicas> replicas, boolean isShared, Consumer<Message.Reply> send) {
     // The snapshot may show staged rows, and nobody may see what a crash could still undo.
     answer(
         asked.id(),
         () -> granted(asked, replicas.get(0), isShared),
         reply -> {
           pin()
-              .whenStored(
-                  List.of(key), KeyReplicas.durability(replicas), () -> shard.send(to, reply));
+              .whenStored(List.of(key), KeyReplicas.durability(replicas), () -> send.accept(reply));
           if (whole != null) {
             unpin();
           }

@@ -202,6 +202,10 @@ final class Holders {
     return holder == null ? Map.of() : holder.byPartition.getOrDefault(partition, Map.of());
   }
 
+  boolean holds(RequestId attempt, int partition, Key key) {
+    return heldIn(attempt, partition).containsKey(key);
+  }
+
   boolean holdsAny(RequestId attempt, int partition) {
     return !heldIn(attempt, partition).isEmpty();
   }

@@ -11,6 +11,9 @@ import io.cartwheel.cluster.message.BulkMessages.Claim;
 import io.cartwheel.cluster.message.BulkMessages.ClaimResult;
 import io.cartwheel.cluster.message.BulkMessages.LockAll;
 import io.cartwheel.cluster.message.BulkMessages.Part;
+import io.cartwheel.cluster.message.FetchMessages.Content;
+import io.cartwheel.cluster.message.FetchMessages.FetchClaim;
+import io.cartwheel.cluster.message.FetchMessages.FetchResult;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.ReadMessages;
 import io.cartwheel.cluster.message.TransactionMessages;
@@ -101,12 +104,37 @@ public final class LockManager {
   /** Handles one part of a message. */
   public void onClaim(
       NodeName from, LockAll all, Claim claim, long waitMillis, Consumer<ClaimResult> done) {
+    claim(from, all, claim, waitMillis, (request, result, head) -> done.accept(result));
+  }
+
+  /** The same for a claim that may ask for its key. */
+  public void onFetchClaim(
+      NodeName from,
+      LockAll all,
+      FetchClaim wanted,
+      long waitMillis,
+      ReplySpace space,
+      Consumer<FetchResult> done) {
+    ClaimRequest.Outcome lend =
+        (request, result, head) -> {
+          if (head != null && wanted.wantsKey()) {
+            new KeyLender(claims, request.asked, wanted.maxValueBytes(), space)
+                .lend(head, content -> done.accept(new FetchResult(result, content)));
+          } else {
+            done.accept(new FetchResult(result, Content.NONE));
+          }
+        };
+    claim(from, all, wanted.claim(), waitMillis, lend);
+  }
+
+  private void claim(
+      NodeName from, LockAll all, Claim claim, long waitMillis, ClaimRequest.Outcome done) {
     LockRequest request = new ClaimRequest(claims, from, all, claim, done);
     request.waitMillis = waitMillis;
     contend(request);
   }
 
-  /** The same; {@code done} is told whether the part is stored. */
+  /** Handles one part of a message; {@code done} is told whether the part is stored. */
   public void onPart(NodeName from, ApplyAll all, Part part, Consumer<Boolean> done) {
     merger.onApply(
         from,
