@@ -2,6 +2,7 @@ package io.cartwheel.cluster.node;
 
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.message.BulkMessages;
+import io.cartwheel.cluster.message.BulkReadMessages;
 import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.message.EventMessages;
 import io.cartwheel.cluster.message.FetchMessages;
@@ -141,6 +142,12 @@ final class Narrator {
       return "lock " + join(all.claims().stream().map(claim -> text(claim.key())));
     } else if (message instanceof BulkMessages.LockedAll all) {
       return join(all.results().stream().map(Narrator::words));
+    } else if (message instanceof BulkReadMessages.ReadAll all) {
+      return join(
+          all.keys().stream()
+              .map(one -> "read " + text(one.key()) + (one.wantsContent() ? "" : ", digest")));
+    } else if (message instanceof BulkReadMessages.Answers all) {
+      return join(all.answers().stream().map(this::words));
     } else if (message instanceof FetchMessages.LockAndFetch all) {
       return join(
           all.claims().stream()
@@ -164,6 +171,13 @@ final class Narrator {
       return "forget the commit record";
     }
     return unfold(message.getClass().getSimpleName());
+  }
+
+  private String words(BulkReadMessages.Answer answer) {
+    if (answer.status() != BulkReadMessages.Status.FOUND) {
+      return "no answer: " + answer.status();
+    }
+    return answer.row().isEmpty() ? "a digest" : "it is " + words(answer.row());
   }
 
   private String words(FetchMessages.FetchResult fetched) {
