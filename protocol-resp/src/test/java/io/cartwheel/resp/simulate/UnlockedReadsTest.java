@@ -74,16 +74,18 @@ class UnlockedReadsTest extends BulkReadFixture {
   @ValueSource(booleans = {true, false})
   void writeBetweenTheReadsOfTwoKeys_isSeenWholly(boolean doKeysExist) {
     begin(5);
-    String late = keyApartFrom("early");
+    List<String> keys = keysApart();
+    String early = keys.get(0);
+    String late = keys.get(1);
     if (doKeysExist) {
-      client.expect("MSET early old " + late + " old", "+OK");
+      client.expect("MSET " + early + " old " + late + " old", "+OK");
       pass(10);
     }
     holdReadsOf(late);
 
-    client.send("MGET early " + late);
+    client.send("MGET " + early + " " + late);
     pass(3);
-    at(member(0)).expect("MSET early new " + late + " new", "+OK");
+    at(member(0)).expect("MSET " + early + " new " + late + " new", "+OK");
     pass(3);
     release();
 
@@ -281,21 +283,20 @@ class UnlockedReadsTest extends BulkReadFixture {
     assertTrue(millisOf(() -> client.expect("MGET a b", "*2 $1 1 $1 2")) < 20);
   }
 
-  /** A key whose first two owners are not among those of the other. */
-  private String keyApartFrom(String other) {
-    return IntStream.range(0, 1_000)
-        .mapToObj(i -> "late" + i)
-        .filter(key -> Collections.disjoint(askedOwnersOf(key), askedOwnersOf(other)))
+  /** Two keys of which the first has a read quorum that does not own the second. */
+  private List<String> keysApart() {
+    List<String> keys = IntStream.range(0, 40).mapToObj(i -> "key" + i).toList();
+    return keys.stream()
+        .flatMap(first -> keys.stream().map(second -> List.of(first, second)))
+        .filter(
+            pair ->
+                Collections.disjoint(ownersOf(pair.get(0)).subList(0, 2), ownersOf(pair.get(1))))
         .findFirst()
         .orElseThrow();
   }
 
-  private List<String> askedOwnersOf(String key) {
-    return ownersOf(key).stream().limit(2).map(owner -> owner.address).toList();
-  }
-
   private void holdReadsOf(String key) {
-    List<String> owners = askedOwnersOf(key);
+    List<String> owners = ownersOf(key).stream().map(owner -> owner.address).toList();
     hold(one -> owners.contains(one.to()) && one.is("ReadAll"));
   }
 
