@@ -25,8 +25,8 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
 /**
- * One page of the cluster's conflicts. Each node is asked for the partitions whose first reachable
- * owner it is; if one does not answer, the next owners are asked. On the shard's loop only.
+ * One page of the cluster's conflicts. One owner is asked for each partition; if it does not
+ * answer, the next one is. On the shard's loop only.
  */
 final class ConflictListing {
   private final Shard shard;
@@ -53,8 +53,8 @@ final class ConflictListing {
   private void askFor(BitSet partitions) {
     SortedMap<NodeName, BitSet> plan = new TreeMap<>();
     for (int partition : partitions.stream().toArray()) {
-      NodeName owner = shard.ring().choice().head(shard.ring().owners(partition), this::mayAnswer);
-      if (!mayAnswer(owner)) {
+      NodeName owner = shard.ring().choice().conflictLister(shard.ring().owners(partition), failed);
+      if (owner == null) {
         long waitedMillis = (shard.nanos() - begunNanos) / 1_000_000;
         done.accept(new Result<>(null, new Failure.NoQuorum(0, 1, waitedMillis, false)));
         return;
@@ -64,10 +64,6 @@ final class ConflictListing {
     Topic.fanOut(shard, ConflictListing::readPage, answers -> onAnswers(plan, answers))
         .ask(
             plan.keySet(), node -> question(Objects.requireNonNull(plan.get(node))), timeoutMillis);
-  }
-
-  private boolean mayAnswer(NodeName node) {
-    return shard.health().isReachable(node) && !failed.contains(node);
   }
 
   private void onAnswers(

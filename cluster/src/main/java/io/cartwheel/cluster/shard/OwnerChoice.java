@@ -67,9 +67,10 @@ public final class OwnerChoice {
   }
 
   /**
-   * The owner to which cluster clients are sent, and that compares the partition with other sites:
-   * the first reachable one, but a drained one only if there is no other. An impaired owner stays
-   * master, since it can still forward its clients' requests.
+   * The owner to which cluster clients are sent: the first reachable one, but a drained one only if
+   * there is no other. An impaired owner stays master, since it can still forward its clients'
+   * requests. Linked sites take the master for the owner that sees all of the partition's writes,
+   * as long as it is in sync.
    */
   public NodeName master(Owners owners) {
     return master(owners, isReachable, isDrained);
@@ -279,6 +280,14 @@ public final class OwnerChoice {
       }
     }
     return best;
+  }
+
+  /**
+   * The owner that lists a partition's conflicts, chosen like the {@link #keyCounter}; or null. A
+   * cursor is valid at every owner, so nodes need not agree.
+   */
+  public @Nullable NodeName conflictLister(Owners owners, Set<NodeName> failed) {
+    return keyCounter(owners, failed::contains, Set.of());
   }
 
   /**

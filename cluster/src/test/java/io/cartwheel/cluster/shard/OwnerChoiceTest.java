@@ -117,22 +117,22 @@ class OwnerChoiceTest {
       delimiter = '|',
       textBlock =
           """
-          # faults                | asking order | key counter
-          none                    | abcd         | a
-          down:a                  | abcd         | b
-          full:a                  | abcd         | b
-          drained:a               | abcd         | a
-          slow:a                  | bcad         | b
-          overdue:b               | acbd         | a
-          cold:a                  | bcad         | b
-          slow:ab                 | cabd         | c
-          slow:abc                | abcd         | a
-          stalled:a slow:bc       | abcd         | b
-          silent:a full:bc slow:b | acbd         | c
-          failed:ab silent:c      | abcd         | c
-          failed:a down:bc        | abcd         | -
+          # faults                | asking order | key counter | conflict lister
+          none                    | abcd         | a           | a
+          down:a                  | abcd         | b           | b
+          full:a                  | abcd         | b           | b
+          drained:a               | abcd         | a           | a
+          slow:a                  | bcad         | b           | b
+          overdue:b               | acbd         | a           | a
+          cold:a                  | bcad         | b           | b
+          slow:ab                 | cabd         | c           | c
+          slow:abc                | abcd         | a           | a
+          stalled:a slow:bc       | abcd         | b           | b
+          silent:a full:bc slow:b | acbd         | c           | a
+          failed:ab silent:c      | abcd         | c           | c
+          failed:a down:bc        | abcd         | -           | -
           """)
-  void replicasToRead(String faults, String order, String counter) {
+  void replicasToRead(String faults, String order, String counter, String lister) {
     Cluster cluster = new Cluster(faults);
     OwnerChoice choice = cluster.choice();
     Owners owners = cluster.owners(0);
@@ -141,6 +141,7 @@ class OwnerChoiceTest {
     assertEquals(
         counter,
         text(choice.keyCounter(owners, cluster.with("failed")::contains, cluster.with("silent"))));
+    assertEquals(lister, text(choice.conflictLister(owners, cluster.with("failed"))));
   }
 
   private static String text(NodeName node) {

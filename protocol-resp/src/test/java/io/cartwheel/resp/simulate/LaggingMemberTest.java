@@ -96,6 +96,18 @@ class LaggingMemberTest extends GatewayFixture {
     assertTrue(millis < 100, millis + " ms");
   }
 
+  @Test
+  void listOfConflicts_doesNotWaitForAMemberThatHasMissedAHeartbeat() {
+    startSteadyWithGateway(3);
+    InlineClient client = at(member(0));
+    member(1).setPaused(true);
+    pass(300);
+
+    long millis = millisOf(() -> client.expect("RING CONFLICTS", "*2 $1 0 *0"));
+
+    assertTrue(millis < 100, millis + " ms");
+  }
+
   /** A scan backs off during the stall, so it can take two doubled replica timeouts. */
   @ParameterizedTest
   @CsvSource({"DBSIZE, 200", "RANDOMKEY, 500", "KEYS *, 600"})
