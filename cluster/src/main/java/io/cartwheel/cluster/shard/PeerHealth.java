@@ -149,11 +149,6 @@ public interface PeerHealth {
     return isDiskLow(node) || isStalled(node);
   }
 
-  /** Whether any reachable peer is {@linkplain #isImpaired impaired}. */
-  default boolean isAnyPeerImpaired() {
-    return reachable().stream().anyMatch(this::isImpaired);
-  }
-
   /** Whether a row that brings a value may be sent to a node. */
   default boolean takesValues(NodeName node) {
     return !isDiskLow(node) && isReachable(node);

@@ -63,6 +63,10 @@ public final class MemberContacts {
         && others.stream().noneMatch(other -> missedBy(other).contains(member));
   }
 
+  /**
+   * Exactly half is too few for a quorum. A member does not send its own clients away then, because
+   * the other half is no better off; a gateway sees both sides, and can tell.
+   */
   private boolean isInMinority(NodeName member, MembershipView view) {
     return 2 * missedBy(member).size() >= view.members().size();
   }
