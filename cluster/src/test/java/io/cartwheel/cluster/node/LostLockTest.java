@@ -8,6 +8,7 @@ import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.format.VersionRange;
 import io.cartwheel.cluster.message.BulkMessages.LockAll;
 import io.cartwheel.cluster.message.BulkMessages.TryLockAll;
+import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.message.FetchMessages.LockAndFetch;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.TransactionMessages.Lock;
@@ -71,6 +72,16 @@ class LostLockTest extends TransactionCluster {
     assertRivalWaitsDuringAStall();
   }
 
+  /** No new link tells the rival's node to distrust this owner, so the owner has to say it. */
+  @Test
+  void replicaThatHasKeptItsLinks_doesNotOutvoteAStalledOwner() {
+    holdJob(NEWEST, 2);
+    lose((from, to, message) -> from == returning && !(message instanceof Control));
+    awaitBrokenLock();
+
+    assertRivalWaitsDuringAStall();
+  }
+
   private void assertRivalWaitsAfterTheReturn() {
     cluster.network.heal();
     cluster.time.advanceMillis(5_000);
@@ -87,10 +98,21 @@ class LostLockTest extends TransactionCluster {
     assertRivalWaits(unlocked, 3_000);
   }
 
-  /**
-   * @param place of the owner that loses its lock; 0 for the coordinator, or 2
-   */
   private void loseLock(int clusterVersion, int place) {
+    holdJob(clusterVersion, place);
+    cluster.silence(returning.index);
+    cluster.time.advanceMillis(6_000);
+    assertTrue(returning.count("transaction.broken-locks") > 0);
+  }
+
+  private void awaitBrokenLock() {
+    cluster.await(() -> returning.count("transaction.broken-locks") > 0, "a broken lock");
+  }
+
+  /**
+   * @param place of the owner that is to lose its lock; 0 for the coordinator, or 2
+   */
+  private void holdJob(int clusterVersion, int place) {
     Keyspace keyspace = SimulatedCluster.keyspace("", 3, 2, 2).atLevel(Consistency.TRANSACTIONAL);
     SimulatedCluster unstarted =
         new SimulatedCluster(directory, 1, 3, 1, new Keyspaces(List.of(keyspace)));
@@ -105,9 +127,6 @@ class LostLockTest extends TransactionCluster {
     executor = owner("a", 2 - place);
     unlocked = owner("a", 1);
     holdJobWithoutTheSecondOwner();
-    cluster.silence(returning.index);
-    cluster.time.advanceMillis(6_000);
-    assertTrue(returning.count("transaction.broken-locks") > 0);
   }
 
   private void holdJobWithoutTheSecondOwner() {
