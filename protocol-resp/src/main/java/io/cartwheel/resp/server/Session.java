@@ -206,7 +206,7 @@ final class Session implements SessionTurn.Host {
     hasClosed = true;
     if (!saidAll) {
       gone = true;
-      if (isHeldUp()) {
+      if (mayHaveTimedOut()) {
         caller.onAbandoned();
       }
     }
@@ -227,7 +227,7 @@ final class Session implements SessionTurn.Host {
     if (caller.isAbandoned()) {
       return;
     }
-    if (saidAll || !(mayBeLate || isHeldUp())) {
+    if (saidAll || !(mayBeLate || mayHaveTimedOut())) {
       saidAll = true;
     } else {
       if (!input.isParsed() || replies.first() != null) {
@@ -236,6 +236,10 @@ final class Session implements SessionTurn.Host {
       caller.onAbandoned();
     }
     finish();
+  }
+
+  private boolean mayHaveTimedOut() {
+    return isHeldUp() || shedding().isStuckInOutage();
   }
 
   @Override

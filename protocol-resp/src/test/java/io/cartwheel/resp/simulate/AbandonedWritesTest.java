@@ -51,6 +51,38 @@ class AbandonedWritesTest extends GatewayFixture {
     pauseDuringWrites(level, isGateway, pauseMillis);
   }
 
+  /** The outage ends within the lease, so the gateway never stops serving. */
+  @ParameterizedTest
+  @CsvSource({"TRANSACTIONAL, false", "LINEARIZABLE, false", "TRANSACTIONAL, true"})
+  void gatewayThatWasCutOff_dropsOnlyTheWritesThatTimedOut(Consistency level, boolean keepsMember) {
+    start(3, level);
+    SimulatedNode gateway = startGateway();
+    InlineClient closed = at(gateway).expect("SET closed first", "+OK");
+    InlineClient reset = at(gateway).expect("PING", "+PONG");
+    InlineClient patient = at(gateway).expect("PING", "+PONG");
+    InlineClient sender = at(gateway).expect("PING", "+PONG");
+    List<SimulatedNode> zone = keepsMember ? List.of(gateway, member(2)) : List.of(gateway);
+    cutOff(zone);
+    pass(1_400);
+    closed.send("SET closed old");
+    reset.send("SET reset old");
+    patient.send("SET awaited old");
+    pass(600);
+    closed.endOutput();
+    reset.reset();
+    sender.send("SET sent old").endOutput();
+    at(member(0)).expect("MSET closed new reset new", "+OK");
+    pass(200);
+
+    simulation.network.heal();
+    pass(5_000);
+
+    assertEquals(
+        "*4 $3 new $3 new $3 old $3 old",
+        at(member(0)).send("MGET closed reset awaited sent").reply());
+    assertTrue(closed.reply().startsWith(NOT_RUN));
+  }
+
   /** The attempt needs only its answers, which the node reads before the client's close. */
   @Test
   void attemptThatCouldCommitAtOnce_waitsUntilTheSocketsAreRead() {
@@ -193,6 +225,17 @@ class AbandonedWritesTest extends GatewayFixture {
     InlineClient holder = at(member(0)).send("MSET " + String.join(" new ", keys) + " new");
     pass(20);
     return holder;
+  }
+
+  private void cutOff(List<SimulatedNode> zone) {
+    for (SimulatedNode inside : zone) {
+      for (SimulatedNode outside : simulation.nodes) {
+        if (!zone.contains(outside)) {
+          simulation.network.mute(inside.address, outside.address);
+          simulation.network.mute(outside.address, inside.address);
+        }
+      }
+    }
   }
 
   private Runnable pauseSoon(SimulatedNode node) {

@@ -65,6 +65,11 @@ public final class Shedding {
     return phase;
   }
 
+  /** Whether this is a gateway that can use fewer than half of the members. It sheds nobody. */
+  public boolean isGatewayInMinority() {
+    return ring.isGateway() && ring.isInMinority();
+  }
+
   /** Whether a node that is cut off reaches fewer nodes than this, itself included. */
   public boolean lacks(int quorum) {
     return quorum > reachedNodes;

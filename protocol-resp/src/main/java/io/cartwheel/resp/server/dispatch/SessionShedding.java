@@ -11,6 +11,7 @@ import io.cartwheel.resp.server.control.NodeServices;
 import io.cartwheel.resp.server.control.Shedding;
 import io.cartwheel.resp.server.control.Shedding.Phase;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,9 @@ public final class SessionShedding {
     /** The call never runs, and has no reply. */
     SKIP
   }
+
+  /** A client that sends and closes does so at once. One that closes this late has timed out. */
+  private static final long TIMED_OUT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private final Connection connection;
   private final ClientState client;
@@ -73,6 +77,15 @@ public final class SessionShedding {
   /** Whether the client has used keys or channels. From any thread. */
   public boolean usesData() {
     return quorumUsed > 0;
+  }
+
+  /** Whether the oldest command has waited long at a gateway that most members do not answer. */
+  public boolean isStuckInOutage() {
+    PendingCall oldest = replies.first();
+    return oldest != null
+        && !oldest.isUntouched()
+        && node.isGatewayInMinority()
+        && services.clock().monotonicNanos() - oldest.begunNanos >= TIMED_OUT_NANOS;
   }
 
   void onArrived(PendingCall call) {
