@@ -239,6 +239,8 @@ class SystemdClusterTest {
     hosts.on(
         2,
         "sudo sed -i 's,^BACKUP_PLACE=.*,BACKUP_PLACE=/var/backups/cartwheel,' /etc/default/cartwheel-backup");
+    // The directory does not exist yet, so this backup is root's.
+    hosts.on(2, "sudo cartwheel backup create /var/backups/cartwheel");
     hosts.on(2, manual("backup", "systemctl start cartwheel-backup"));
     assertEquals("OK", atFirstGateway("SET order:3 new"));
     hosts.on(2, "sudo cartwheel backup create /var/backups/cartwheel");
