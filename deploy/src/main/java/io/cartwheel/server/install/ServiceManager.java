@@ -9,6 +9,9 @@ import java.util.List;
 
 /** What an installation asks of systemd. Each call returns once its work is done. */
 public interface ServiceManager {
+  /**
+   * Waits for a service that is starting, which counts only if it gets as far as opening a port.
+   */
   boolean isActive(String unit) throws IOException;
 
   /**

@@ -30,7 +30,31 @@ final class Systemd implements ServiceManager {
 
   @Override
   public boolean isActive(String unit) throws IOException {
-    return run(List.of("systemctl", "is-active", "--quiet", unit)).code == 0;
+    return run(List.of("systemctl", "is-active", "--quiet", unit)).code == 0
+        && (unit.equals(Units.SOCKET) || comesToListen(unit));
+  }
+
+  /** To systemd, a node is also active while it fails again and again on a port that is taken. */
+  private static boolean comesToListen(String service) throws IOException {
+    String process = mainProcess(service);
+    if (process.equals("0")) {
+      return false;
+    }
+    long deadline = System.nanoTime() + START_LIMIT.toNanos();
+    try {
+      while (!ProcessSockets.listens(Long.parseLong(process))) {
+        if (System.nanoTime() - deadline > 0) {
+          throw new UserError(
+              UserError.OTHER, service + " runs, but opens no port; see journalctl -u " + service);
+        }
+        LockSupport.parkNanos(POLL.toNanos());
+      }
+      return true;
+    } catch (IOException endedOrHidden) {
+      // Some containers hide the descriptors of other users even from root.
+      LockSupport.parkNanos(POLL.toNanos());
+      return process.equals(mainProcess(service));
+    }
   }
 
   @Override
