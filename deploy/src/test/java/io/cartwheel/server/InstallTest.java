@@ -136,6 +136,20 @@ class InstallTest {
     assertTrue(files().get(DROP_IN).endsWith("ListenStream=\nListenStream=127.0.0.1:6379\n"));
   }
 
+  @ParameterizedTest
+  @CsvSource({"resp.port = 6379, resp.port = 7000", "127.0.0.1 -::1, 127.0.0.2"})
+  void replacedAddress_waitsUntilTheSocketUnitIsStopped(String old, String next) throws Exception {
+    install(ANY);
+    Path file = shop.resolve(ANY + "/gateway.conf");
+    Files.writeString(file, read(file).replace(old, next));
+
+    assertRefused("keep 127.0.0.1:6379 open", () -> install(ANY, List.of(Role.GATEWAY), true));
+
+    services.active.clear();
+    install(ANY, List.of(Role.GATEWAY), true);
+    assertFalse(files().get(DROP_IN).contains("127.0.0.1:6379"));
+  }
+
   @Test
   void redisOnTheGatewaysPort_changesNothing_butAllowsTheMemberAlone() throws Exception {
     services.isRedisRunning = true;

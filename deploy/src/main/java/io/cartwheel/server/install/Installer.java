@@ -3,6 +3,7 @@ package io.cartwheel.server.install;
 import io.cartwheel.server.settings.FileSettings;
 import io.cartwheel.server.settings.Settings;
 import io.cartwheel.server.setup.PlannedNode.Role;
+import io.cartwheel.server.support.Address;
 import io.cartwheel.server.support.UserError;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -86,10 +87,44 @@ public final class Installer {
               "nothing was installed, because the %s would not start: %s"
                   .formatted(role.word(), withAdvice(role, reason, plans.size() > 1)));
         }
+        if (plan.files().containsKey(Role.GATEWAY.settingsFile())
+            && services.isActive(Units.SOCKET)) {
+          requireSocketToFit(settingsIn(staged, Role.GATEWAY));
+        }
       }
     } finally {
       ConfigDirectory.unstage(scratch);
     }
+  }
+
+  /**
+   * An open socket unit keeps its addresses. At the gateway's next start, a port that its settings
+   * lack would fail it, and an address that they lack would stay open.
+   */
+  private void requireSocketToFit(Settings next) throws IOException {
+    List<Address> dropped;
+    try {
+      dropped = new ArrayList<>(Units.addresses(settingsIn(config.path(), Role.GATEWAY)));
+    } catch (UserError beingReplaced) {
+      return;
+    }
+    dropped.removeAll(Units.addresses(next));
+    if (!dropped.isEmpty()) {
+      throw new UserError(
+          UserError.OTHER,
+          ("nothing was installed, because the gateway's socket unit would keep %s open; first run:"
+                  + " sudo systemctl stop %s %s")
+              .formatted(dropped.get(0), Units.SOCKET, Role.GATEWAY.service()));
+    }
+  }
+
+  private static Settings settingsIn(Path directory, Role role) {
+    Map<String, String> texts =
+        FileSettings.read(directory.resolve(role.settingsFile()), warning -> {});
+    if (role == Role.GATEWAY) {
+      texts.put("node.role", "gateway");
+    }
+    return new Settings(texts);
   }
 
   private static String withAdvice(Role role, String reason, boolean hasMember) {
@@ -158,12 +193,7 @@ public final class Installer {
   }
 
   private void start(Role role, Deque<Undo> undo) throws IOException {
-    Map<String, String> texts =
-        FileSettings.read(config.path().resolve(role.settingsFile()), warning -> {});
-    if (role == Role.GATEWAY) {
-      texts.put("node.role", "gateway");
-    }
-    Settings settings = new Settings(texts);
+    Settings settings = settingsIn(config.path(), role);
     List<String> units = new ArrayList<>(List.of(Units.service(role)));
     // A socket unit that is open already keeps its addresses.
     if (Units.canUseSocket(settings) && !services.isActive(Units.SOCKET)) {

@@ -6,6 +6,7 @@ import io.cartwheel.server.support.Address;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.ArrayList;
 import java.util.List;
 
 /** The names of the package's systemd units, and the addresses of the gateway's socket unit. */
@@ -38,14 +39,21 @@ final class Units {
             ListenStream=
             """
                 .formatted(SOCKET));
+    addresses(settings).forEach(one -> text.append("ListenStream=").append(one).append('\n'));
+    return text.toString();
+  }
+
+  /** Where a gateway with these settings serves clients. */
+  static List<Address> addresses(Settings settings) throws UnknownHostException {
+    List<Address> addresses = new ArrayList<>();
     for (String host : settings.hosts("resp")) {
       String numeric = NetUtil.toAddressString(InetAddress.getByName(host));
       for (int port : List.of(settings.number("resp.port"), settings.number("tls-port"))) {
         if (port != 0) {
-          text.append("ListenStream=").append(new Address(numeric, port)).append('\n');
+          addresses.add(new Address(numeric, port));
         }
       }
     }
-    return text.toString();
+    return addresses;
   }
 }
