@@ -48,8 +48,11 @@ public record ConfigDirectory(Path path, UserPrincipal user, GroupPrincipal grou
       Channels.newOutputStream(out).write(text.getBytes(ISO_8859_1));
       handOver(next);
       out.force(true);
+      Files.move(next, path.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+    } finally {
+      // After a failure it may hold a part of a key, which not even a purge would delete.
+      Files.deleteIfExists(next);
     }
-    Files.move(next, path.resolve(name), StandardCopyOption.ATOMIC_MOVE);
     DataDirectory.syncDirectory(path);
   }
 
