@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.format.VersionRange;
+import io.cartwheel.cluster.kit.LastingFault;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.membership.stored.Build;
 import io.cartwheel.cluster.message.ClusterEvent;
@@ -172,6 +173,28 @@ class ExpiredEventsTest extends MessageFixture {
     assertEquals(
         Collections.nCopies(40, List.of("set", "expired")).stream().flatMap(List::stream).toList(),
         payloads(subscriber));
+  }
+
+  @Test
+  void slowOwnerOfVersionSix_announcesTheExpiriesThatWritesFind() {
+    prepare(3);
+    member(0).build = new Build(new VersionRange(1, 6), version -> true);
+    simulation.startAt(Consistency.TRANSACTIONAL);
+    startGateway();
+    pass(DETECTION_MILLIS);
+    InlineClient subscriber = subscribeToExpiries(gateway(0));
+    InlineClient client = at(gateway(0));
+    Runnable recover = LastingFault.starve(ownersOf("hot").get(0), simulation.time, 200);
+
+    for (int i = 0; i < 40; i++) {
+      client.expect("SET other" + i + " v", "+OK");
+      client.expect("SET hot v PX 30 GET", "$-1");
+      pass(31 + i);
+    }
+    recover.run();
+    pass(REMOVAL_MILLIS);
+
+    assertEquals(Collections.nCopies(40, "hot"), payloads(subscriber));
   }
 
   @ParameterizedTest

@@ -13,6 +13,7 @@ import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.version.Lifetimes;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
+import java.util.List;
 
 /**
  * Publishes the {@code expired} events of one shard's keys. A replica may have missed a renewal, so
@@ -158,9 +159,19 @@ public final class Expiries {
     if (isOwed
         && !mayAnyNodePublish()
         && Lifetimes.isWrittenAfterEnd(before, after, nowMillis())
-        && shard.health().isInSync(shard.self())
+        && hasMissedNoRenewal(key, before, after)
         && announcers.isFirst(key)) {
       events.tellNow(new ClusterEvent.Happened(key, ClusterBus.EXPIRED));
     }
+  }
+
+  /**
+   * A slow member is seldom in sync. But a transaction has read all earlier writes, so its version
+   * shows whether there was one in between.
+   */
+  private boolean hasMissedNoRenewal(Key key, Row before, Row after) {
+    return shard.health().isInSync(shard.self())
+        || (shard.ring().keyspaces().consistencyOf(List.of(key)).isTransactional()
+            && after.context().writesBeyond(before.context()) == 1);
   }
 }
