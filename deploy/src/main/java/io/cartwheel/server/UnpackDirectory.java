@@ -30,7 +30,7 @@ final class UnpackDirectory {
     }
   }
 
-  /** For a process that must not write to the data directory. */
+  /** Chooses the directory of a process that must not write to the data directory. */
   static void chooseOutsideData() {
     outsideData().ifPresent(UnpackDirectory::use);
   }

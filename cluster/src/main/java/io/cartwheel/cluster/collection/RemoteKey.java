@@ -71,7 +71,7 @@ public final class RemoteKey implements StoredKey {
    */
   public static final DotAllocator DOTS = new DotAllocator(new SplittableRandom(0), 0);
 
-  /** For a copy whose changes are never stored. */
+  /** The dot of a copy whose changes are never stored. */
   public static final Dot UNUSED_DOT = new Dot(1, 1);
 
   private final Key key;

@@ -9,7 +9,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public interface Caller {
-  /** For a write that goes on whatever becomes of its client. */
+  /** The caller of a write that goes on whatever becomes of its client. */
   Caller NONE =
       new Caller() {
         @Override

@@ -129,7 +129,7 @@ public final class Reservations {
       private final KeyShard keys;
       private final List<Long> positions = new ArrayList<>();
 
-      /** By their indices in the request. */
+      /** The keys that the attempt has found expired, by their indices in the request. */
       private final Map<Integer, ExpiredKey> expired = new LinkedHashMap<>(0);
 
       private KeyLines.@Nullable Place place;
