@@ -229,7 +229,7 @@ final class MessageWorkload implements Workload {
         (connection, subscriber) -> {
           checkArrivals(subscriber, connection.isOpen());
           if (connection.gapNanos != null) {
-            checkClosing(subscriber.subscribe, connection.gapNanos);
+            checkClosing(subscriber, connection.gapNanos);
           }
           checkConnectionOrder(subscriber.posts);
           COUNTERS.forEach(counter -> checkKeyOrder(subscriber.posts, counter));
@@ -269,12 +269,13 @@ final class MessageWorkload implements Workload {
     return window.peers.isEmpty() ? SimulatedNode.machinesAmong(window.nodes) : 1;
   }
 
-  private void checkClosing(Call subscribe, long closedNanos) {
+  private void checkClosing(Subscriber subscriber, long closedNanos) {
+    Call subscribe = subscriber.subscribe;
     List<FaultTimeline.Window> windows =
         simulation.timeline.untilRecovery(closedNanos - LATE_EVENT_NANOS, closedNanos);
     assertTrue(
         windows.size() > 1
-            || (!windows.isEmpty() && hasPublishedAlone(closedNanos))
+            || (!windows.isEmpty() && hasPublishedAlone(subscriber, closedNanos))
             || windows.stream().anyMatch(window -> mayCutOff(window, subscribe.node)),
         () ->
             "%s has closed %s at %.6f s, although it could be reached"
@@ -284,9 +285,10 @@ final class MessageWorkload implements Workload {
 
   /**
    * "A member that is still alone after ten seconds serves its own subscribers again"
-   * (using/pubsub.md). The other nodes' subscribers then miss its messages.
+   * (using/pubsub.md). The other nodes' subscribers then miss its messages. A machine stays alone
+   * for a moment after its network is back, so a message from then counts if it was really missed.
    */
-  private boolean hasPublishedAlone(long untilNanos) {
+  private boolean hasPublishedAlone(Subscriber subscriber, long untilNanos) {
     long aloneNanos = TimeUnit.MILLISECONDS.toNanos(Timeout.RECENT_CUT.millis);
     return simulation.outages.all.stream()
         .filter(outage -> outage.beganNanos() < untilNanos)
@@ -295,12 +297,19 @@ final class MessageWorkload implements Workload {
         .filter(
             cut ->
                 posts.stream()
-                    .map(Post::call)
+                    .filter(post -> cut.nodes().contains(post.call.node))
+                    .filter(post -> post.call.endedNanos > cut.beganNanos() + aloneNanos)
                     .anyMatch(
-                        call ->
-                            cut.strikes(call.node, call.endedNanos)
-                                && call.endedNanos > cut.beganNanos() + aloneNanos))
+                        post ->
+                            post.call.endedNanos < cut.endNanos()
+                                || hasMissed(subscriber, post, untilNanos)))
         .isPresent();
+  }
+
+  private static boolean hasMissed(Subscriber subscriber, Post post, long untilNanos) {
+    return post.call.isAcknowledged()
+        && post.call.endedNanos < untilNanos
+        && !subscriber.posts.contains(post);
   }
 
   private boolean mayCutOff(FaultTimeline.Window window, SimulatedNode node) {
