@@ -49,7 +49,7 @@ enum Excuse {
       "A write that its node had already sent off when it failed can still take effect later."),
   CLOSED_WITHOUT_PAUSE(
       "reference/failover.md",
-      "A node that was not paused runs the commands of a client that sends and then closes."),
+      "Otherwise a node runs the commands of a client that sends and then closes."),
   POPPED_TWICE("reference/failures.md", "An item can be popped once on each side."),
 
   STALE_WAITER(

@@ -2,6 +2,7 @@ package io.cartwheel.resp.command.collection;
 
 import io.cartwheel.cluster.collection.BlockingQueues;
 import io.cartwheel.cluster.collection.ElementKind;
+import io.cartwheel.cluster.request.Caller;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.SingleStep;
 import io.cartwheel.cluster.request.Trait;
@@ -209,7 +210,9 @@ final class BlockedCommand {
   private void checkIn() {
     byte[][] words = command.action().checkIn();
     if (words != null) {
-      command.withWords(words, parser).send(call.services().coordinator(), keys, 0, result -> {});
+      command
+          .withWords(words, parser)
+          .send(call.services().coordinator(), Caller.NONE, keys, 0, result -> {});
     }
   }
 
@@ -429,7 +432,12 @@ final class BlockedCommand {
     }
     for (List<Integer> ofSlot : bySlot.values()) {
       LeaveUpdate update = new LeaveUpdate(ofSlot.stream().map(places::get).toList());
-      update.send(call.services().coordinator(), List.of(keys.get(ofSlot.get(0))), 0, result -> {});
+      update.send(
+          call.services().coordinator(),
+          Caller.NONE,
+          List.of(keys.get(ofSlot.get(0))),
+          0,
+          result -> {});
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command.flush;
 
+import io.cartwheel.cluster.request.Caller;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Failure;
@@ -87,7 +88,8 @@ final class PageDeletion {
             group.stream()
                 .map(index -> new Plan.Write(keys.get(index), DeleteUpdate.ALL))
                 .toList());
-    deletion.send(coordinator, deletion.keys(), 0, result -> onGroupEnded(group, result, end));
+    deletion.send(
+        coordinator, Caller.NONE, deletion.keys(), 0, result -> onGroupEnded(group, result, end));
   }
 
   private void onGroupEnded(List<Integer> group, Result<UpdateResult> result, Runnable end) {

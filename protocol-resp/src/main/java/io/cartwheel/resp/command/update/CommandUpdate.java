@@ -49,15 +49,10 @@ public interface CommandUpdate extends Update<UpdateResult> {
     return ResultCodec.INSTANCE;
   }
 
-  /** Hands it to the cluster, as a query or as a write that outlasts its client. */
-  default void send(
-      Coordinator cluster, List<Key> keys, int w, Consumer<Result<UpdateResult>> done) {
-    send(cluster, Caller.NONE, keys, w, done);
-  }
-
   /**
-   * Hands it to the cluster for a client.
+   * Hands it to the cluster, as a query or as a write.
    *
+   * @param caller {@link Caller#NONE} for a write that outlasts its client
    * @param w how many replicas must store a write; 0 for the keyspace's setting
    */
   default void send(

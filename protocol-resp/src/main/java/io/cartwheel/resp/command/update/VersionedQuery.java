@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command.update;
 
+import io.cartwheel.cluster.request.Caller;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.Trait;
@@ -28,6 +29,7 @@ public record VersionedQuery(CommandUpdate update) implements UpdateWrapper {
     new VersionedQuery(query)
         .send(
             cluster,
+            Caller.NONE,
             keys,
             0,
             result -> {
