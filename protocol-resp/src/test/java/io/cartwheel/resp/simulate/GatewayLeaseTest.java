@@ -9,6 +9,7 @@ import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.format.VersionRange;
 import io.cartwheel.cluster.membership.stored.Build;
 import io.cartwheel.cluster.node.NodeProbe;
+import io.cartwheel.cluster.node.NodeSettings;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.KeyspaceChange;
@@ -177,6 +178,10 @@ class GatewayLeaseTest extends GatewayFixture {
   void hundredGateways_serve_andHalfOfThemFailingHoldsNothingUp() {
     start(3, Consistency.TRANSACTIONAL);
     List<SimulatedNode> gateways = Stream.generate(this::newGateway).limit(100).toList();
+    // With the default budgets, their tables of access times alone would take 400 MB of this heap.
+    NodeSettings.Limits small =
+        new NodeSettings.Limits(1 << 20, 10, 100, 86_400_000L, 5_000, 8L << 20, 0, 32L << 20);
+    gateways.forEach(gateway -> gateway.nodeLimits = small);
     gateways.forEach(SimulatedNode::start);
     gateways.forEach(this::awaitLease);
     gateways.forEach(gateway -> at(gateway).expect("INCR count", ":").expect("SUBSCRIBE c", "*3"));
