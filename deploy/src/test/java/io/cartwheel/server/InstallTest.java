@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.server.install.ConfigDirectory;
 import io.cartwheel.server.install.Folder;
+import io.cartwheel.server.install.InstallRequest;
 import io.cartwheel.server.install.Installer;
 import io.cartwheel.server.install.Machine;
 import io.cartwheel.server.install.ServiceManager;
@@ -346,7 +347,7 @@ class InstallTest {
     Machine machine =
         new Machine(root, new ConfigDirectory(etc, own.owner(), own.group()), services);
     new Installer(machine, printed::add)
-        .install(new Installer.Request(Folder.open(shop.resolve(folder)), roles, replaces));
+        .install(new InstallRequest(Folder.open(shop.resolve(folder)), roles, replaces));
   }
 
   private void copyByHand(String folder) throws IOException {

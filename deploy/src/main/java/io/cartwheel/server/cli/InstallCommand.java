@@ -1,6 +1,7 @@
 package io.cartwheel.server.cli;
 
 import io.cartwheel.server.install.Folder;
+import io.cartwheel.server.install.InstallRequest;
 import io.cartwheel.server.install.Installer;
 import io.cartwheel.server.install.Machine;
 import io.cartwheel.server.migration.report.FailureText;
@@ -67,7 +68,7 @@ final class InstallCommand implements Callable<Integer> {
                 + String.join(", ", folder.roles().stream().map(Role::word).toList()));
       }
       new Installer(Machine.local(), System.out::println)
-          .install(new Installer.Request(folder, roles, replaces));
+          .install(new InstallRequest(folder, roles, replaces));
       if (deletesFolder) {
         System.out.println(
             roles.equals(folder.roles()) ? folder.delete() : "Kept the folder for its other node.");

@@ -3,7 +3,6 @@ package io.cartwheel.server.install;
 import static io.cartwheel.server.setup.SettingsText.CA_FILE;
 import static io.cartwheel.server.setup.SettingsText.IDENTITY_FILE;
 
-import io.cartwheel.server.install.Installer.Request;
 import io.cartwheel.server.settings.FileSettings;
 import io.cartwheel.server.setup.PlannedNode.Role;
 import io.cartwheel.server.setup.SettingsText;
@@ -38,13 +37,13 @@ final class FilePlan {
 
   private final Machine machine;
   private final ConfigDirectory config;
-  private final Request request;
+  private final InstallRequest request;
   private final Folder folder;
   private final Role role;
   private final Map<String, String> files = new LinkedHashMap<>();
   private final List<String> notes = new ArrayList<>();
 
-  private FilePlan(Machine machine, Request request, Role role) {
+  private FilePlan(Machine machine, InstallRequest request, Role role) {
     this.machine = machine;
     this.config = machine.config();
     this.request = request;
@@ -55,7 +54,7 @@ final class FilePlan {
   /**
    * @throws UserError if the node would take the place of another, unasked or while that runs
    */
-  static FilePlan of(Machine machine, Request request, Role role) throws IOException {
+  static FilePlan of(Machine machine, InstallRequest request, Role role) throws IOException {
     FilePlan plan = new FilePlan(machine, request, role);
     plan.plan();
     return plan;

@@ -27,12 +27,6 @@ import java.util.function.Consumer;
  * is completed by the next.
  */
 public final class Installer {
-  /**
-   * @param roles those of the folder that are to be installed
-   * @param replaces whether the folder wins over edited settings, and those of another node
-   */
-  public record Request(Folder folder, List<Role> roles, boolean replaces) {}
-
   private interface Undo {
     void run() throws IOException;
   }
@@ -54,7 +48,7 @@ public final class Installer {
   /**
    * @throws UserError if a check fails, or a node does not start
    */
-  public void install(Request request) throws IOException {
+  public void install(InstallRequest request) throws IOException {
     if (Files.isSameFile(request.folder().path(), config.path())) {
       throw UserError.usage(
           config.path() + " is the target; allowed: a folder from cartwheel init");

@@ -7,7 +7,7 @@ import io.cartwheel.cluster.coordinate.operation.AttemptResult;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.read.bulk.BulkReader;
-import io.cartwheel.cluster.coordinate.read.bulk.BulkReader.Need;
+import io.cartwheel.cluster.coordinate.read.bulk.Need;
 import io.cartwheel.cluster.coordinate.read.bulk.Outcome;
 import io.cartwheel.cluster.coordinate.read.bulk.Outcome.Found;
 import io.cartwheel.cluster.coordinate.read.bulk.SkippedKeys;

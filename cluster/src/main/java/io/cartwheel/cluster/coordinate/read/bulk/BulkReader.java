@@ -13,16 +13,6 @@ import org.jspecify.annotations.Nullable;
  * message to each owner. On the shard's loop only.
  */
 public final class BulkReader {
-  /** What is wanted of a key. */
-  public enum Need {
-    /** Its own row: a string, or the head of a collection of any size. */
-    HEAD,
-    /** All its rows. */
-    ALL_ROWS,
-    /** Only the version that a read of all its rows would get. */
-    VERSION
-  }
-
   private final RequestShard shard;
 
   /** Takes reads until it is full or has been sent. */

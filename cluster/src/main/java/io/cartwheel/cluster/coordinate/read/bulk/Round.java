@@ -5,7 +5,6 @@ import io.cartwheel.cluster.collection.PackCodec;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
-import io.cartwheel.cluster.coordinate.read.bulk.BulkReader.Need;
 import io.cartwheel.cluster.coordinate.read.bulk.Outcome.Missed;
 import io.cartwheel.cluster.message.BulkMessages;
 import io.cartwheel.cluster.message.BulkReadMessages;

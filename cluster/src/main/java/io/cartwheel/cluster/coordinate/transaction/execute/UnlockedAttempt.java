@@ -1,7 +1,7 @@
 package io.cartwheel.cluster.coordinate.transaction.execute;
 
 import io.cartwheel.cluster.coordinate.operation.Operation;
-import io.cartwheel.cluster.coordinate.read.bulk.BulkReader.Need;
+import io.cartwheel.cluster.coordinate.read.bulk.Need;
 import io.cartwheel.cluster.coordinate.read.bulk.Outcome;
 import io.cartwheel.cluster.coordinate.read.bulk.Outcome.Found;
 import io.cartwheel.cluster.message.Attempt;
