@@ -11,7 +11,7 @@ const LANGUAGES = { ".java": "java", ".json": "json", ".yaml": "yaml", ".yml": "
 const CODE_OR_LINK = /^ *```[\s\S]*?^ *```|`[^`\n]*`|\]\(([^)#]+)(#[^)]*)?\)/gm;
 
 const inCheckout = (file) => path.join(checkout, file);
-const isInManual = (file) => file === "README.md" || /^docs\/.*\.\w+$/.test(file);
+const isInManual = (file) => path.basename(file) === "README.md" || /^docs\/.*\.\w+$/.test(file);
 const stagedName = (file) => file.replace(/(^|\/)README\.md$/, "$1index.md");
 
 function write(file, content) {
@@ -45,16 +45,22 @@ function stageSource(file) {
   return `/source/${file}.md`;
 }
 
+const stagedPages = new Set();
+
+/** Also stages the READMEs beside the code to which the page links. */
 function stagePage(page) {
+  if (stagedPages.has(page)) return;
+  stagedPages.add(page);
   const text = fs.readFileSync(inCheckout(page), "utf8");
   const staged = text.replace(CODE_OR_LINK, (whole, address, anchor = "") => {
     if (address === undefined || URL.canParse(address)) return whole;
-    const target = path.join(path.dirname(page), address).replace(/\/$/, "");
+    const target = path.join(address.startsWith("/") ? "." : path.dirname(page), address).replace(/\/$/, "");
     if (target.startsWith("..") || !fs.existsSync(inCheckout(target))) {
       console.error(`${page}: broken link to ${address}`);
       process.exitCode = 1;
       return whole;
     }
+    if (path.basename(target) === "README.md") stagePage(target);
     return `](${isInManual(target) ? stagedName(address) : stageSource(target)}${anchor})`;
   });
   write(stagedName(page), staged);

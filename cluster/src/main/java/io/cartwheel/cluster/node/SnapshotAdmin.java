@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * This node's part in a backup. The backup calls {@link #hold}, {@link #settle}, {@link #take},
  * {@link #settle} and {@link #release}, each on all nodes before the next, and then reads the
- * snapshots; docs/internals/backup.md says why. A node serves one backup at a time, which names
- * itself by an ID. Safe for use by all threads.
+ * snapshots; the README of {@code server.backup} says why. A node serves one backup at a time,
+ * which names itself by an ID. Safe for use by all threads.
  */
 public interface SnapshotAdmin {
   /** The longest that a backup can hold writes. */

@@ -1,6 +1,7 @@
 package io.cartwheel.conformance.manual;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.conformance.kit.LocalCluster;
@@ -39,24 +40,45 @@ class ManualLinksTest {
             # `WAIT`, pub/sub and read-modify-write
             [a](#wait-pubsub-and-read-modify-write) [b](../README.md#licence) [c](../LICENSE)
             [d](#wait) [e](../README.md#none) [f](none.md) [g](../LICENSE#licence)
+            [h](/README.md#licence) [i](/getting-started.md)
             """);
     assertEquals(
         List.of(
             "docs/sample.md: #wait",
             "docs/sample.md: ../README.md#none",
             "docs/sample.md: none.md",
-            "docs/sample.md: ../LICENSE#licence"),
+            "docs/sample.md: ../LICENSE#licence",
+            "docs/sample.md: /getting-started.md"),
         brokenLinks(page));
   }
 
   @Test
   void index_linksToEveryPage() throws IOException {
-    ManualPage index = ManualPage.read("docs/README.md");
-    List<String> unlinked = new ArrayList<>();
-    ManualPage.all().stream().skip(1).forEach(page -> unlinked.add(page.name()));
-    unlinked.remove(index.name());
-    links(index).forEach(link -> unlinked.remove("docs/" + link.getPath()));
-    assertEquals(List.of(), unlinked);
+    assertEquals(List.of(), unlinked(ManualPage.under("docs"), "docs/README.md"));
+  }
+
+  @Test
+  void pagesBesideTheCode_areListedInTheInternals() throws IOException {
+    assertEquals(
+        List.of(), unlinked(ManualPage.besideCode("main"), "docs/internals/architecture.md"));
+    assertEquals(List.of(), unlinked(ManualPage.besideCode("test"), "docs/internals/testing.md"));
+  }
+
+  private static List<ManualPage> unlinked(List<ManualPage> pages, String indexName)
+      throws IOException {
+    assertFalse(pages.isEmpty(), "no pages were found for " + indexName);
+    ManualPage index = ManualPage.read(indexName);
+    Set<Path> linked = new HashSet<>(Set.of(index.file()));
+    links(index).forEach(link -> linked.add(target(index, link)));
+    return pages.stream().filter(page -> !linked.contains(page.file())).toList();
+  }
+
+  /** As on GitHub, a path with a leading slash begins at the top of the checkout. */
+  private static Path target(ManualPage page, URI link) {
+    String path = link.getPath();
+    return path.startsWith("/")
+        ? LocalCluster.CHECKOUT.resolve(path.substring(1)).normalize()
+        : page.file().resolveSibling(path).normalize();
   }
 
   private static List<URI> links(ManualPage page) {
@@ -80,7 +102,7 @@ class ManualLinksTest {
     if (link.getPath().isEmpty()) {
       return anchors(page).contains(link.getFragment());
     }
-    Path target = page.file().resolveSibling(link.getPath()).normalize();
+    Path target = target(page, link);
     return target.startsWith(LocalCluster.CHECKOUT)
         && Files.exists(target)
         && (link.getFragment() == null

@@ -11,21 +11,43 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The README, or a page under {@code docs}.
+ * The README, a page under {@code docs}, or the README of a Java package.
  *
  * @param name its path in the checkout
  */
 public record ManualPage(String name, String text) {
+  static final List<String> MODULES =
+      List.of("storage", "cluster", "protocol-resp", "deploy", "conformance-tests");
+
   private static final Pattern CODE_BLOCK = Pattern.compile("(?ms)^ *```(\\w*)\\n(.*?)^ *```$");
 
   public static ManualPage read(String name) throws IOException {
     return new ManualPage(name, Files.readString(LocalCluster.CHECKOUT.resolve(name)));
   }
 
-  /** The README, then the other pages by name. */
+  /** The README, then the pages under {@code docs}, then those beside the code. */
   static List<ManualPage> all() throws IOException {
     List<ManualPage> pages = new ArrayList<>(List.of(read("README.md")));
-    try (Stream<Path> files = Files.walk(LocalCluster.CHECKOUT.resolve("docs"))) {
+    pages.addAll(under("docs"));
+    pages.addAll(besideCode("main"));
+    pages.addAll(besideCode("test"));
+    return pages;
+  }
+
+  /** The READMEs of the Java packages in {@code src/main} or {@code src/test}. */
+  static List<ManualPage> besideCode(String sourceSet) throws IOException {
+    List<ManualPage> pages = new ArrayList<>();
+    for (String module : MODULES) {
+      pages.addAll(under(module + "/src/" + sourceSet + "/java"));
+    }
+    return pages;
+  }
+
+  /** The pages below a directory, by name; none if it does not exist. */
+  static List<ManualPage> under(String directory) throws IOException {
+    List<ManualPage> pages = new ArrayList<>();
+    Path top = LocalCluster.CHECKOUT.resolve(directory);
+    try (Stream<Path> files = Files.exists(top) ? Files.walk(top) : Stream.empty()) {
       for (Path file : files.filter(f -> f.toString().endsWith(".md")).sorted().toList()) {
         pages.add(read(LocalCluster.CHECKOUT.relativize(file).toString()));
       }

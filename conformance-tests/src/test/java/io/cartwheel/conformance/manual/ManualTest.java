@@ -30,8 +30,7 @@ class ManualTest {
 
   @BeforeAll
   static void findSources() throws IOException {
-    for (String module :
-        List.of("storage", "cluster", "protocol-resp", "deploy", "conformance-tests")) {
+    for (String module : ManualPage.MODULES) {
       try (Stream<Path> files = Files.walk(LocalCluster.CHECKOUT.resolve(module + "/src"))) {
         for (Path file : files.filter(f -> f.toString().endsWith(".java")).toList()) {
           String name = file.getFileName().toString().replace(".java", "");

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 
 /**
  * A snapshot on each node, such that together they have every acknowledged write and no half of
- * one; docs/internals/backup.md has the argument. For one thread.
+ * one; this package's README has the argument. For one thread.
  */
 final class ClusterSnapshot implements Closeable {
   /** Far less than the silence after which a node lets another backup take over. */

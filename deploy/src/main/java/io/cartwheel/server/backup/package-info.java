@@ -1,6 +1,6 @@
 /**
- * Backups of a whole cluster, and restores; docs/internals/backup.md has the design. All of it runs
- * in the command line's process, as a client of the nodes.
+ * Backups of a whole cluster, and restores; README.md has the design. All of it runs in the command
+ * line's process, as a client of the nodes.
  *
  * <p>{@link io.cartwheel.server.backup.BackupJob} has the nodes fix a {@code ClusterSnapshot},
  * merges their rows ({@code MergedRows}), turns those into keys without versions ({@code
