@@ -427,7 +427,7 @@ public final class SettingTable {
               "a client that reads none of its pending replies for this long is disconnected"),
           text(
               "client-output-buffer-limit",
-              "normal 0 0 0",
+              "normal 0 0 0 pubsub 32mb 8mb 60",
               "limit on a client's pending replies, as in Redis: class, hard limit, soft"
                   + " limit, seconds; 0 for none"),
           size(
