@@ -1,6 +1,5 @@
 package io.cartwheel.conformance.manual;
 
-import static java.util.Comparator.comparing;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -28,15 +27,18 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Types every {@code console} block of the manual, command by command, and compares what is
- * printed. A page gets the cluster that it tells its reader to start, or else a plain one. Pages
- * with the same cluster share it, so each must use keys of its own, and leave three nodes running.
+ * printed. A page gets the cluster that it tells its reader to start, or else the one that the
+ * index names: with a gateway if an example uses its port, and otherwise a plain one. Pages with
+ * the same cluster share it, so each must use keys of its own, and leave three nodes running.
  * {@code -Dcartwheel.pages=REGEX} selects pages.
  */
 @Tag("slow")
 class ManualExamplesTest {
   private static final String START = "deploy/bin/cartwheel local";
 
-  /** The tour replaces nodes, so it is the last page on its cluster. */
+  private static final String START_WITH_GATEWAY =
+      START + " --gateway 7010 --consistency transactional --dir .cartwheel/app";
+
   private static final String TOUR = "docs/getting-started.md";
 
   /** {@code ContainerTest} types the examples of these pages. */
@@ -60,7 +62,6 @@ class ManualExamplesTest {
         .flatMap(ManualExamplesTest::splitByCluster)
         .filter(page -> selected.matcher(page.name()).find() && !Example.allOf(page).isEmpty())
         .filter(page -> !IN_CONTAINERS.contains(page.name()))
-        .sorted(comparing(page -> page.name().equals(TOUR)))
         .collect(groupingBy(ManualExamplesTest::startCommand, TreeMap::new, toList()))
         .entrySet()
         .stream()
@@ -80,7 +81,11 @@ class ManualExamplesTest {
         .filter(line -> line.startsWith(START))
         .map(line -> line.replaceAll(" *#.*", ""))
         .findFirst()
-        .orElse(START);
+        .orElse(usesGateway(page) ? START_WITH_GATEWAY : START);
+  }
+
+  private static boolean usesGateway(ManualPage page) {
+    return Example.allOf(page).stream().anyMatch(example -> example.command().contains("-p 7010"));
   }
 
   @ParameterizedTest(name = "{0}")
@@ -122,6 +127,8 @@ class ManualExamplesTest {
                     page, example.command(), example.output(), result.lines(), result.exitCode()));
       }
     }
+    // Otherwise bash would print a notice when a later page kills a node that this one has started.
+    terminal.type("disown -a");
   }
 
   /** Waits until the nodes have caught up with their start, or with the previous page's changes. */
@@ -146,6 +153,16 @@ class ManualExamplesTest {
         assertTrue(
             Stream.of(page.text().split("\n## ")).limit(2).anyMatch(s -> s.contains("```console")),
             page + " has no tested example in its introduction or its first section");
+      }
+    }
+  }
+
+  @Test
+  void readmeAndPagesForUsers_runOnTheClusterThatTheIndexRecommends() throws IOException {
+    assertEquals(START_WITH_GATEWAY, startCommand(ManualPage.read("docs/README.md")));
+    for (ManualPage page : ManualPage.all()) {
+      if (page.name().matches("README.md|" + TOUR + "|docs/using/.*")) {
+        assertEquals(START_WITH_GATEWAY, startCommand(page), page.name());
       }
     }
   }
