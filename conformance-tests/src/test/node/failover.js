@@ -1,4 +1,4 @@
-// ioredis and node-redis, with their defaults or with the settings of docs/using/connecting.md.
+// ioredis and node-redis, with their defaults or with the settings of docs/reference/without-a-gateway.md.
 // The class Applications of ClientFailoverTest describes the arguments and the output.
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";

@@ -1,6 +1,6 @@
 <?php
 
-// Predis and phpredis, as docs/using/connecting.md sets them up. Arguments: LIBRARY MODE PORT...
+// Predis and phpredis, as docs/reference/without-a-gateway.md sets them up. Arguments: LIBRARY MODE PORT...
 // Each line of the input is `read KEY` or `count KEY`, and is answered with a number or an error.
 
 declare(strict_types=1);

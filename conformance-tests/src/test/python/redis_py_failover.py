@@ -1,4 +1,4 @@
-"""redis-py, with its defaults or with the settings of docs/using/connecting.md.
+"""redis-py, with its defaults or with the settings of docs/reference/without-a-gateway.md.
 
 The class Applications of ClientFailoverTest describes the arguments and the output.
 """

@@ -34,7 +34,7 @@ import java.util.stream.Collectors;
 final class Applications implements AutoCloseable {
   private static final Path PYTHON = Path.of("../.cartwheel/redis-py-7.4.0/bin/python");
   private static final Path HAPROXY = Path.of("/usr/sbin/haproxy");
-  private static final Path PAGE = Path.of("../docs/using/connecting.md");
+  private static final Path PAGE = Path.of("../docs/reference/without-a-gateway.md");
   private static final Pattern LINE = Pattern.compile("(\\S+ [A-Z]+) (\\d+) (\\d+) (\\d+) ?(.*)");
 
   /** A write, job or message; the error is empty for a success. */

@@ -14,7 +14,7 @@ import redis.clients.jedis.RedisClusterClient;
 import redis.clients.jedis.RedisSentinelClient;
 import redis.clients.jedis.UnifiedJedis;
 
-/** Jedis, with its defaults or with the settings of {@code docs/using/connecting.md}. */
+/** Jedis, with its defaults or with the settings of {@code docs/reference/without-a-gateway.md}. */
 final class JedisLibrary implements JavaApplication.Library {
   private final UnifiedJedis client;
 

@@ -26,7 +26,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Lettuce, with its defaults or with the settings of {@code docs/using/connecting.md}. */
+/**
+ * Lettuce, with its defaults or with the settings of {@code docs/reference/without-a-gateway.md}.
+ */
 final class LettuceLibrary implements JavaApplication.Library {
   private static final ClientResources DEFAULT = ClientResources.create();
   private static final ClientResources TUNED =
