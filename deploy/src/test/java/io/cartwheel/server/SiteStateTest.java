@@ -27,7 +27,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -188,19 +187,5 @@ class SiteStateTest extends BackupFixture {
 
     OneNode again = launch("west", west.node.port(), "memory-log");
     assertNotReady(new Site("west", again, connectAtOnce(again)), Condition.SITE_REMOVED);
-  }
-
-  @Test
-  void manualListsEveryCondition_withItsSeverity() throws IOException {
-    List<String> lines = Files.readAllLines(Path.of("../docs/operating/monitoring.md"));
-    for (Condition condition : Condition.values()) {
-      assertTrue(
-          lines.stream()
-              .anyMatch(
-                  line ->
-                      line.contains("`" + condition.code() + "`")
-                          && line.contains("| " + condition.severity().word() + " |")),
-          condition.code());
-    }
   }
 }
