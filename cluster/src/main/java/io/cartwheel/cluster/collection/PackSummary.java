@@ -12,6 +12,12 @@ import java.util.List;
  * What a change of a pack's elements means for the structures that follow a replica's rows. With
  * it, a replica stores a record that it has not decoded. Immutable.
  *
+ * <pre>
+ * summary = change of the hash tree (8), count, hashes of added IDs (8 each),
+ *           removed rows (varint), 100 + change in tombstones (varint), rows (varint),
+ *           bytes of names and values (varint), whether a field expires (1), [its expiry in ms (8)]
+ * </pre>
+ *
  * @param treeChange the exclusive or of the {@link TreeHash} of each changed element, before and
  *     after
  * @param addedIds the {@linkplain EntryId#hash hashes} of the elements that had no row

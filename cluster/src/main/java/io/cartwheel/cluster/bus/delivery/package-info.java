@@ -6,7 +6,7 @@
  * subscribers ({@code Broadcaster}), and subscribers that have missed some are closed ({@code
  * LocalSubscribers}). Gateways have no links to each other, so a member relays between them ({@code
  * RelaySender}, {@code GatewayRelay}, {@code RelayReceiver}). See {@code
- * docs/internals/message-delivery.md}.
+ * docs/internals/messages.md}.
  *
  * <p>May import {@code route}. Start with {@link io.cartwheel.cluster.bus.delivery.EventStream}.
  */

@@ -4,7 +4,7 @@
  * <p>{@code Publications} wait in {@code KeyLines} at the coordinators of their keys, and a {@code
  * Publisher} sends them. A transaction reserves its places there ({@code AttemptPublications},
  * {@code Reservations}). The client's node learns of the arrival through {@code Receipts}. See
- * {@code docs/internals/message-order.md}.
+ * {@code docs/internals/messages.md}.
  *
  * <p>{@code Expiries} tells that a key has expired, if this node is among its {@code Announcers}
  * and the owners confirm it ({@code ExpiryChecks}). See {@code docs/internals/expiry-events.md}.
