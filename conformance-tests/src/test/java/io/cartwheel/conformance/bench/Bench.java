@@ -166,7 +166,7 @@ public final class Bench {
               options.against() ? List.of(launcher, commit) : List.of(launcher),
               progress,
               home);
-      case "gateway" -> new RecommendedSetup(options, sandbox, launcher, commit, progress);
+      case "gateway" -> new RecommendedSetup(options, sandbox, launcher, commit, progress, home);
       case "consistency" -> new ConsistencyCosts(options, sandbox, launcher, progress);
       case "failover" -> new Failover(options, sandbox, home, progress);
       case "cache" -> new CacheCost(options, sandbox, launcher, progress);

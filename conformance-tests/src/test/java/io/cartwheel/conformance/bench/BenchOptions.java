@@ -20,6 +20,7 @@ import java.util.stream.Stream;
  * @param applications that one part runs
  * @param callers how the applications connect
  * @param nodes sizes of clusters
+ * @param gateways of the recommended setup
  * @param delayMillis of each message between nodes; 0 for none
  * @param fsync when clusters sync
  * @param valueBytes sizes of values
@@ -44,6 +45,7 @@ record BenchOptions(
     List<Application> applications,
     List<Callers> callers,
     List<Integer> nodes,
+    int gateways,
     int delayMillis,
     List<String> fsync,
     List<Integer> valueBytes,
@@ -145,6 +147,7 @@ record BenchOptions(
                              leaderboard, ycsb-a, ycsb-b (all)
         --connections C[,..] that the 50 callers of an application share (50,1)
         --nodes N[,...]      sizes of clusters (1,3); parts that need one take the largest
+        --gateways G         over which the part gateway also spreads its clients (3)
         --fsync MODE[,...]   when those of the first part sync: everysec, always, no (all)
         --value-bytes B[,..] sizes of the values (100,4096)
         --keys K             how many there are of small values, or items of an application (100000)
@@ -178,8 +181,8 @@ record BenchOptions(
       applications  a session store, a rate limiter, job queues, hot pages, a leaderboard, and YCSB's mixes
                     A and B, beside Redis with its append-only file and Kvrocks, which micromamba fetches for it
       queues        BullMQ, Sidekiq and Celery, beside Redis with its append-only file and two replicas
-      gateway       the recommended setup: SET, GET, HSET and two scripts on transactional keys at a
-                    gateway, beside eventual keys at a member, Redis and Kvrocks
+      gateway       the cluster that cartwheel init writes: commands, scripts, pipelines, one client and
+                    BullMQ, at one gateway and at several; beside eventual keys at a member, Redis and Kvrocks
       consistency   each consistency level beside etcd, and the longest wait after a kill
       failover      acknowledged writes lost and seconds without service when a machine is killed, paused
                     or cut off, beside Redis 7 or later with Sentinel; needs Linux
@@ -217,6 +220,7 @@ record BenchOptions(
                 "--connections",
                 "--delay",
                 "--nodes",
+                "--gateways",
                 "--fsync",
                 "--value-bytes",
                 "--keys",
@@ -242,6 +246,7 @@ record BenchOptions(
             .map(Callers::new)
             .toList(),
         given.numbers("--nodes", List.of(1, 3)),
+        given.number("--gateways", 3),
         given.number("--delay", 0),
         given.choices("--fsync", FSYNC, quick ? List.of("everysec") : FSYNC),
         given.numbers("--value-bytes", quick ? List.of(100) : List.of(100, 4096)),

@@ -256,7 +256,7 @@ class BenchTest {
 
   @Test
   void gateway_standsBesideAMember() throws Exception {
-    Ended ended = run("--only gateway --nodes 1 --keys 300" + briefly());
+    Ended ended = run("--only gateway --gateways 2 --keys 300" + briefly());
 
     assertHasRows(
         ended,
@@ -265,17 +265,25 @@ class BenchTest {
         "HSET",
         "limiter",
         "two-key script",
+        "HGETALL",
+        "MGET of the same ten keys",
+        "SET, P16",
+        "GET, one client",
+        "BullMQ",
         "redis-server, AOF everysec",
         "eventual, at a member",
-        "transactional, at a gateway");
+        "transactional, at a gateway",
+        "transactional, at 2 gateways");
   }
 
   @Test
   void delay_liesBetweenAGatewayAndItsMember() throws Exception {
-    Ended ended = run("--only gateway --nodes 1 --delay 25 --keys 300" + briefly());
+    Ended ended = run("--only gateway --gateways 1 --delay 25 --keys 300" + briefly());
 
     assertHasRows(ended, "SET");
-    assertEachCallerAwaitsARoundTrip(ended, "transactional, at a gateway", 5);
+    String withoutPipelines = ended.output.substring(0, ended.output.indexOf("| SET, P16"));
+    assertEachCallerAwaitsARoundTrip(
+        new Ended(ended.code, withoutPipelines), "transactional, at a gateway", 7);
   }
 
   @Test

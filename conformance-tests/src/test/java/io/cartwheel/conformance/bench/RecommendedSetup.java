@@ -5,20 +5,27 @@ import io.cartwheel.conformance.bench.load.Capacity;
 import io.cartwheel.conformance.bench.report.Figure;
 import io.cartwheel.conformance.bench.report.Report;
 import io.cartwheel.conformance.bench.server.Deployment;
+import io.cartwheel.conformance.bench.server.InitCluster;
 import io.cartwheel.conformance.bench.server.Launcher;
 import io.cartwheel.conformance.bench.server.Sandbox;
 import io.cartwheel.conformance.bench.server.Servers;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Transactional keys at a gateway. They take turns with eventual keys at a member, Redis and
- * Kvrocks or, with {@code --against}, with the same setup of another commit.
+ * The cluster that {@code cartwheel init} writes, with the clients at one gateway and at several.
+ * It takes turns with eventual keys at a member, Redis and Kvrocks or, with {@code --against}, with
+ * the same setup of another commit.
+ *
+ * @param home the checkout that has the queue library's program
  */
 @NullMarked
 record RecommendedSetup(
@@ -26,90 +33,169 @@ record RecommendedSetup(
     Sandbox sandbox,
     Launcher checkout,
     Launcher commit,
-    Consumer<String> progress)
+    Consumer<String> progress,
+    Path home)
     implements Experiment {
-  private static final String CONSISTENCY = "keyspaces.default.consistency";
-
   /** Without blanks, which separate the words of a command. */
   private static final String TWO_KEY_SCRIPT =
       "return{redis.call('HSET',KEYS[1],'f',ARGV[1]),redis.call('RPUSH',KEYS[2],ARGV[1]),"
           + "redis.call('LPOP',KEYS[2])}";
 
-  private record Contender(
-      String name, Servers servers, RedisBenchmark client, boolean isCartwheel) {}
+  private static final String QUEUE = "BullMQ";
+  private static final int QUEUE_CONCURRENCY = 24;
+  private static final int PIPELINE = 16;
+  private static final int MGET_KEYS = 10;
+
+  /** One row of each table, with its loads by the tables' titles. */
+  private record Contender(String name, Servers servers, Map<String, Turns.Load> loads) {}
 
   @Override
   public List<String> run(Report report) throws IOException {
     report.section("The recommended setup");
     report.text(
         """
-        Transactional keys at one gateway. Members: %d. %d clients each send one command at a time, on %s keys. \
-        `HSET` sets three fields, and the limiter is an `EVAL` of `INCR` and `EXPIRE`. The two-key script runs \
-        `HSET`, `RPUSH` and `LPOP`, without a hash tag. CPU time includes the \
-        gateway's. Each ratio is to the first row: the median of %d rounds, and their range.\
+        The files of `cartwheel init`: %d members, transactional keys, and TLS between all nodes. Unless a title \
+        says otherwise, %d clients each send one command at a time, on %s keys. `HSET` sets three fields, and the \
+        limiter is an `EVAL` of `INCR` and `EXPIRE`. The two-key script runs `HSET`, `RPUSH` and `LPOP`, without a \
+        hash tag. BullMQ's figures are per job, with %d jobs in flight. CPU time includes the gateways'. Each ratio \
+        is to the first row: the median of %d rounds, and their range.\
         """
             .formatted(
-                options.mostNodes(),
+                members(),
                 Capacity.CONNECTIONS,
                 Figure.whole(options.keys()),
+                QueueWorkers.JOBS_IN_FLIGHT,
                 options.rounds()));
     List<Contender> contenders = new ArrayList<>();
+    List<Runnable> closers = new ArrayList<>();
     try {
-      startAll(contenders::add);
-      for (Contender one : contenders) {
-        warmUp(one);
-      }
-      for (Map.Entry<String, Work> load : loads().entrySet()) {
-        Turns turns = new Turns(load.getKey(), options, progress);
+      startAll(contenders, closers);
+      for (String title : contenders.get(0).loads.keySet()) {
+        Turns turns = new Turns(title, options, progress);
         for (Contender one : contenders) {
-          turns.add(one.name, one.servers, 0, millis -> one.client.run(load.getValue(), millis));
+          if (one.loads.containsKey(title)) {
+            turns.add(one.name, one.servers, 0, one.loads.get(title));
+          }
         }
         report.table(turns.measure());
+        if (options.against() && turns.has("checkout, " + atAllGateways())) {
+          report.text(turns.compare("checkout, " + atAllGateways(), "commit, " + atAllGateways()));
+        }
       }
     } finally {
-      contenders.forEach(one -> one.servers.close());
+      closers.forEach(Runnable::run);
     }
     return List.of();
   }
 
-  private void startAll(Consumer<Contender> started) throws IOException {
-    Deployment members = new Deployment(options.mostNodes(), "everysec");
-    Deployment transactional = members.with(CONSISTENCY, "transactional");
+  private int members() {
+    return Math.max(InitCluster.MIN_MEMBERS, options.mostNodes());
+  }
+
+  private String atAllGateways() {
+    return "at " + options.gateways() + " gateways";
+  }
+
+  private void startAll(List<Contender> contenders, List<Runnable> closers) throws IOException {
     if (options.against()) {
-      started.accept(cluster("commit", commit.startWithGateway(transactional)));
-      started.accept(cluster("checkout", checkout.startWithGateway(transactional)));
+      contenders.addAll(startRecommended("commit", commit, closers));
+      contenders.addAll(startRecommended("checkout", checkout, closers));
       return;
     }
-    started.accept(cluster("eventual, at a member", checkout.start(members)));
-    started.accept(
-        cluster("transactional, at a gateway", checkout.startWithGateway(transactional)));
-    for (Deployment rival : options.rivals(Deployment.redisWithLog(members.fsync()))) {
-      if ((rival.copies() > 1) == (members.copies() > 1)) {
-        Servers servers = checkout.start(rival);
-        started.accept(
-            new Contender(rival.name(), servers, new RedisBenchmark(sandbox, servers), false));
-      }
+    Deployment members = new Deployment(members(), "everysec");
+    contenders.add(start("eventual, at a member", members, closers));
+    contenders.addAll(startRecommended("transactional", checkout, closers));
+    Deployment redis = Deployment.redisWithLog(members.fsync()).replicated();
+    contenders.add(start(redis.name(), redis, closers));
+    if (Launcher.hasKvrocks()) {
+      Deployment kvrocks = Deployment.KVROCKS.replicated();
+      contenders.add(start(kvrocks.name(), kvrocks, closers));
     }
   }
 
-  private Contender cluster(String name, Servers servers) {
-    return new Contender(name, servers, new RedisBenchmark(sandbox, servers), true);
+  private Contender start(String name, Deployment deployment, List<Runnable> closers)
+      throws IOException {
+    Servers servers = checkout.start(deployment);
+    Contender contender = new Contender(name, servers, commandLoads(servers, 1));
+    // BullMQ's scripts fail on Kvrocks.
+    if (deployment.isRedis() || deployment.isCartwheel()) {
+      contender.loads.put(QUEUE, queueLoad(servers, 1, closers));
+    }
+    closers.add(servers::close);
+    warmUp(
+        List.of(contender), deployment.isCartwheel() ? options.firstWarmUpMillis(deployment) : 0);
+    return contender;
   }
 
-  private Map<String, Work> loads() {
-    Map<String, Work> loads = new LinkedHashMap<>();
-    loads.put("SET", work("SET"));
-    loads.put("GET", work("GET"));
-    loads.put("HSET", work("HSET"));
-    loads.put("limiter", work("EVAL"));
-    String script = "EVAL " + TWO_KEY_SCRIPT + " 2 job:__rand_int__ log:__rand_int__ __rand_int__";
-    loads.put("two-key script", new Work(script, 1, options.keys(), 1));
+  private List<Contender> startRecommended(String name, Launcher build, List<Runnable> closers)
+      throws IOException {
+    Servers servers = build.startFromInit(members(), options.gateways()).servers();
+    List<Contender> rows = new ArrayList<>();
+    for (int gateways : IntStream.of(1, options.gateways()).distinct().toArray()) {
+      Map<String, Turns.Load> loads = commandLoads(servers, gateways);
+      loads.put(QUEUE, queueLoad(servers, gateways, closers));
+      String place = gateways == 1 ? "at a gateway" : atAllGateways();
+      rows.add(new Contender(name + ", " + place, servers, loads));
+    }
+    closers.add(servers::close);
+    warmUp(rows, servers.ports().size() * options.nodeWarmUpMillis());
+    return rows;
+  }
+
+  /** The loads of {@code redis-benchmark}, whose clients are divided among the first ports. */
+  private Map<String, Turns.Load> commandLoads(Servers servers, int ports) {
+    RedisBenchmark client = new RedisBenchmark(sandbox, servers).spreadOver(ports);
+    Map<String, Turns.Load> loads = new LinkedHashMap<>();
+    works()
+        .forEach(
+            (title, work) -> {
+              if (work.connections() >= ports) {
+                loads.put(title, millis -> client.run(work, millis));
+              }
+            });
     return loads;
   }
 
-  /** The command as {@link CommandCosts} sends it, but without a pipeline. */
-  private Work work(String command) {
-    return new Work(command + " " + lineOf(command).arguments(), 1, options.keys(), 1);
+  /** A queue with a worker process at each of the first ports. */
+  private Turns.Load queueLoad(Servers servers, int ports, List<Runnable> closers)
+      throws IOException {
+    QueueWorkers workers = new QueueWorkers(sandbox, servers);
+    closers.add(workers::close);
+    for (int port : servers.ports().subList(0, ports)) {
+      workers.start(
+          QueueWorkers.program("bullmq", home),
+          port,
+          "jobs" + ports,
+          (QUEUE_CONCURRENCY + ports - 1) / ports);
+    }
+    return workers::run;
+  }
+
+  private Map<String, Work> works() {
+    Map<String, Work> works = new LinkedHashMap<>();
+    for (String command : List.of("SET", "GET", "HSET", "HGETALL")) {
+      works.put(command, work(command, 1));
+    }
+    works.put("limiter", work("EVAL", 1));
+    String script = "EVAL " + TWO_KEY_SCRIPT + " 2 job:__rand_int__ log:__rand_int__ __rand_int__";
+    works.put("two-key script", new Work(script, 1, options.keys(), 1));
+    String sameKeys =
+        IntStream.range(0, MGET_KEYS)
+            .mapToObj("k:%012d"::formatted)
+            .collect(Collectors.joining(" "));
+    works.put("MGET of the same ten keys", new Work("MGET " + sameKeys, 1, options.keys(), 1));
+    for (String command : List.of("SET", "GET")) {
+      works.put(command + ", P" + PIPELINE, work(command, PIPELINE));
+    }
+    for (String command : List.of("SET", "GET")) {
+      works.put(command + ", one client", work(command, 1).onOneConnection());
+    }
+    return works;
+  }
+
+  /** The command as {@link CommandCosts} sends it. */
+  private Work work(String command, int pipeline) {
+    return new Work(command + " " + lineOf(command).arguments(), 1, options.keys(), pipeline);
   }
 
   private CommandCosts.Line lineOf(String command) {
@@ -119,16 +205,23 @@ record RecommendedSetup(
         .orElseThrow();
   }
 
-  /** Stores the keys that GET reads, and lets the JVMs compile the code of all loads. */
-  private void warmUp(Contender one) throws IOException {
-    progress.accept(one.name + ", warm-up");
-    lineOf("SET").prepare(one.client, options);
+  /**
+   * Stores the keys that are read, and lets the JVMs of one cluster compile the code of all loads.
+   */
+  private void warmUp(List<Contender> rows, long mostMillis) throws IOException {
+    Contender first = rows.get(0);
+    progress.accept(first.name + ", warm-up");
+    RedisBenchmark client = new RedisBenchmark(sandbox, first.servers);
+    lineOf("SET").prepare(client, options);
+    lineOf("HSET").prepare(client, options);
     WarmUp.run(
-        one.servers,
-        one.isCartwheel ? one.servers.ports().size() * options.nodeWarmUpMillis() : 0,
+        first.servers,
+        mostMillis,
         () -> {
-          for (Work work : loads().values()) {
-            one.client.run(work, options.millis() / 2);
+          for (Contender row : rows) {
+            for (Turns.Load load : row.loads.values()) {
+              load.run(options.millis() / 2);
+            }
           }
         });
   }

@@ -5,10 +5,12 @@ import io.cartwheel.conformance.bench.server.Sandbox;
 import io.cartwheel.conformance.bench.server.Servers;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -20,8 +22,8 @@ import java.util.regex.Pattern;
 final class RedisBenchmark {
   private static final long TIMEOUT_MILLIS = TimeUnit.MINUTES.toMillis(3);
 
-  /** Sent in the first run, which finds out how fast the servers are. */
-  private static final long FIRST_REQUESTS = 1_000;
+  /** Of each connection in the first run, which finds out how fast the servers are. */
+  private static final long FIRST_ROUND_TRIPS = 20;
 
   /** The program replaces this with a random number below the number of keys, in each request. */
   private static final String RANDOM = "__rand_int__";
@@ -36,7 +38,15 @@ final class RedisBenchmark {
    * @param keys of which each request takes a random one
    * @param pipeline requests that a connection sends at once
    */
-  record Work(String command, int valueBytes, int keys, int pipeline) {
+  record Work(String command, int valueBytes, int keys, int pipeline, int connections) {
+    Work(String command, int valueBytes, int keys, int pipeline) {
+      this(command, valueBytes, keys, pipeline, Capacity.CONNECTIONS);
+    }
+
+    Work onOneConnection() {
+      return new Work(command, valueBytes, keys, pipeline, 1);
+    }
+
     String name() {
       return command + " P" + pipeline;
     }
@@ -62,6 +72,7 @@ final class RedisBenchmark {
   private final Sandbox sandbox;
   private final Servers servers;
   private final List<String> options;
+  private final int ports;
   private final Map<Work, Double> perSecond = new HashMap<>();
 
   RedisBenchmark(Sandbox sandbox, Servers servers) {
@@ -72,9 +83,19 @@ final class RedisBenchmark {
    * @param options further ones of every run
    */
   RedisBenchmark(Sandbox sandbox, Servers servers, List<String> options) {
+    this(sandbox, servers, options, 1);
+  }
+
+  private RedisBenchmark(Sandbox sandbox, Servers servers, List<String> options, int ports) {
     this.options = options;
     this.sandbox = sandbox;
     this.servers = servers;
+    this.ports = ports;
+  }
+
+  /** A client that divides its connections among so many of the servers' first ports. */
+  RedisBenchmark spreadOver(int count) {
+    return new RedisBenchmark(sandbox, servers, options, count);
   }
 
   /**
@@ -100,21 +121,38 @@ final class RedisBenchmark {
    */
   Run run(Work work, long millis) throws IOException {
     double expected = perSecond.getOrDefault(work, 0.0) * millis / 1_000;
-    return send(work, Math.max(FIRST_REQUESTS * work.pipeline, Math.round(expected)));
+    return send(
+        work, Math.max(FIRST_ROUND_TRIPS * work.connections * work.pipeline, Math.round(expected)));
   }
 
   /** The same for a number of requests. */
   Run send(Work work, long requests) throws IOException {
     long cpuBefore = servers.cpuMicros();
+    long share = Math.max(1, requests / ports);
+    List<Callable<Double>> processes = new ArrayList<>();
+    for (int i = 0; i < ports; i++) {
+      List<String> words =
+          words(work, servers.ports().get(i), (work.connections + i) / ports, share);
+      processes.add(() -> perSecond(sandbox.run(words, TIMEOUT_MILLIS), work.title()));
+    }
+    // The shares are equal, so the run lasts as long as the slowest process.
+    double rate = ports * Collections.min(Parallel.run(processes));
+    servers.awaitReplicas();
+    double cpuMicros = servers.cpuMicros() - cpuBefore;
+    perSecond.put(work, rate);
+    return new Run(rate, cpuMicros / (ports * share), ports * share);
+  }
+
+  private List<String> words(Work work, int port, int connections, long requests) {
     List<String> words =
         new ArrayList<>(
             List.of(
                 "redis-benchmark",
                 "--csv",
                 "-p",
-                Integer.toString(servers.ports().get(0)),
+                Integer.toString(port),
                 "-c",
-                Integer.toString(Capacity.CONNECTIONS),
+                Integer.toString(connections),
                 "-d",
                 Integer.toString(work.valueBytes),
                 "-r",
@@ -128,11 +166,7 @@ final class RedisBenchmark {
         work.title().contains(" ")
             ? List.of(work.title().split(" "))
             : List.of("-t", work.command.toLowerCase(Locale.ROOT)));
-    String printed = sandbox.run(words, TIMEOUT_MILLIS);
-    servers.awaitReplicas();
-    double cpuMicros = servers.cpuMicros() - cpuBefore;
-    perSecond.put(work, perSecond(printed, work.title()));
-    return new Run(perSecond.get(work), cpuMicros / requests, requests);
+    return words;
   }
 
   /** What its table of comma-separated values says of a command. */

@@ -42,6 +42,10 @@ final class Turns {
     rows.put(name, new Row(servers, load, new ArrayList<>(), new ArrayList<>()));
   }
 
+  boolean has(String name) {
+    return rows.containsKey(name);
+  }
+
   Table measure() throws IOException {
     List<Row> order = new ArrayList<>(rows.values());
     List<Run> unit = order.get(0).runs;

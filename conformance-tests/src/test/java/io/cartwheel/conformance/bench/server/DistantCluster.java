@@ -20,19 +20,15 @@ record DistantCluster(Path command, Startup startup, SlowLinks links) {
   /** One of those that {@link FreePorts} checks, and that a node does not use unless asked to. */
   private static final int LINK_PORT_OFFSET = 5_000;
 
-  /** Returns once all nodes are in sync. A gateway gets the first port. */
-  Servers start(int size, boolean hasGateway, Map<String, String> environment, Path directory)
-      throws IOException {
-    List<Integer> ports = FreePorts.row(hasGateway ? size + 1 : size);
-    List<Integer> members = ports.subList(ports.size() - size, ports.size());
+  /** Returns once all nodes are in sync. */
+  Servers start(int size, Map<String, String> environment, Path directory) throws IOException {
+    List<Integer> ports = FreePorts.row(size);
     List<Runnable> ends = new ArrayList<>();
     List<Process> nodes = new ArrayList<>();
     try {
-      members.forEach(
-          port -> ends.add(links.open(port + LINK_PORT_OFFSET, port + PEER_PORT_OFFSET)));
+      ports.forEach(port -> ends.add(links.open(port + LINK_PORT_OFFSET, port + PEER_PORT_OFFSET)));
       for (int port : ports) {
-        ProcessBuilder builder =
-            members.contains(port) ? node(port, members) : gateway(port, members);
+        ProcessBuilder builder = node(port, ports);
         builder.directory(directory.toFile()).environment().putAll(environment);
         Path printed = directory.resolve("printed-" + port);
         Process node = startup.start(builder, printed);
@@ -46,7 +42,7 @@ record DistantCluster(Path command, Startup startup, SlowLinks links) {
         startup.await(
             nodes.get(i),
             directory.resolve("printed-" + port),
-            () -> takesWrites(port) && (!members.contains(port) || isInSync(port)));
+            () -> takesWrites(port) && isInSync(port));
       }
     } catch (IOException | RuntimeException e) {
       ends.forEach(Runnable::run);
@@ -75,12 +71,6 @@ record DistantCluster(Path command, Startup startup, SlowLinks links) {
         .environment()
         .merge("CARTWHEEL_JAVA_OPTS", "-Xmx512m", (user, ours) -> ours + " " + user);
     return builder;
-  }
-
-  /** A gateway opens all its connections itself, so the members' links delay them too. */
-  private ProcessBuilder gateway(int port, List<Integer> members) {
-    return new ProcessBuilder(
-        command.toString(), "gateway", "--port", Integer.toString(port), "--seeds", seeds(members));
   }
 
   private static String seeds(List<Integer> members) {

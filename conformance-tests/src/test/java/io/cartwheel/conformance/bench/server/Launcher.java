@@ -15,8 +15,7 @@ import java.util.regex.Pattern;
 
 /** Starts what is to be measured, on free ports of this machine. */
 public final class Launcher {
-  private static final Pattern NODE =
-      Pattern.compile("(?m)^(?:node \\d+|gateway): port (\\d+), pid (\\d+)$");
+  private static final Pattern NODE = Pattern.compile("(?m)^node \\d+: port (\\d+), pid (\\d+)$");
   private static final String READY = "Ctrl-C stops all nodes.";
   private static final String FSYNC = "CARTWHEEL_KEYSPACES_DEFAULT_FSYNC";
   private static final String ENGINE = "CARTWHEEL_STORAGE_ENGINE";
@@ -60,24 +59,18 @@ public final class Launcher {
     if (links == null || deployment.nodes() == 1) {
       return cluster(deployment);
     }
-    return distantCluster(deployment, /* hasGateway= */ false);
-  }
-
-  /** As {@link #start}, with a gateway. Its port is the first. */
-  public Servers startWithGateway(Deployment deployment) throws IOException {
-    progress.accept(deployment.name() + " starts with a gateway");
-    if (links != null) {
-      return distantCluster(deployment, /* hasGateway= */ true);
-    }
-    build();
-    List<Integer> ports = FreePorts.row(1 + deployment.nodes());
-    return cluster(deployment, ports.get(1), "--gateway", ports.get(0).toString());
-  }
-
-  private Servers distantCluster(Deployment deployment, boolean hasGateway) throws IOException {
     build();
     return new DistantCluster(command.toAbsolutePath(), startup, links)
-        .start(deployment.nodes(), hasGateway, environment(deployment), sandbox.newDirectory());
+        .start(deployment.nodes(), environment(deployment), sandbox.newDirectory());
+  }
+
+  /** Runs {@code cartwheel init}, and returns once all its nodes serve. */
+  public InitCluster startFromInit(int members, int gateways) throws IOException {
+    progress.accept("the cluster from init starts");
+    build();
+    InitCluster cluster = new InitCluster(command, startup, links, members, gateways);
+    cluster.start();
+    return cluster;
   }
 
   public static boolean hasKvrocks() {
@@ -142,10 +135,7 @@ public final class Launcher {
   /** {@code cartwheel local}, as a user starts it. */
   private Servers cluster(Deployment deployment, String... options) throws IOException {
     build();
-    return cluster(deployment, FreePorts.row(deployment.nodes()).get(0), options);
-  }
-
-  private Servers cluster(Deployment deployment, int port, String... options) throws IOException {
+    int port = FreePorts.row(deployment.nodes()).get(0);
     Path directory = sandbox.newDirectory();
     ProcessBuilder builder =
         new ProcessBuilder(
