@@ -6,6 +6,7 @@ import io.cartwheel.cluster.collection.RemoteKey;
 import io.cartwheel.cluster.coordinate.operation.AttemptResult;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.coordinate.read.bulk.Asking;
 import io.cartwheel.cluster.coordinate.read.bulk.BulkReader;
 import io.cartwheel.cluster.coordinate.read.bulk.Need;
 import io.cartwheel.cluster.coordinate.read.bulk.Outcome;
@@ -104,7 +105,11 @@ public final class GatewayReads {
     if (reader.canRead(replicas, quorum) && !skipped.contains(key, begunNanos)) {
       size++;
       reader.read(
-          replicas, quorum, need, outcome -> onRead(replicas, command, outcome, begunNanos));
+          replicas,
+          quorum,
+          need,
+          Asking.FEWEST_NODES,
+          outcome -> onRead(replicas, command, outcome, begunNanos));
     } else {
       command.usualPath.run();
     }

@@ -37,13 +37,14 @@ public final class BulkReader {
   /**
    * @param done called in a later phase or turn, within a replica timeout and a half
    */
-  public void read(KeyReplicas key, Quorum quorum, Need need, Consumer<Outcome> done) {
+  public void read(
+      KeyReplicas key, Quorum quorum, Need need, Asking asking, Consumer<Outcome> done) {
     if (gathering == null || gathering.isFull()) {
       Round round = new Round(shard);
       gathering = round;
       shard.loop().atTurnEnd(EventLoop.Phase.STAMP, () -> start(round));
     }
-    gathering.add(key, quorum, need, done);
+    gathering.add(key, quorum, need, asking, done);
   }
 
   private void start(Round round) {

@@ -47,13 +47,18 @@ final class KeyTally {
 
   /**
    * Asks a quorum of the owners that are believed to be in sync, or else all prompt ones. This node
-   * comes first, and then the preference list, so that each key's content is cached at one owner.
+   * comes first, and then the preference list, so that each key's content is cached at few owners.
+   *
+   * @param preferred no others are asked if these suffice
    */
-  void start(long prompt, long inSync, Asker asker) {
+  void start(long prompt, long inSync, long preferred, Asker asker) {
     candidates = prompt;
     checkCandidates();
     boolean asksAll = !isMet(owners, quorum, prompt & inSync);
     long chosen = miss != null ? 0 : asksAll ? prompt : prompt & inSync;
+    if (!asksAll && isMet(owners, quorum, chosen & preferred)) {
+      chosen &= preferred;
+    }
     for (int i = -1; i < owners.copies() && (asksAll || !isMet(owners, quorum, asked)); i++) {
       int place = i < 0 ? owners.ownPlace() : i;
       if (place >= 0 && has(chosen & ~asked, place)) {

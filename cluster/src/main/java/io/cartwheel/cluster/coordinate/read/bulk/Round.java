@@ -55,15 +55,16 @@ final class Round extends Operation {
   }
 
   /** Only before the start: a reader must not get what was read before it arrived. */
-  void add(KeyReplicas replicas, Quorum quorum, Need need, Consumer<Outcome> done) {
+  void add(KeyReplicas replicas, Quorum quorum, Need need, Asking asking, Consumer<Outcome> done) {
     readers++;
     Key key = Key.of(replicas.entry());
     Read read = byKey.get(key);
     if (read == null
         || read.need != need
+        || read.asking != asking
         || !read.quorum.equals(quorum)
         || read.owners.epoch() != replicas.owners().epoch()) {
-      read = new Read(key, replicas.owners(), quorum, need);
+      read = new Read(key, replicas.owners(), quorum, need, asking);
       byKey.put(key, read);
       reads.add(read);
       keyBytes += key.bytes().length;
@@ -117,25 +118,29 @@ final class Round extends Operation {
     final Owners owners;
     final Quorum quorum;
     final Need need;
+    final Asking asking;
     final KeyTally tally;
     final List<Consumer<Outcome>> readers = new ArrayList<>(1);
     boolean isFinished;
 
-    Read(Key key, Owners owners, Quorum quorum, Need need) {
+    Read(Key key, Owners owners, Quorum quorum, Need need, Asking asking) {
       this.key = key;
       this.owners = owners;
       this.quorum = quorum;
       this.need = need;
+      this.asking = asking;
       this.tally = new KeyTally(owners, quorum, need != Need.VERSION);
     }
 
     void start() {
       long inSync = 0;
+      long preferred = 0;
       for (int place = 0; place < owners.copies(); place++) {
         NodeName owner = owners.committed().get(place);
         inSync |= shard.reports().isCurrent(owners.partition(), owner) ? 1L << place : 0;
+        preferred |= asking == Asking.FEWEST_NODES && unsentTo(owner) != null ? 1L << place : 0;
       }
-      tally.start(shard.choice().promptPlaces(owners), inSync, this);
+      tally.start(shard.choice().promptPlaces(owners), inSync, preferred, this);
       finishIfDecided();
     }
 
@@ -200,14 +205,21 @@ final class Round extends Operation {
         : new Pack(new StoredRow(content.row(), null), List.of());
   }
 
-  private Request requestTo(NodeName owner) {
+  private @Nullable Request unsentTo(NodeName owner) {
     for (int i = 0; i < unsent.size(); i++) {
       if (unsent.get(i).to.equals(owner)) {
         return unsent.get(i);
       }
     }
-    Request request = new Request(owner);
-    unsent.add(request);
+    return null;
+  }
+
+  private Request requestTo(NodeName owner) {
+    Request request = unsentTo(owner);
+    if (request == null) {
+      request = new Request(owner);
+      unsent.add(request);
+    }
     return request;
   }
 

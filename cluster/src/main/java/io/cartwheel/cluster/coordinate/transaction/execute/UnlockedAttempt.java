@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.coordinate.transaction.execute;
 
 import io.cartwheel.cluster.coordinate.operation.Operation;
+import io.cartwheel.cluster.coordinate.read.bulk.Asking;
 import io.cartwheel.cluster.coordinate.read.bulk.Need;
 import io.cartwheel.cluster.coordinate.read.bulk.Outcome;
 import io.cartwheel.cluster.coordinate.read.bulk.Outcome.Found;
@@ -207,7 +208,12 @@ final class UnlockedAttempt extends Operation implements Run.Host {
       for (WorkspaceKey key : keys) {
         executor
             .reader()
-            .read(key.replicas(), key.replicas().policy().read(), need, read -> onRead(key, read));
+            .read(
+                key.replicas(),
+                key.replicas().policy().read(),
+                need,
+                Asking.FIRST_OWNERS,
+                read -> onRead(key, read));
       }
     }
 
