@@ -36,7 +36,8 @@ final class ConfigNames {
           "slowlog-max-len",
           "tcp-keepalive",
           "timeout",
-          "tracking-table-max-keys");
+          "tracking-table-max-keys",
+          "transfer.max-rate");
 
   /** Those of them that are numbers, and concern nothing here. */
   static final List<String> NUMBERS =
@@ -49,7 +50,8 @@ final class ConfigNames {
           "slowlog-log-slower-than",
           "slowlog-max-len",
           "tcp-keepalive",
-          "tracking-table-max-keys");
+          "tracking-table-max-keys",
+          "transfer.max-rate");
 
   /** Further names that Redis has for settings of ours. */
   static final Map<String, String> ALIASES =

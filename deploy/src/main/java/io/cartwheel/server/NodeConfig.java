@@ -323,6 +323,11 @@ final class NodeConfig implements ServerConfig {
     return numbers.get("tracking-table-max-keys");
   }
 
+  /** How many bytes per second the node may fetch in transfers; 0 for no limit. */
+  long transferMaxRate() {
+    return numbers.get("transfer.max-rate");
+  }
+
   @Override
   public int slowLogLength() {
     return (int) numbers.get("slowlog-max-len");

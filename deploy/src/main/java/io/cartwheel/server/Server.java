@@ -176,6 +176,8 @@ final class Server implements AutoCloseable {
         settings.loops());
     try {
       role.beforeStart();
+      NodeConfig config = config(settings, file, files, security, node.ring().admin().keyspaces());
+      node.limitTransfers(config::transferMaxRate);
       node.start();
       security.start(node::changeSecurity);
       ServerFacts facts =
@@ -192,7 +194,6 @@ final class Server implements AutoCloseable {
               node.loops().io().text(),
               Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory(),
               ServerMode.valueOf(settings.text("resp.mode").toUpperCase(Locale.ROOT)));
-      NodeConfig config = config(settings, file, files, security, node.ring().admin().keyspaces());
       config.onInheritedLimits(node::inherit);
       CompletableFuture<RespServer> ownServer = new CompletableFuture<>();
       NodeMigrations migrations =

@@ -69,6 +69,15 @@ class NodeConfigTest {
   }
 
   @Test
+  void set_changesTheLimitOfTransfers() {
+    assertEquals(0, config.transferMaxRate());
+    assertNull(config.set(Map.of("transfer.max-rate", "50mb")));
+    assertEquals("transfer.max-rate", config.set(Map.of("transfer.max-rate", "-1")).name());
+    assertEquals(50 << 20, config.transferMaxRate());
+    assertEquals("52428800", config.all().get("transfer.max-rate"));
+  }
+
+  @Test
   void set_changesWhatClientsMayLeaveLie_inRedissWords() {
     assertNull(config.set(Map.of("maxmemory-clients", "10mb", "clients.stall-timeout", "5s")));
     assertEquals(10 << 20, config.clientsMaxMemoryBytes());
@@ -186,7 +195,8 @@ class NodeConfigTest {
                       "busy-reply-threshold",
                       "tcp-keepalive",
                       "timeout",
-                      "tracking-table-max-keys")
+                      "tracking-table-max-keys",
+"transfer.max-rate")
                   .contains(setting.name())
               || EncodingLimits.NAMES.contains(setting.name())
               || SecuritySettings.NAMES.contains(setting.name())

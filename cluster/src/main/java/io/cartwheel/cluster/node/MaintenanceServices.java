@@ -10,6 +10,7 @@ import io.cartwheel.cluster.handoff.OwnershipShard;
 import io.cartwheel.cluster.reap.ExpiryShard;
 import io.cartwheel.cluster.reap.ReapShard;
 import io.cartwheel.cluster.shard.ShardService;
+import io.cartwheel.cluster.stream.RateLimit;
 import io.cartwheel.cluster.stream.StreamMeter;
 import io.cartwheel.cluster.stream.StreamShard;
 import java.util.List;
@@ -21,6 +22,7 @@ final class MaintenanceServices {
   final List<ReapShard> reapers;
   final List<ExpiryShard> expiries;
   final AntiEntropy antiEntropy;
+  final RateLimit streamLimit;
   final List<StreamShard> streams;
   final List<RepairShard> exchanges;
 
@@ -42,7 +44,8 @@ final class MaintenanceServices {
     StreamMeter meter =
         new StreamMeter(data.shards.size(), control.ports.clock(), assembly.metrics());
     control.membership.heartbeats().reportIntake(meter::intake);
-    this.streams = assembly.streams(meter);
+    this.streamLimit = new RateLimit(control.ports.clock());
+    this.streams = assembly.streams(meter, streamLimit);
     List<CursorSaver> cursors = assembly.cursorSavers(data.disk, control.store);
     this.exchanges = assembly.exchanges(streams, control.ports.random());
     this.antiEntropy = new AntiEntropy(exchanges, data.freshness, control.membership, data.common);

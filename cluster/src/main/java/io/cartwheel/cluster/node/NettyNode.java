@@ -262,6 +262,11 @@ public final class NettyNode implements AutoCloseable {
     node.measure(requestsPerSecond);
   }
 
+  /** As {@link Node#limitTransfers}. */
+  public void limitTransfers(LongSupplier bytesPerSecond) {
+    node.limitTransfers(bytesPerSecond);
+  }
+
   /** As {@link Node#inherit}. */
   public void inherit(ClusterLimits limits) {
     node.inherit(limits);

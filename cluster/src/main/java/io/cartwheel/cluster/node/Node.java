@@ -192,6 +192,14 @@ public final class Node {
     admin.load.measure(requestsPerSecond);
   }
 
+  /**
+   * Sets who knows how many bytes per second this node may fetch in moves, refills and a site's
+   * fill; 0 is no limit. It is asked for each page, on any thread.
+   */
+  public void limitTransfers(LongSupplier bytesPerSecond) {
+    services.maintenance.streamLimit.follow(bytesPerSecond);
+  }
+
   /** Replaces the limits with which a gateway has started; from any thread. */
   public void inherit(ClusterLimits limits) {
     control.limits.set(limits);

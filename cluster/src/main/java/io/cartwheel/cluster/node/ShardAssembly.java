@@ -45,8 +45,10 @@ import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.shard.ShardService;
 import io.cartwheel.cluster.site.FairQueue;
 import io.cartwheel.cluster.site.ShardPorts;
+import io.cartwheel.cluster.stream.RateLimit;
 import io.cartwheel.cluster.stream.StreamMeter;
 import io.cartwheel.cluster.stream.StreamPorts;
+import io.cartwheel.cluster.stream.StreamQueue;
 import io.cartwheel.cluster.stream.StreamShard;
 import io.cartwheel.cluster.system.SystemReplica;
 import io.cartwheel.cluster.version.DotAllocator;
@@ -313,9 +315,10 @@ record ShardAssembly(
                 settings.repair().siteRepairIntervalMillis()));
   }
 
-  List<StreamShard> streams(StreamMeter meter) {
-    // A page for each shard takes at most a sixteenth of the memory for data in transit.
-    long affordable = Math.max(64 << 10, settings.limits().waitingBytes() / 16 / shards.size());
+  List<StreamShard> streams(StreamMeter meter, RateLimit limit) {
+    // The pages of all running streams take at most a sixteenth of the memory for data in transit.
+    int pages = StreamQueue.STREAMS_AT_ONCE * shards.size();
+    long affordable = Math.max(64 << 10, settings.limits().waitingBytes() / 16 / pages);
     StreamPorts.Settings streaming =
         new StreamPorts.Settings(
             (int) Math.min(settings.repair().pageBytes(), affordable),
@@ -326,7 +329,7 @@ record ShardAssembly(
           int i = shard.index();
           return new StreamShard(
               new StreamPorts(
-                  shard, replica.rows(i), replica.ranges(i), replica.hints(i), meter, streaming),
+                  shard, replica.rows(i), replica.ranges(i), replica.hints(i), meter, limit, streaming),
               freshness.ofShard(i).copies());
         });
   }

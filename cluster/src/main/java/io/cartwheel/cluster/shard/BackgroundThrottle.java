@@ -68,6 +68,12 @@ public final class BackgroundThrottle {
   private long workedNanos;
   private int pauseMillis;
 
+  /** The end of the last step of a stream. */
+  private long steppedNanos = Long.MIN_VALUE;
+
+  /** When the streams will have rested enough for their steps so far. */
+  private long restedNanos = Long.MIN_VALUE;
+
   /**
    * @param nanos the monotonic time
    */
@@ -114,7 +120,26 @@ public final class BackgroundThrottle {
     return pauseMillis;
   }
 
-  /** The same for work whose slices are too long for a fixed pause to slow it down. */
+  /**
+   * How long a stream rests after a step that has just ended. Under the longest pause, the streams
+   * of a shard together rest as long as they work, so faster hardware copies faster. Steps that
+   * overlap count once, and rests below a millisecond add up.
+   *
+   * @param begunNanos the monotonic time at which the step began
+   */
+  public long restMillisAfterStep(long begunNanos) {
+    onWork();
+    long now = workedNanos;
+    long maxNanos = TimeUnit.MILLISECONDS.toNanos(MAX_SLICE_MILLIS);
+    long stepNanos = now - Math.max(begunNanos, steppedNanos);
+    long owedNanos = Math.max(restedNanos, now - stepNanos) - (now - stepNanos);
+    long restNanos = Math.min(maxNanos, owedNanos + stepNanos * pauseMillis / MAX_PAUSE_MILLIS);
+    steppedNanos = now;
+    restedNanos = now + restNanos;
+    return TimeUnit.NANOSECONDS.toMillis(restNanos);
+  }
+
+  /** The pause for work whose slices are too long for a fixed pause to slow it down. */
   public long pauseMillisAfter(long sliceNanos) {
     long sliceMillis = Math.min(MAX_SLICE_MILLIS, TimeUnit.NANOSECONDS.toMillis(sliceNanos));
     return MAX_PAUSE_FACTOR * sliceMillis * pauseMillis / MAX_PAUSE_MILLIS;

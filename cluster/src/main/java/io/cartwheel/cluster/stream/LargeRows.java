@@ -35,15 +35,17 @@ record LargeRows(
     LargeTransfers queue =
         new LargeTransfers(
             ports.shard().loop(), new Backoff(FIRST_PAUSE_MILLIS, MAX_PAUSE_MILLIS), RETRIES);
-    rows.forEach(row -> queue.add(row.entry(), attempt -> read(attempt, row.bytes())));
+    rows.forEach(row -> queue.add(row.entry(), attempt -> readWithinLimit(attempt, row.bytes())));
     queue.run(() -> done.accept(!queue.hasDropped()));
   }
 
+  private void readWithinLimit(LargeTransfers.Attempt attempt, long bytes) {
+    ports
+        .limit()
+        .take(bytes, ports.shard().loop(), goesOn, () -> read(attempt, bytes), attempt::drop);
+  }
+
   private void read(LargeTransfers.Attempt attempt, long bytes) {
-    if (!goesOn.getAsBoolean()) {
-      attempt.drop();
-      return;
-    }
     long askedMillis = ports.shard().hybrid().nowMillis();
     calls.ask(
         id -> new ReadRow(id, source.partition(), source.epoch(), attempt.entry(), false, true),
@@ -54,6 +56,7 @@ record LargeRows(
               && ports.isRecent(askedMillis)) {
             store(attempt, read.row());
           } else if (reply instanceof Message.Overloaded) {
+            ports.limit().giveBack(bytes);
             attempt.fail();
           } else {
             attempt.drop();

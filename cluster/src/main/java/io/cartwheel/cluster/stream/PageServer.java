@@ -98,8 +98,7 @@ final class PageServer {
             counts,
             page -> {
               hintWhatIsKeptForOthers(from, asked, page);
-              long pauseMillis =
-                  shard.admission().pauseMillisAfter(shard.clock().monotonicNanos() - begunNanos);
+              long pauseMillis = shard.admission().restMillisAfterStep(begunNanos);
               FetchedPage fetched =
                   new FetchedPage(
                       asked.id(),

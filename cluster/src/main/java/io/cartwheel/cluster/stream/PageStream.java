@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.stream;
 
 import io.cartwheel.cluster.message.KeyedRow;
+import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.StreamMessages.FetchPage;
 import io.cartwheel.cluster.message.StreamMessages.FetchedPage;
 import io.cartwheel.cluster.replica.StreamPage;
@@ -56,6 +57,7 @@ public final class PageStream {
 
   private final StreamPorts ports;
   private final Shard shard;
+  private final StreamStages stages;
   private final StreamSource source;
   private final Cursor cursor;
   private final Caller caller;
@@ -68,13 +70,20 @@ public final class PageStream {
   private int listBytes;
 
   private @Nullable WatchedRange own;
-  private long coveredBytes;
+
+  /** The stage of which this stream holds a permit. */
+  private @Nullable Permits stage;
+
+  /** Taken from the rate limit for the page that has yet to come. */
+  private int reservedBytes;
+
   private boolean isEnded;
   private Runnable afterEnd = () -> {};
 
-  PageStream(StreamPorts ports, StreamSource source, Cursor cursor, Caller caller) {
+  PageStream(StreamPorts ports, StreamStages stages, StreamSource source, Cursor cursor, Caller caller) {
     this.ports = ports;
     this.shard = ports.shard();
+    this.stages = stages;
     this.source = source;
     this.cursor = cursor;
     this.caller = caller;
@@ -85,11 +94,6 @@ public final class PageStream {
 
   int partition() {
     return source.partition();
-  }
-
-  /** Whether it has come to the end, and has passed fewer bytes of the source's rows. */
-  boolean isShorterThan(long bytes) {
-    return cursor.isAtEnd() && coveredBytes < bytes;
   }
 
   void start(Runnable whenEnded) {
@@ -117,19 +121,52 @@ public final class PageStream {
       end(cursor.isAtEnd() ? End.COMPLETE : End.PARTLY);
       return;
     }
+    enter(stages.fetching, this::awaitRateLimit);
+  }
+
+  private void enter(Permits permits, Runnable step) {
+    leaveStage();
+    permits.acquire(
+        () -> {
+          stage = permits;
+          step.run();
+        });
+  }
+
+  private void leaveStage() {
+    Permits left = stage;
+    stage = null;
+    if (left != null) {
+      left.release();
+    }
+  }
+
+  private void awaitRateLimit() {
+    int maxBytes = pageBytes();
+    ports.limit().take(maxBytes, shard.loop(), this::goesOn, () -> listOwnRows(maxBytes), () -> {});
+  }
+
+  private void listOwnRows(int maxBytes) {
+    reservedBytes = maxBytes;
     Predicate<EntryId> counts =
         source.isOtherSite()
             ? id -> true
             : ports.rowsOf(source.partition(), source.isMove(), shard.self(), source.node());
-    int maxBytes = Math.min(listBytes, pageBytes());
-    ports.ranges().watch(next, cursor.end(), maxBytes, counts, range -> fetch(range, counts));
+    ports
+        .ranges()
+        .watch(
+            next,
+            cursor.end(),
+            Math.min(listBytes, maxBytes),
+            counts,
+            range -> fetch(range, maxBytes, counts));
   }
 
   private int pageBytes() {
-    return cursor.pageSize().bytes(ports.settings().pageBytes());
+    return ports.limit().cap(cursor.pageSize().bytes(ports.settings().pageBytes()));
   }
 
-  private void fetch(WatchedRange range, Predicate<EntryId> counts) {
+  private void fetch(WatchedRange range, int maxBytes, Predicate<EntryId> counts) {
     own = range;
     if (!goesOn()) {
       return;
@@ -143,7 +180,6 @@ public final class PageStream {
         held.add(row.fingerprint());
       }
     }
-    int maxBytes = pageBytes();
     long askedNanos = shard.clock().monotonicNanos();
     calls.ask(
         id ->
@@ -159,11 +195,15 @@ public final class PageStream {
                 keptForOthers),
         maxBytes,
         reply -> {
+          boolean isEarly = isEarly(askedNanos);
+          stages.onFetched(isEarly && reply != null && !(reply instanceof Message.Overloaded));
           if (reply == null) {
+            // The page may have used the link, so its bytes stay taken.
+            reservedBytes = 0;
             cursor.pageSize().shrink();
             end(End.FAILED);
           } else if (reply instanceof FetchedPage page && isValid(page, range, counts)) {
-            adjustPageSize(page, maxBytes, askedNanos);
+            adjustPageSize(page, maxBytes, isEarly);
             onPage(page, range);
           } else {
             end(End.PARTLY);
@@ -180,11 +220,15 @@ public final class PageStream {
         && page.large().stream().allMatch(row -> belongs.test(row.entry()));
   }
 
-  /** Only a full page of the present size shows that the link could carry larger ones. */
-  private void adjustPageSize(FetchedPage page, int askedBytes, long askedNanos) {
+  private boolean isEarly(long askedNanos) {
     long tookMillis = TimeUnit.NANOSECONDS.toMillis(shard.clock().monotonicNanos() - askedNanos);
-    if (tookMillis < ports.settings().silenceMillis() / 4
-        && askedBytes == pageBytes()
+    return tookMillis < ports.settings().silenceMillis() / 4;
+  }
+
+  /** Only a full page of the present size shows that the link could carry larger ones. */
+  private void adjustPageSize(FetchedPage page, int askedBytes, boolean isEarly) {
+    if (isEarly
+        && askedBytes == cursor.pageSize().bytes(ports.settings().pageBytes())
         && !page.until().equals(cursor.end())) {
       cursor.pageSize().grow();
     }
@@ -200,7 +244,17 @@ public final class PageStream {
     long enough =
         page.until().equals(range.until()) ? 4L * listBytes : 2 * used * StreamPage.LEAST_ROW_BYTES;
     listBytes = (int) Math.min(maxBytes, Math.max(1 + maxBytes / 64, enough));
-    store(page, range, 0);
+    settleRateLimit(page.rows().stream().mapToLong(KeyedRow::sizeBytes).sum());
+    if (page.rows().isEmpty()) {
+      store(page, range, 0);
+    } else {
+      enter(stages.storing, () -> store(page, range, 0));
+    }
+  }
+
+  private void settleRateLimit(long fetchedBytes) {
+    ports.limit().giveBack(reservedBytes - fetchedBytes);
+    reservedBytes = 0;
   }
 
   private void store(FetchedPage page, WatchedRange range, int from) {
@@ -209,11 +263,7 @@ public final class PageStream {
     }
     if (from == page.rows().size()) {
       range.close();
-      // Between sites, the comparison after the stream ships them within the link's budget.
-      new LargeRows(ports, source, calls, this::goesOn, this::onStored)
-          .fetch(
-              source.isOtherSite() ? List.of() : page.large(),
-              areAll -> onPageStored(page, areAll));
+      fetchLargeRows(page);
       return;
     }
     if (!ports.isRecent(HybridClock.millisOf(page.readTime()))) {
@@ -228,10 +278,11 @@ public final class PageStream {
     }
     List<KeyedRow> slice = page.rows().subList(from, to);
     shard.admission().onWork();
+    long begunNanos = shard.clock().monotonicNanos();
     Runnable stored =
         () -> {
           onStored(slice);
-          afterPause(slice.size(), () -> store(page, range, from + slice.size()));
+          afterRest(begunNanos, () -> store(page, range, from + slice.size()));
         };
     StreamSource.QuorumWrites quorum = source.quorum();
     if (quorum == null) {
@@ -250,6 +301,18 @@ public final class PageStream {
     }
   }
 
+  private void fetchLargeRows(FetchedPage page) {
+    // Between sites, the comparison after the stream ships them within the link's budget.
+    if (source.isOtherSite() || page.large().isEmpty()) {
+      onPageStored(page, true);
+      return;
+    }
+    LargeRows large = new LargeRows(ports, source, calls, this::goesOn, this::onStored);
+    enter(
+        stages.fetchingLargeRows,
+        () -> large.fetch(page.large(), areAll -> onPageStored(page, areAll)));
+  }
+
   private void onStored(List<KeyedRow> rows) {
     long bytes = rows.stream().mapToLong(KeyedRow::sizeBytes).sum();
     ports.meter().onStored(rows.size(), bytes);
@@ -260,7 +323,6 @@ public final class PageStream {
     if (isEnded) {
       return;
     }
-    coveredBytes += page.coveredBytes();
     ports.meter().onPage(page.coveredBytes(), cursor.share(next, page.until()));
     if (isWhole && next.equals(cursor.place())) {
       cursor.moveTo(page.until());
@@ -271,12 +333,12 @@ public final class PageStream {
     nextPage();
   }
 
-  private void afterPause(int rows, Runnable task) {
-    long pauseMillis = (long) shard.admission().pauseMillis() * rows / SLICE_ROWS;
-    if (pauseMillis == 0) {
+  private void afterRest(long begunNanos, Runnable task) {
+    long restMillis = shard.admission().restMillisAfterStep(begunNanos);
+    if (restMillis == 0) {
       shard.loop().execute(task);
     } else {
-      shard.loop().schedule(pauseMillis, task);
+      shard.loop().schedule(restMillis, task);
     }
   }
 
@@ -288,6 +350,8 @@ public final class PageStream {
     if (own != null) {
       own.close();
     }
+    settleRateLimit(0);
+    leaveStage();
     caller.onEnded(how);
     afterEnd.run();
   }

@@ -20,6 +20,7 @@ import java.util.function.Predicate;
  * What one shard's streams work with.
  *
  * @param meter of the node
+ * @param limit of the node
  */
 public record StreamPorts(
     Shard shard,
@@ -27,6 +28,7 @@ public record StreamPorts(
     RowRanges ranges,
     Hints hints,
     StreamMeter meter,
+    RateLimit limit,
     Settings settings) {
   /**
    * @param pageBytes about the size of a page

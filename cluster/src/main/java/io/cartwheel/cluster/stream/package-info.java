@@ -9,8 +9,9 @@
  * caller, which knows for how long the pages before it count: {@code IncomingMoves} for a move,
  * anti-entropy for a refill, and {@code SiteFill} for a new site.
  *
- * <p>A shard holds up to four pages that it has fetched and four that it serves, and one large row
- * for each of its streams. At a joining site it holds four more pages.
+ * <p>A shard holds up to four pages that it has fetched, four that it serves, and one large row. At
+ * a joining site it holds four more pages. {@code StreamStages} and {@link
+ * io.cartwheel.cluster.stream.RateLimit} set the receiver's pace.
  *
  * <p>May import {@code replica}, {@code shard} and the floors below. Start with {@code PageStream}.
  */

@@ -27,6 +27,7 @@ import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.stream.RateLimit;
 import io.cartwheel.cluster.stream.StreamMeter;
 import io.cartwheel.cluster.stream.StreamPorts;
 import io.cartwheel.cluster.stream.StreamQueue;
@@ -73,6 +74,7 @@ class ExchangeTest {
                       replica.ranges(0),
                       replica.hints(0),
                       new StreamMeter(1, shard.time, new MetricRegistry()),
+                      new RateLimit(shard.time),
                       new StreamPorts.Settings(1 << 20, SILENCE_MILLIS, 30_000))),
               shard.time.newRandom()),
           new RepairSettings(60_000, SILENCE_MILLIS, 30_000),

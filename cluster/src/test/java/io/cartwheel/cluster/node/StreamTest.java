@@ -21,6 +21,7 @@ import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.ring.Intake;
 import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.StorageKey;
+import io.cartwheel.cluster.stream.StreamQueue;
 import io.cartwheel.cluster.version.Dot;
 import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.RequestId;
@@ -38,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -55,7 +57,9 @@ class StreamTest {
 
   private static final int PARTITIONS = 4;
   private static final int PAGE_BYTES = 4 << 10;
-  private static final long PAGE_DELAY_NANOS = 20_000_000;
+
+  /** A page comes every 20 ms, so that the streams outlast several saves of their cursors. */
+  private static final long PAGE_DELAY_NANOS = 20_000_000L * StreamQueue.STREAMS_AT_ONCE;
 
   /** What may be under way or unsaved at a kill: a few pages. */
   private static final int SPARE_ROWS = 150;
@@ -286,6 +290,23 @@ class StreamTest {
 
     assertEachRowCameOnce(emptied);
     assertEquals(2 * PARTITIONS, fetchesFromTheStart());
+  }
+
+  @Test
+  void refill_keepsTheNodesLimit_untilThatIsLifted() {
+    start(DataFormat.SUPPORTED);
+    Machine emptied = loseDisk();
+    AtomicLong bytesPerSecond = new AtomicLong(5_000);
+    emptied.node.limitTransfers(bytesPerSecond::get);
+
+    cluster.time.advanceMillis(20_000);
+    assertEquals(100_000, (double) emptied.count("stream.bytes"), 15_000);
+    bytesPerSecond.set(0);
+    cluster.time.advanceMillis(5_000);
+
+    assertEquals(ROWS, emptied.storedKeys().size());
+    assertEachRowCameOnce(emptied);
+    assertEquals(0, emptied.count("antientropy.failed"));
   }
 
   /**

@@ -85,6 +85,27 @@ class BackgroundThrottleTest {
     assertEquals(0, throttle.pauseMillis());
   }
 
+  @Test
+  void stepsOfStreams_countOnceWhereTheyOverlap_andShortRestsAddUp() {
+    BackgroundThrottle throttle = new BackgroundThrottle(() -> nowNanos);
+    nowNanos += 8 * MILLI;
+    assertEquals(0, throttle.restMillisAfterStep(0));
+    while (throttle.pauseMillis() < BackgroundThrottle.MAX_PAUSE_MILLIS) {
+      throttle.onTimer(20 * MILLI);
+    }
+
+    long begunNanos = nowNanos;
+    nowNanos += 6 * MILLI;
+    assertEquals(6, throttle.restMillisAfterStep(begunNanos));
+    nowNanos += 4 * MILLI;
+    assertEquals(10, throttle.restMillisAfterStep(begunNanos));
+
+    nowNanos += 11 * MILLI;
+    assertEquals(0, throttle.restMillisAfterStep(nowNanos - MILLI / 2));
+    nowNanos += MILLI / 2;
+    assertEquals(1, throttle.restMillisAfterStep(nowNanos - MILLI / 2));
+  }
+
   private void ask(BackgroundThrottle throttle, long tookNanos, int works) {
     for (int i = 0; i < 2_000; i++) {
       nowNanos += MILLI / 10;

@@ -330,6 +330,13 @@ public final class SettingTable {
               100,
               DAY_MILLIS,
               "time between two routine hash tree comparisons with a peer"),
+          size(
+              "transfer.max-rate",
+              "0",
+              0,
+              Long.MAX_VALUE,
+              "bytes per second that this node fetches in moves, refills and a site's fill; 0 for no"
+                  + " limit"),
           duration(
               "scrub.interval",
               "14d",
