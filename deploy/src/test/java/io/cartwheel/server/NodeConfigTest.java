@@ -196,7 +196,7 @@ class NodeConfigTest {
                       "tcp-keepalive",
                       "timeout",
                       "tracking-table-max-keys",
-"transfer.max-rate")
+                      "transfer.max-rate")
                   .contains(setting.name())
               || EncodingLimits.NAMES.contains(setting.name())
               || SecuritySettings.NAMES.contains(setting.name())

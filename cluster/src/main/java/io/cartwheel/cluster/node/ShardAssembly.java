@@ -329,7 +329,13 @@ record ShardAssembly(
           int i = shard.index();
           return new StreamShard(
               new StreamPorts(
-                  shard, replica.rows(i), replica.ranges(i), replica.hints(i), meter, limit, streaming),
+                  shard,
+                  replica.rows(i),
+                  replica.ranges(i),
+                  replica.hints(i),
+                  meter,
+                  limit,
+                  streaming),
               freshness.ofShard(i).copies());
         });
   }

@@ -80,7 +80,8 @@ public final class PageStream {
   private boolean isEnded;
   private Runnable afterEnd = () -> {};
 
-  PageStream(StreamPorts ports, StreamStages stages, StreamSource source, Cursor cursor, Caller caller) {
+  PageStream(
+      StreamPorts ports, StreamStages stages, StreamSource source, Cursor cursor, Caller caller) {
     this.ports = ports;
     this.shard = ports.shard();
     this.stages = stages;

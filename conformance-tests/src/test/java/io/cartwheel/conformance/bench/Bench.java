@@ -177,7 +177,7 @@ public final class Bench {
       case "versions" -> new Divergence(options, launcher, progress);
       case "footprint" -> new Footprint(options, sandbox, launcher, progress);
       case "large" -> new LargeData(options, sandbox, launcher, progress);
-      case "maintenance" -> new Maintenance(options, sandbox, launcher, progress);
+      case "maintenance" -> new Maintenance(options, sandbox, launcher, commit, progress);
       case "tls" -> new TlsCost(options, sandbox, launcher, progress);
       case "peers" -> new Throughput(options, sandbox, launcher, progress)::runPeers;
 

@@ -25,6 +25,7 @@ import java.util.stream.Stream;
  * @param fsync when clusters sync
  * @param valueBytes sizes of values
  * @param keys of small values
+ * @param data the kinds of {@link DataSet} that one part stores
  * @param rounds whose medians count
  * @param millis that a measurement takes
  * @param nodeWarmUpMillis of load in which a new node compiles its code
@@ -50,6 +51,7 @@ record BenchOptions(
     List<String> fsync,
     List<Integer> valueBytes,
     int keys,
+    List<String> data,
     int rounds,
     long millis,
     long nodeWarmUpMillis,
@@ -130,8 +132,8 @@ record BenchOptions(
                              footprint (these), engines, commands, collections, transactions,
                              applications, queues, gateway, consistency, failover, cache, hitrates,
                              json, production, tls, peers, large, maintenance
-        --against COMMIT     builds that commit, runs commands (or --only applications, queues, gateway) on
-                             it and on the checkout in turns, and prints the ratios of rate and CPU time
+        --against COMMIT     builds that commit, runs commands (or --only applications, queues, gateway,
+                             maintenance) on it and on the checkout, and prints the ratios of rate and CPU time
         --delay MS           of messages between nodes, in each direction; for commands, collections,
                              transactions, queues, gateway and, unless --only chooses, applications (none)
         --libraries L[,...]  what queues runs: bullmq, sidekiq, celery (all)
@@ -151,6 +153,8 @@ record BenchOptions(
         --fsync MODE[,...]   when those of the first part sync: everysec, always, no (all)
         --value-bytes B[,..] sizes of the values (100,4096)
         --keys K             how many there are of small values, or items of an application (100000)
+        --data KIND[,...]    what maintenance stores: strings of the first size, or small strings and
+                             hashes (strings,small)
         --rounds R           of each measurement, whose medians count (3)
         --seconds S          of each measurement (2); open loops and applications take five times
                              as long
@@ -224,6 +228,7 @@ record BenchOptions(
                 "--fsync",
                 "--value-bytes",
                 "--keys",
+                "--data",
                 "--rounds",
                 "--seconds",
                 "--warm-up",
@@ -251,6 +256,7 @@ record BenchOptions(
         given.choices("--fsync", FSYNC, quick ? List.of("everysec") : FSYNC),
         given.numbers("--value-bytes", quick ? List.of(100) : List.of(100, 4096)),
         given.number("--keys", quick ? 10_000 : 100_000),
+        given.choices("--data", DataSet.KINDS, DataSet.KINDS),
         given.number("--rounds", 3),
         millis,
         given.millis("--warm-up", COMPILER_FACTOR * millis),
@@ -280,7 +286,9 @@ record BenchOptions(
   private static List<String> parts(Arguments given, boolean quick) {
     if (given.has("--against")) {
       return given.choices(
-          "--only", List.of("commands", "applications", "queues", "gateway"), List.of("commands"));
+          "--only",
+          List.of("commands", "applications", "queues", "gateway", "maintenance"),
+          List.of("commands"));
     }
     if (given.has("--delay")) {
       return given.choices("--only", PARTS_WITH_DELAY, List.of("applications"));

@@ -121,7 +121,7 @@ class BenchTest {
 
   @Test
   void maintenance_timesEachProcedure_withoutErrorsAtClients() throws Exception {
-    Ended ended = run("--only maintenance --keys 2000 --rates 20" + briefly());
+    Ended ended = run("--only maintenance --data small --keys 2000 --rates 20" + briefly());
 
     assertHasRows(ended, "backup", "restart after a kill", "refill", "join", "restore");
     assertTrue(ended.output.contains("**Estimate:**"), ended.output);

@@ -1,5 +1,6 @@
 package io.cartwheel.conformance.bench;
 
+import io.cartwheel.conformance.bench.TimedProcedure.Steps;
 import io.cartwheel.conformance.bench.load.Capacity;
 import io.cartwheel.conformance.bench.load.ClosedLoop;
 import io.cartwheel.conformance.bench.load.OpenLoop;
@@ -11,32 +12,38 @@ import io.cartwheel.conformance.bench.server.Launcher;
 import io.cartwheel.conformance.bench.server.OperatedCluster;
 import io.cartwheel.conformance.bench.server.Sandbox;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.util.ArrayList;
-import java.util.Base64;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import java.util.SplittableRandom;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import org.HdrHistogram.Histogram;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
  * The rates of the procedures whose time grows with the data, on uncached data under client load.
+ * One cluster is filled and backed up. The backup is restored into another, which then has a member
+ * restarted, refilled and added.
  */
 @NullMarked
-final class Maintenance implements Experiment {
+record Maintenance(
+    BenchOptions options,
+    Sandbox sandbox,
+    Launcher checkout,
+    Launcher commit,
+    Consumer<String> progress)
+    implements Experiment {
   private static final int USUAL_COMMANDS_PER_SECOND = 100;
   private static final int PIPELINE = 16;
-  private static final double MEGABYTE = 1 << 20;
   private static final double GIGABYTE = 1 << 30;
 
-  /** The node that fails. Clients use the other two. */
-  private static final int VICTIM = 2;
+  /** A backup and a restore of so many other keys precede those that are measured. */
+  private static final int REHEARSAL_KEYS = 20_000;
+
+  /** So light that the JIT compilers get most of the machine. */
+  private static final int WARM_UP_CONNECTIONS = 2;
 
   /** A fourth node gets this share of the keys. */
   private static final double JOINED_SHARE = 0.75;
@@ -44,160 +51,204 @@ final class Maintenance implements Experiment {
   /** The estimates allow so long for a procedure: a working day, or a third of a daily schedule. */
   private static final int ADVISED_HOURS = 8;
 
-  @FunctionalInterface
-  private interface Procedure {
-    void run() throws IOException;
-  }
-
-  private final Sandbox sandbox;
-  private final Launcher launcher;
-  private final Consumer<String> progress;
-  private final Workload data;
-  private final double dataBytes;
-  private final OpenLoop.Rate rate;
-  private final List<String> failures = new ArrayList<>();
-  private final Table table =
-      new Table("procedure", List.of("seconds", "MB/s", "clients' median ms", "p99 ms"));
-
-  Maintenance(BenchOptions options, Sandbox sandbox, Launcher launcher, Consumer<String> progress) {
-    this.sandbox = sandbox;
-    this.launcher = launcher;
-    this.progress = progress;
-    this.data = new Workload(options.keys(), options.valueBytes().get(0));
-    this.dataBytes = (double) data.keys() * (Workload.key(0).length() + data.valueBytes());
-    this.rate =
-        new OpenLoop.Rate(
-            options.rates().isEmpty() ? USUAL_COMMANDS_PER_SECOND : options.rates().get(0),
-            OperatedCluster.PATIENCE_MILLIS);
-  }
+  private static final String BACKUP = "backup";
+  private static final String RESTORE = "restore";
+  private static final String RESTART = "restart after a kill";
+  private static final String REFILL = "refill";
+  private static final String JOIN = "join";
+  private static final String OF_COMMIT = ", commit";
 
   @Override
   public List<String> run(Report report) throws IOException {
-    String place = sandbox.newDirectory().toString();
-    double backupRate;
-    double nodeRate;
-    try (OperatedCluster cluster = launcher.startOperated()) {
-      fill(cluster);
-      backupRate =
-          measure("backup", cluster, data, 1, () -> cluster.runTool("backup", "create", place));
-      nodeRate = measureNodes(cluster);
-    }
-    double restoreRate;
-    try (OperatedCluster empty = launcher.startOperated()) {
-      // Clients must stay away from the keys that are being restored.
-      Workload others = new Workload(data.keys(), data.valueBytes(), "other:");
-      restoreRate =
-          measure(
-              "restore",
-              empty,
-              others,
-              1,
-              () -> empty.runTool("restore", place, "--prefix", "key:"));
-    }
     report.section("Maintenance of uncached data");
     report.text(
-        ("Each of three nodes has %s keys with random values, %s MB of names and values. Rates count one copy of those bytes."
-                + " Clients send %d commands per second. Event loops per node: %d.")
-            .formatted(
-                Figure.whole(data.keys()),
-                Figure.whole(dataBytes / MEGABYTE),
-                rate.perSecond(),
-                OperatedCluster.loops()));
-    report.table(table);
-    report.text(
-        "**Estimate:** at these rates, every procedure ends within %d hours for up to %s GB a node, and %s GB of distinct data in a cluster."
-            .formatted(
-                ADVISED_HOURS,
-                advisedGigabytes(nodeRate),
-                advisedGigabytes(Math.min(backupRate, restoreRate))));
+        ("Three members and a gateway run on the files of `cartwheel init`. Clients send %d commands"
+                + " per second. Rates count one copy of the names and values. Times leave out the"
+                + " start of a JVM.")
+            .formatted(rate().perSecond()));
+    List<String> failures = new ArrayList<>();
+    for (String kind : options.data()) {
+      new Round(kind, failures).run(report);
+    }
     return failures;
   }
 
-  /** Returns the lowest rate of the procedures that concern one node. */
-  private double measureNodes(OperatedCluster cluster) throws IOException {
-    Procedure restart =
-        () -> {
-          cluster.startNode(VICTIM);
-          cluster.awaitWhole();
-        };
-    cluster.kill(VICTIM);
-    double restartRate = measure("restart after a kill", cluster, data, 1, restart);
-    cluster.kill(VICTIM);
-    cluster.deleteData(VICTIM);
-    double refillRate = measure("refill", cluster, data, 1, restart);
-    cluster.planJoin();
-    double joinRate = measure("join", cluster, data, JOINED_SHARE, cluster::commitJoin);
-    return Math.min(restartRate, Math.min(refillRate, joinRate));
+  private OpenLoop.Rate rate() {
+    return new OpenLoop.Rate(
+        options.rates().isEmpty() ? USUAL_COMMANDS_PER_SECOND : options.rates().get(0),
+        OperatedCluster.PATIENCE_MILLIS);
   }
 
-  private static String advisedGigabytes(double bytesPerSecond) {
-    return Figure.whole(bytesPerSecond * TimeUnit.HOURS.toSeconds(ADVISED_HOURS) / GIGABYTE);
-  }
+  /** All procedures on one kind of data. */
+  private final class Round {
+    private final DataSet data;
+    private final DataSet rehearsal;
+    private final String backup = sandbox.newDirectory().toString();
+    private final String rehearsalBackup = sandbox.newDirectory().toString();
+    private final Map<String, TimedProcedure> timed = new LinkedHashMap<>();
+    private final List<String> notes = new ArrayList<>();
+    private final List<String> failures;
 
-  private void fill(OperatedCluster cluster) throws IOException {
-    progress.accept("writing " + Figure.whole(data.keys()) + " keys");
-    SplittableRandom random = new SplittableRandom(1);
-    byte[] noise = new byte[data.valueBytes()];
-    AtomicInteger written = new AtomicInteger();
-    ClosedLoop.Load sets =
-        (connection, number, out) -> {
-          random.nextBytes(noise);
-          out.command(
-              "SET",
-              Workload.key(written.getAndIncrement() % data.keys()),
-              Base64.getEncoder().encodeToString(noise).substring(0, noise.length));
-        };
-    ClosedLoop.Shape shape =
-        new ClosedLoop.Shape(clientPorts(cluster), Capacity.CONNECTIONS, PIPELINE);
-    addErrors(
-        "filling", ClosedLoop.run(shape, sets, ClosedLoop.Until.commands(data.keys())).errors());
-    cluster.awaitWhole();
-  }
-
-  /**
-   * Adds a row, and returns its bytes per second.
-   *
-   * @param share how much of the data the procedure moves
-   */
-  private double measure(
-      String name, OperatedCluster cluster, Workload load, double share, Procedure procedure)
-      throws IOException {
-    progress.accept(name);
-    FutureTask<Double> timed =
-        new FutureTask<>(
-            () -> {
-              long begunNanos = System.nanoTime();
-              procedure.run();
-              return (System.nanoTime() - begunNanos) / 1e9;
-            });
-    OpenLoop.Result clients = OpenLoop.during(clientPorts(cluster), load, rate, timed);
-    addErrors(name, clients.errors());
-    double seconds;
-    try {
-      seconds = timed.get();
-    } catch (ExecutionException e) {
-      throw new IOException(name + ": " + e.getCause().getMessage(), e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException(name);
+    Round(String kind, List<String> failures) throws IOException {
+      int valueBytes = options.valueBytes().get(0);
+      this.data = DataSet.of(kind, "d:", options.keys(), valueBytes);
+      this.rehearsal = DataSet.of(kind, "r:", Math.min(options.keys(), REHEARSAL_KEYS), valueBytes);
+      this.failures = failures;
     }
-    double bytesPerSecond = share * dataBytes / seconds;
-    Histogram micros = clients.latencies().all();
-    table.row(
-        name,
-        List.of(
-            Figure.tenths(seconds),
-            Figure.tenths(bytesPerSecond / MEGABYTE),
-            Figure.millis((double) micros.getValueAtPercentile(50)),
-            Figure.millis((double) micros.getValueAtPercentile(99))));
-    return bytesPerSecond;
-  }
 
-  private static List<Integer> clientPorts(OperatedCluster cluster) {
-    return List.of(cluster.port(0), cluster.port(1));
-  }
+    void run(Report report) throws IOException {
+      if (options.against()) {
+        // A release restores no backup of a later cluster version.
+        backUp(commit, BACKUP + OF_COMMIT);
+        restoreAndRefill(commit, OF_COMMIT);
+        restoreAndRefill(checkout, "");
+      } else {
+        backUp(checkout, BACKUP);
+        measureAllOnRestored();
+      }
+      report.text(
+          "%s: %s MB. Each procedure but the restore also handles the %s MB of the warm-up."
+              .formatted(
+                  data.description(),
+                  Figure.whole(data.bytes() / TimedProcedure.MEGABYTE),
+                  Figure.whole(rehearsal.bytes() / TimedProcedure.MEGABYTE)));
+      Table table = new Table("procedure", TimedProcedure.COLUMNS);
+      timed.forEach((name, procedure) -> table.row(name, procedure.figures()));
+      report.table(table);
+      for (String note : notes) {
+        report.text(note);
+      }
+      report.text(options.against() ? ratios(RESTORE) + " " + ratios(REFILL) : estimate());
+    }
 
-  private void addErrors(String name, Map<String, Long> errors) {
-    errors.forEach((text, count) -> failures.add(name + ": " + count + " x " + text));
+    private double allBytes() {
+      return data.bytes() + rehearsal.bytes();
+    }
+
+    private void backUp(Launcher launcher, String name) throws IOException {
+      try (OperatedCluster cluster = launcher.startOperated()) {
+        fill(cluster, rehearsal);
+        cluster.runTool("backup", "create", rehearsalBackup);
+        fill(cluster, data);
+        warmUp(cluster);
+        Steps steps =
+            new Steps(
+                () -> {},
+                () -> cluster.runTool("backup", "create", backup),
+                cluster.toolStartNanos());
+        measure(name, cluster, data.strings(), allBytes(), steps);
+      }
+    }
+
+    private void restoreAndRefill(Launcher launcher, String suffix) throws IOException {
+      try (OperatedCluster cluster = launcher.startOperated()) {
+        restore(cluster, RESTORE + suffix);
+        refill(cluster, REFILL + suffix);
+      }
+    }
+
+    private void measureAllOnRestored() throws IOException {
+      try (OperatedCluster cluster = checkout.startOperated()) {
+        restore(cluster, RESTORE);
+        cluster.killVictim();
+        measure(RESTART, cluster, data.strings(), allBytes(), restartOfVictim(cluster));
+        refill(cluster, REFILL);
+        cluster.planJoin();
+        Steps join = new Steps(() -> {}, cluster::commitJoin, 0);
+        measure(JOIN, cluster, data.strings(), JOINED_SHARE * allBytes(), join);
+      }
+    }
+
+    private void restore(OperatedCluster cluster, String name) throws IOException {
+      cluster.awaitWhole();
+      cluster.runTool("restore", rehearsalBackup, "--prefix", rehearsal.prefix());
+      warmUp(cluster);
+      TimedProcedure.Step work =
+          () ->
+              cluster
+                  .runTool("restore", backup, "--prefix", data.prefix())
+                  .lines()
+                  .filter(line -> line.contains("by commands"))
+                  .distinct()
+                  .forEach(line -> notes.add("The " + name + " has said: " + line));
+      Steps steps = new Steps(() -> {}, work, cluster.toolStartNanos());
+      // Clients must stay away from the keys that are being restored.
+      measure(name, cluster, rehearsal.strings(), data.bytes(), steps);
+      cluster.awaitWhole();
+    }
+
+    private void refill(OperatedCluster cluster, String name) throws IOException {
+      cluster.killVictim();
+      cluster.deleteVictimsData();
+      measure(name, cluster, data.strings(), allBytes(), restartOfVictim(cluster));
+    }
+
+    private Steps restartOfVictim(OperatedCluster cluster) {
+      return new Steps(cluster::startVictim, cluster::awaitWhole, 0);
+    }
+
+    private void fill(OperatedCluster cluster, DataSet keys) throws IOException {
+      progress.accept("writing " + keys.description());
+      ClosedLoop.Shape shape =
+          new ClosedLoop.Shape(cluster.memberPorts(), Capacity.CONNECTIONS, PIPELINE);
+      ClosedLoop.Until all = ClosedLoop.Until.commands(keys.keys());
+      addErrors("filling", ClosedLoop.run(shape, keys.fill(), all).errors());
+      cluster.awaitWhole();
+    }
+
+    private void warmUp(OperatedCluster cluster) throws IOException {
+      progress.accept("warm-up");
+      ClosedLoop.Shape shape = new ClosedLoop.Shape(cluster.gatewayPorts(), WARM_UP_CONNECTIONS, 1);
+      ClosedLoop.Load load = rehearsal.strings().mixed();
+      ClosedLoop.Until step = ClosedLoop.Until.millis(options.millis());
+      WarmUp.run(
+          cluster.servers(),
+          options.nodeWarmUpMillis(),
+          () -> addErrors("warm-up", ClosedLoop.run(shape, load, step).errors()));
+    }
+
+    private void measure(
+        String name, OperatedCluster cluster, Workload load, double bytes, Steps steps)
+        throws IOException {
+      progress.accept(name);
+      try {
+        TimedProcedure procedure = TimedProcedure.run(cluster, load, rate(), bytes, steps);
+        addErrors(name, procedure.clients().errors());
+        timed.put(name, procedure);
+      } catch (IOException e) {
+        throw new IOException(name + ": " + e.getMessage(), e);
+      }
+    }
+
+    private void addErrors(String name, Map<String, Long> errors) {
+      errors.forEach((text, count) -> failures.add(name + ": " + count + " x " + text));
+    }
+
+    private String ratios(String name) {
+      TimedProcedure before = timed.get(name + OF_COMMIT);
+      TimedProcedure after = timed.get(name);
+      return String.format(
+          Locale.ROOT,
+          "The checkout's %s over the commit's: rate %.2f, CPU %.2f, p99 %.2f.",
+          name,
+          after.bytesPerSecond() / before.bytesPerSecond(),
+          after.cost().cpuSeconds() / before.cost().cpuSeconds(),
+          after.p99Micros() / before.p99Micros());
+    }
+
+    private String estimate() {
+      return ("**Estimate:** at these rates, every procedure ends within %d hours for up to %s GB a"
+              + " node, and %s GB of distinct data in a cluster.")
+          .formatted(
+              ADVISED_HOURS,
+              advisedGigabytes(RESTART, REFILL, JOIN),
+              advisedGigabytes(BACKUP, RESTORE));
+    }
+
+    private String advisedGigabytes(String... names) {
+      double slowest =
+          Stream.of(names).mapToDouble(name -> timed.get(name).bytesPerSecond()).min().orElse(0);
+      return Figure.whole(slowest * TimeUnit.HOURS.toSeconds(ADVISED_HOURS) / GIGABYTE);
+    }
   }
 }

@@ -39,6 +39,7 @@ public final class InitCluster implements AutoCloseable {
   private final List<Integer> members;
   private final Map<Integer, Process> running = new HashMap<>();
   private final List<Runnable> linkClosers = new ArrayList<>();
+  private final List<String> memberOptions = new ArrayList<>();
 
   /**
    * @param command {@code deploy/bin/cartwheel}
@@ -53,7 +54,12 @@ public final class InitCluster implements AutoCloseable {
     this.links = links;
     List<Integer> ports = FreePorts.row(gatewayCount + memberCount);
     this.gateways = ports.subList(0, gatewayCount);
-    this.members = ports.subList(gatewayCount, ports.size());
+    this.members = new ArrayList<>(ports.subList(gatewayCount, ports.size()));
+  }
+
+  /** Overrides a setting, as {@code name=value}, at the members that start from now on. */
+  void override(String setting) {
+    memberOptions.add("-D" + setting);
   }
 
   /** Returns once all members are in sync, and all gateways take writes. */
@@ -92,8 +98,20 @@ public final class InitCluster implements AutoCloseable {
     startup.sandbox().run(init, INIT_MILLIS);
   }
 
-  private void startMember(int member) throws IOException {
+  /** Writes the files of a further member, which is neither started nor in the ring yet. */
+  int addMember() throws IOException {
+    int member = FreePorts.row(1).get(0);
+    String added = "--members=" + addresses(List.of(member), 0);
+    startup
+        .sandbox()
+        .run(List.of(command.toString(), "init", "--add", added, "--out=" + files()), INIT_MILLIS);
+    members.add(member);
+    return member;
+  }
+
+  void startMember(int member) throws IOException {
     ProcessBuilder builder = node("server", member, "cartwheel.conf");
+    builder.command().addAll(memberOptions);
     builder.command().add("-Dresp.port=" + plainPort(member));
     builder.command().add("-Dhttp.port=" + (member + HTTP_PORT_OFFSET));
     builder.command().add("-Dpeer.port=" + (member + PEER_PORT_OFFSET));
@@ -107,7 +125,7 @@ public final class InitCluster implements AutoCloseable {
   }
 
   private ProcessBuilder node(String role, int port, String fileName) {
-    Path file = files().resolve("127.0.0.1-" + port).resolve(fileName);
+    Path file = folder(port).resolve(fileName);
     ProcessBuilder builder =
         new ProcessBuilder(command.toString(), role, "--config", file.toString(), "-Drequirepass=");
     if (links != null) {
@@ -121,7 +139,34 @@ public final class InitCluster implements AutoCloseable {
     running.put(port, startup.start(builder, printed(port)));
   }
 
-  private void await(int port, Startup.Condition isReady) throws IOException {
+  void kill(int port) {
+    Process node = running.remove(port);
+    node.destroyForcibly().onExit().join();
+    startup.sandbox().end(node);
+  }
+
+  boolean areAllAlive() {
+    return running.values().stream().allMatch(Process::isAlive);
+  }
+
+  List<Integer> members() {
+    return List.copyOf(members);
+  }
+
+  List<Integer> gateways() {
+    return gateways;
+  }
+
+  /** The command line of a tool that talks to the first member, with TLS. */
+  List<String> tool(String... words) {
+    List<String> all = new ArrayList<>(List.of(command.toString()));
+    all.addAll(List.of(words));
+    all.addAll(List.of("--host", "127.0.0.1", "--port", members.get(0).toString()));
+    all.addAll(List.of("--cacert", files().resolve("ca.crt").toString()));
+    return all;
+  }
+
+  void await(int port, Startup.Condition isReady) throws IOException {
     startup.await(running.get(port), printed(port), isReady);
   }
 
@@ -140,11 +185,20 @@ public final class InitCluster implements AutoCloseable {
     return directory.resolve("init");
   }
 
+  static String nodeName(int port) {
+    return "127.0.0.1-" + port;
+  }
+
+  /** Has the node's settings, and a member's data. */
+  Path folder(int port) {
+    return files().resolve(nodeName(port));
+  }
+
   private Path printed(int port) {
     return directory.resolve("printed-" + port);
   }
 
-  private static int plainPort(int member) {
+  static int plainPort(int member) {
     return member + PLAIN_PORT_OFFSET;
   }
 

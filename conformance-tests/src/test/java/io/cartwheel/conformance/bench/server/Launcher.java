@@ -88,11 +88,11 @@ public final class Launcher {
     return ProductionCluster.start(command, startup, sandbox.newDirectory(), nodes);
   }
 
-  /** Returns once three nodes are in sync. */
+  /** As {@link #startFromInit}. */
   public OperatedCluster startOperated() throws IOException {
-    progress.accept("3 nodes start");
+    progress.accept("the cluster from init starts");
     build();
-    return OperatedCluster.start(command, startup, sandbox.newDirectory());
+    return OperatedCluster.start(command, startup);
   }
 
   /** As {@link #start}, with {@code --tls}; the certificates are in {@code cluster/tls}. */

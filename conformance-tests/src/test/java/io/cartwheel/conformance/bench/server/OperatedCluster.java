@@ -2,137 +2,121 @@ package io.cartwheel.conformance.bench.server;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Three nodes and a spare, which are started and killed one by one. Their heaps are small, and they
- * read past the system's cache, so most of their data is uncached.
+ * An operator's procedures on an {@link InitCluster} of three members and a gateway. The members
+ * read past the system's cache, so most of their data is uncached. The last of them is the victim,
+ * which gets killed.
  */
 @NullMarked
 public final class OperatedCluster implements AutoCloseable {
-  public static final int FOUNDERS = 3;
-
   /** The limit of each procedure. */
   public static final long PATIENCE_MILLIS = TimeUnit.HOURS.toMillis(6);
 
-  private static final int PEER_PORT_OFFSET = 10_000;
-  private static final long POLL_MILLIS = 200;
+  private static final long POLL_MILLIS = 100;
 
   private final Path command;
-  private final Startup startup;
-  private final Path directory;
-  private final List<Integer> ports = FreePorts.row(FOUNDERS + 1);
-  private final Map<Integer, Process> running = new TreeMap<>();
+  private final Sandbox sandbox;
+  private final InitCluster cluster;
+  private final int first;
+  private final int victim;
+  private int spare;
 
-  private OperatedCluster(Path command, Startup startup, Path directory) {
+  private OperatedCluster(Path command, Sandbox sandbox, InitCluster cluster) {
     this.command = command;
-    this.startup = startup;
-    this.directory = directory;
+    this.sandbox = sandbox;
+    this.cluster = cluster;
+    this.first = InitCluster.plainPort(cluster.members().get(0));
+    this.victim = cluster.members().get(InitCluster.MIN_MEMBERS - 1);
   }
 
-  static OperatedCluster start(Path command, Startup startup, Path directory) throws IOException {
-    OperatedCluster cluster = new OperatedCluster(command, startup, directory);
-    try {
-      for (int node = 0; node < FOUNDERS; node++) {
-        cluster.startNode(node);
-      }
-      cluster.awaitWhole();
-      return cluster;
-    } catch (IOException e) {
-      cluster.close();
-      throw e;
+  static OperatedCluster start(Path command, Startup startup) throws IOException {
+    InitCluster cluster = new InitCluster(command, startup, null, InitCluster.MIN_MEMBERS, 1);
+    cluster.override("storage.rocksdb.direct-reads=yes");
+    cluster.start();
+    return new OperatedCluster(command, startup.sandbox(), cluster);
+  }
+
+  public List<Integer> gatewayPorts() {
+    return cluster.gateways();
+  }
+
+  /** Their ports without TLS. */
+  public List<Integer> memberPorts() {
+    return cluster.members().stream().map(InitCluster::plainPort).toList();
+  }
+
+  /** The present processes of all nodes. */
+  public Servers servers() {
+    return cluster.servers();
+  }
+
+  public void killVictim() {
+    cluster.kill(victim);
+  }
+
+  public void deleteVictimsData() throws IOException {
+    Path data = cluster.folder(victim).resolve("data");
+    if (!data.toFile().isDirectory()) {
+      throw new IOException("a member has no data in " + data);
     }
+    Sandbox.delete(data.toFile());
   }
 
-  public int port(int node) {
-    return ports.get(node);
+  /** Returns once it listens. */
+  public void startVictim() throws IOException {
+    startMember(victim);
   }
 
-  /** Returns once the node listens. */
-  public void startNode(int node) throws IOException {
-    String seeds =
-        ports.stream()
-            .limit(FOUNDERS)
-            .map(port -> "127.0.0.1:" + (port + PEER_PORT_OFFSET))
-            .collect(Collectors.joining(","));
-    ProcessBuilder builder =
-        new ProcessBuilder(
-            command.toString(),
-            "server",
-            "-Dnode.name=n" + node,
-            "-Dresp.port=" + port(node),
-            "-Dnode.data-dir=" + dataOf(node),
-            "-Dnode.loops=" + loops(),
-            "-Dcluster.seeds=" + seeds,
-            "-Dstorage.rocksdb.direct-reads=yes");
-    builder
-        .environment()
-        .merge("CARTWHEEL_JAVA_OPTS", "-Xmx512m", (user, ours) -> ours + " " + user);
-    Path printed = directory.resolve("printed-" + node);
-    Process process = startup.start(builder, printed);
-    running.put(node, process);
-    startup.await(process, printed, () -> Startup.isListening(port(node)));
+  private void startMember(int member) throws IOException {
+    cluster.startMember(member);
+    cluster.await(member, () -> Startup.isListening(InitCluster.plainPort(member)));
   }
 
-  /** The event loops of each node. */
-  public static int loops() {
-    return Math.max(1, (Runtime.getRuntime().availableProcessors() - 1) / FOUNDERS);
-  }
-
-  public void kill(int node) {
-    running.remove(node).destroyForcibly().onExit().join();
-  }
-
-  public void deleteData(int node) {
-    Sandbox.delete(dataOf(node).toFile());
-  }
-
-  private Path dataOf(int node) {
-    return directory.resolve("data-" + node);
-  }
-
-  /** Starts the spare, and stages its join. */
+  /** Starts a fourth member, and stages its join. */
   public void planJoin() throws IOException {
-    startNode(FOUNDERS);
-    await(() -> Console.ask(port(0), "RING JOIN n" + FOUNDERS).startsWith("+OK"));
+    spare = cluster.addMember();
+    startMember(spare);
+    await(() -> Console.ask(first, "RING JOIN " + InitCluster.nodeName(spare)).startsWith("+OK"));
   }
 
-  /** Returns once the spare has all its partitions. */
+  /** Returns once the fourth member has all its partitions. */
   public void commitJoin() throws IOException {
-    Console.expectOk(port(0), "RING COMMIT");
-    await(() -> Console.info(port(FOUNDERS), "ring", "stream_bytes") > 0);
+    Console.expectOk(first, "RING COMMIT");
+    await(() -> Console.info(InitCluster.plainPort(spare), "ring", "stream_bytes") > 0);
     awaitWhole();
   }
 
-  /** Returns once all running nodes are in sync, and any of them could be stopped. */
+  /** Returns once all members are in sync, and any of them could be stopped. */
   public void awaitWhole() throws IOException {
-    for (int node : running.keySet()) {
+    for (int port : memberPorts()) {
       await(
           () ->
-              Console.ask(port(node), "RING OKTOSTOP").startsWith("+OK")
-                  && Console.info(port(node), "ring", "ring_partitions_not_current") == 0);
+              Console.ask(port, "RING OKTOSTOP").startsWith("+OK")
+                  && Console.info(port, "ring", "ring_partitions_not_current") == 0);
     }
   }
 
-  /** Runs a command of {@code cartwheel} against the first node. */
-  public void runTool(String... words) throws IOException {
-    List<String> all = new ArrayList<>(List.of(command.toString()));
-    all.addAll(List.of(words));
-    all.addAll(List.of("--port", Integer.toString(port(0))));
-    startup.sandbox().run(all, PATIENCE_MILLIS);
+  /** Runs a command of {@code cartwheel} against the first member; returns what it has printed. */
+  public String runTool(String... words) throws IOException {
+    return sandbox.run(cluster.tool(words), PATIENCE_MILLIS);
+  }
+
+  /** How long a command of {@code cartwheel} takes that does nothing. */
+  public long toolStartNanos() throws IOException {
+    long begunNanos = System.nanoTime();
+    sandbox.run(List.of(command.toString(), "--version"), PATIENCE_MILLIS);
+    return System.nanoTime() - begunNanos;
   }
 
   private void await(Startup.Condition condition) throws IOException {
     long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PATIENCE_MILLIS);
     while (!condition.holds()) {
-      if (!running.values().stream().allMatch(Process::isAlive)) {
+      if (!cluster.areAllAlive()) {
         throw new IOException("a node has died");
       } else if (System.nanoTime() - deadline > 0) {
         throw new IOException("the cluster does not settle");
@@ -143,7 +127,6 @@ public final class OperatedCluster implements AutoCloseable {
 
   @Override
   public void close() {
-    List.copyOf(running.keySet()).forEach(this::kill);
-    Sandbox.delete(directory.toFile());
+    cluster.close();
   }
 }
