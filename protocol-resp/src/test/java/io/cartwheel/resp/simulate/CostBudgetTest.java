@@ -89,6 +89,17 @@ class CostBudgetTest {
     check(3, 1, Consistency.TRANSACTIONAL, rows);
   }
 
+  @Test
+  void jobQueuesAtGateways_stayWithinTheirBudgets() throws IOException {
+    Map<String, Function<Simulation, CostLoad>> rows = new LinkedHashMap<>();
+    rows.put("gateway-1-job", cluster -> JobQueueLoad.withOneWorker(withGateway(cluster)));
+    rows.put("gateway-job", cluster -> new JobQueueLoad(withGateway(cluster)));
+    rows.put("3-gateway-job", cluster -> new JobQueueLoad(withGateways(cluster, 3)));
+    rows.put("gateway-poll", cluster -> new PollingQueueLoad(withGateway(cluster), 9));
+    rows.put("3-gateway-poll", cluster -> new PollingQueueLoad(withGateways(cluster, 3), 9));
+    check(3, 1, Consistency.TRANSACTIONAL, rows);
+  }
+
   private void checkAtGateway(int members, Map<String, Function<Simulation, CostLoad>> loads)
       throws IOException {
     Map<String, Function<Simulation, CostLoad>> rows = new LinkedHashMap<>();

@@ -1,10 +1,13 @@
 package io.cartwheel.resp.simulate;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -80,29 +83,37 @@ final class JobQueueLoad implements CostLoad {
   private final Simulation simulation;
   private final String prelude;
   private final List<String> keys;
-  private final Connection producer;
-  private final Connection workers;
-  private final String[] jobOfWorker = new String[WORKERS];
+  private final List<Connection> producers = new ArrayList<>();
+  private final List<Connection> workers = new ArrayList<>();
+  private final String[] jobOfWorker;
+  private final Set<String> added = new HashSet<>();
+  private final Set<String> taken = new HashSet<>();
   private String add;
   private String finishAndTake;
-  private int lastAdded = KEPT;
-  private int lastTaken = KEPT;
 
   JobQueueLoad(Simulation simulation) {
-    this(simulation, COMMON);
+    this(simulation, COMMON, WORKERS);
   }
 
   /** The same queue, whose scripts also publish each event. */
   static JobQueueLoad publishing(Simulation simulation) {
-    return new JobQueueLoad(simulation, COMMON + PUBLISHING);
+    return new JobQueueLoad(simulation, COMMON + PUBLISHING, WORKERS);
   }
 
-  private JobQueueLoad(Simulation simulation, String prelude) {
+  /** The same queue with one job at work, so that no two jobs share a batch. */
+  static JobQueueLoad withOneWorker(Simulation simulation) {
+    return new JobQueueLoad(simulation, COMMON, 1);
+  }
+
+  private JobQueueLoad(Simulation simulation, String prelude, int workerCount) {
     this.prelude = prelude;
     this.simulation = simulation;
     this.keys = KEYS.stream().map(name -> PREFIX + name).toList();
-    this.producer = CostLoad.connect(simulation, 0);
-    this.workers = CostLoad.connect(simulation, 1);
+    for (int i = 0; i < Math.max(1, simulation.gateways.all.size()); i++) {
+      producers.add(CostLoad.connect(simulation, i));
+      workers.add(CostLoad.connect(simulation, i + 1));
+    }
+    this.jobOfWorker = new String[workerCount];
     Arrays.fill(jobOfWorker, "");
   }
 
@@ -122,20 +133,20 @@ final class JobQueueLoad implements CostLoad {
             "ZADD",
             PREFIX + "done",
             IntStream.rangeClosed(1, KEPT).boxed().flatMap(id -> Stream.of(id, id)).toList()));
-    for (int id = 1; id <= runs() * JOBS_PER_RUN + WORKERS; id++) {
+    for (int id = 1; id <= (runs() + 1) * JOBS_PER_RUN - jobOfWorker.length; id++) {
       history.add(new Call("HSET", PREFIX + id, "data", DATA));
     }
     simulation.query(history);
     add = simulation.query("SCRIPT", "LOAD", prelude + ADD).texts().get(0);
     finishAndTake = simulation.query("SCRIPT", "LOAD", prelude + FINISH_AND_TAKE).texts().get(0);
-    IntStream.range(0, 2 * WORKERS).forEach(job -> addJob());
-    simulation.await("first jobs", () -> lastAdded == KEPT + 2 * WORKERS);
+    IntStream.range(0, 2 * WORKERS).forEach(job -> addJob(0));
+    simulation.await("first jobs", () -> added.size() == 2 * WORKERS);
     work(2 * WORKERS);
   }
 
   @Override
   public int runs() {
-    return 6;
+    return jobOfWorker.length == WORKERS ? 6 : 1;
   }
 
   /** A look-up that bypasses the filters would cost at least one read for each job. */
@@ -151,14 +162,25 @@ final class JobQueueLoad implements CostLoad {
   }
 
   private void work(int jobs) {
-    int end = lastAdded + jobs;
-    IntStream.range(0, WORKERS).forEach(worker -> takeJobs(worker, jobs / WORKERS));
-    simulation.await("end of the jobs", () -> lastAdded == end);
+    int end = added.size() + jobs;
+    int each = jobs / jobOfWorker.length;
+    IntStream.range(0, jobOfWorker.length).forEach(worker -> takeJobs(worker, each));
+    simulation.await("end of the jobs", () -> added.size() == end);
   }
 
-  private void addJob() {
+  private void addJob(int worker) {
     Call call = new Call("EVALSHA", add, KEYS.size(), keys, PREFIX, DATA);
-    producer.send(call, () -> assertEquals(List.of("" + ++lastAdded), call.texts()));
+    producers.get(worker % producers.size()).send(call, () -> expectNext(added, call));
+  }
+
+  /** Returns the number of the job. Only the replies of a single connection come in order. */
+  private String expectNext(Set<String> earlier, Call call) {
+    String id = call.texts().get(0);
+    assertTrue(earlier.add(id), "job " + id + " again");
+    if (workers.size() == 1) {
+      assertEquals("" + (KEPT + earlier.size()), id);
+    }
+    return id;
   }
 
   private void takeJobs(int worker, int left) {
@@ -171,16 +193,18 @@ final class JobQueueLoad implements CostLoad {
             PREFIX,
             jobOfWorker[worker],
             "worker" + worker);
-    workers.send(
-        call,
-        () -> {
-          jobOfWorker[worker] = "" + ++lastTaken;
-          assertEquals(List.of(jobOfWorker[worker], DATA), call.texts());
-          addJob();
-          if (left > 1) {
-            takeJobs(worker, left - 1);
-          }
-        });
+    workers
+        .get(worker % workers.size())
+        .send(
+            call,
+            () -> {
+              jobOfWorker[worker] = expectNext(taken, call);
+              assertEquals(List.of(jobOfWorker[worker], DATA), call.texts());
+              addJob(worker);
+              if (left > 1) {
+                takeJobs(worker, left - 1);
+              }
+            });
   }
 
   /** All jobs take turns on the queue's keys. */

@@ -2,6 +2,7 @@ package io.cartwheel.resp.simulate;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.VirtualNetwork;
@@ -36,6 +37,28 @@ class ParallelLocksTest extends GatewayFixture {
       assertEquals(
           2, roundTripsOf(() -> client.expect("HSET h" + key + " f" + count + " v", ":1")));
     }
+  }
+
+  /**
+   * A member locks only a quorum, so the third owner answers the gateway before it has the rows.
+   */
+  @Test
+  void gatewayThatWaitsForAMembersLocks_runsNoAttemptInVain() {
+    SimulatedNode gateway = startSteadyWithGateway(3);
+    InlineClient atMember = at(ownersOf("n").get(0));
+    InlineClient atGateway = at(gateway);
+    String script = "EVAL \"return redis.call('INCR', KEYS[1])\" 2 n other";
+
+    for (int i = 0; i < 20; i++) {
+      atMember.send(script);
+      pass(i % 4);
+      atGateway.send(script);
+      assertNotEquals(atMember.reply(), atGateway.reply());
+      pass(10);
+    }
+
+    atGateway.expect("GET n", "$2 40");
+    assertEquals(0, gateway.count("transaction.stale-reads"));
   }
 
   @Test

@@ -27,6 +27,8 @@ final class ScriptResources {
   private final RecentlyUsed<AtomicBoolean> exceedsShortPath =
       new RecentlyUsed<>(HISTORY_BYTES, flag -> 0);
 
+  final KeyFamilies families = new KeyFamilies();
+
   ScriptResources(ScriptThreads threads) {
     this.threads = threads;
   }

@@ -138,6 +138,16 @@ final class ScriptTransaction implements Plan.ScriptRun {
     return List.copyOf(keys);
   }
 
+  private List<ScriptCall> scriptCalls() {
+    List<ScriptCall> calls = new ArrayList<>(steps.size());
+    for (Plan.Write step : steps) {
+      if (step.update() instanceof ScriptUpdate script) {
+        calls.add(script.call());
+      }
+    }
+    return calls;
+  }
+
   @Override
   public int stoppedStep() {
     return stoppedStep;
@@ -170,7 +180,8 @@ final class ScriptTransaction implements Plan.ScriptRun {
     if (noLoopTracker != null) {
       noLoopTracker.onOwnWrite(run.id());
     }
-    TransactionKeys keys = new TransactionKeys(run, resources.threads, call, firstKeys);
+    FamilyReadAhead families = new FamilyReadAhead(resources.families, scriptCalls(), run::expect);
+    TransactionKeys keys = new TransactionKeys(run, resources.threads, call, firstKeys, families);
     UpdateResult result;
     try {
       result = stopped != null ? stopped : runSteps(run, keys);

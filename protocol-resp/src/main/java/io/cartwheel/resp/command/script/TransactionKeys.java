@@ -42,6 +42,7 @@ final class TransactionKeys implements ScriptKeys {
   private final Call call;
   private final UncommittedKeys uncommitted = new UncommittedKeys();
   private final KeyReadAhead readAhead;
+  private final FamilyReadAhead families;
   private Runnable onCommand = () -> {};
   private Set<Key> declared = Set.of();
   private boolean hasUsedUndeclared;
@@ -61,7 +62,12 @@ final class TransactionKeys implements ScriptKeys {
    * @param locked the keys with which that has begun
    */
   TransactionKeys(
-      TransactionRun<UpdateResult> run, ScriptThreads threads, Call call, List<Key> locked) {
+      TransactionRun<UpdateResult> run,
+      ScriptThreads threads,
+      Call call,
+      List<Key> locked,
+      FamilyReadAhead families) {
+    this.families = families;
     this.readAhead = new KeyReadAhead(locked);
     this.run = run;
     this.threads = threads;
@@ -75,6 +81,7 @@ final class TransactionKeys implements ScriptKeys {
   void beginScript(ScriptCall script, int following, Runnable listener, ScriptScans itsScans) {
     scans = itsScans;
     readAhead.onScript(script.words().subList(script.keyCount(), script.words().size()), following);
+    families.onScript();
     onCommand = listener;
     declared = new HashSet<>(script.keys());
     hasUsedUndeclared = false;
@@ -123,9 +130,14 @@ final class TransactionKeys implements ScriptKeys {
     List<Key> keys = command.keys();
     sharesDrafts = !mayShowVersions(command);
     onCommand.run();
-    hasUsedUndeclared = hasUsedUndeclared || !declared.containsAll(keys);
+    boolean areDeclared = declared.containsAll(keys);
+    hasUsedUndeclared |= !areDeclared;
     // DEL, for one, has an update per key, and would wait for each lock in turn.
-    run.expect(readAhead.onCommand(keys, !run.expect(keys)));
+    boolean hasMissed = !run.expect(keys);
+    run.expect(readAhead.onCommand(keys, hasMissed));
+    if (!areDeclared) {
+      families.onCommand(command.name(), keys, hasMissed);
+    }
   }
 
   /** A token must cover the batch's earlier writes, and none of its later ones. */
@@ -141,6 +153,7 @@ final class TransactionKeys implements ScriptKeys {
 
   /** The steps that follow are not a script's commands, even if its last one has thrown. */
   void endScript() {
+    families.onScriptEnded();
     scans = null;
     sharesDrafts = false;
   }

@@ -43,6 +43,9 @@ final class Batch extends Operation implements BatchAttempt.Listener {
 
   /** The scheduler. */
   interface Listener {
+    /** Takes waiting transactions in their order, while they declare only these keys. */
+    List<Member<?>> takeWaiting(int batchSize, Set<Key> loaded);
+
     /**
      * @param deferred members that are to run in a later batch
      * @param faultNanos since when attempts have failed, by the machine's clock; or {@link
@@ -129,6 +132,17 @@ final class Batch extends Operation implements BatchAttempt.Listener {
           member -> member.fail(shard, new Failure.Busy("no memory for a large transaction")));
       onDecided();
     }
+  }
+
+  /** A batch that has met a fault or has been split takes on no further work. */
+  @Override
+  public List<Member<?>> admitLatecomers(Set<Key> loaded) {
+    if (optimisticAttempts <= 0 || !deferred.isEmpty()) {
+      return List.of();
+    }
+    List<Member<?>> latecomers = listener.takeWaiting(members.size(), loaded);
+    members.addAll(latecomers);
+    return latecomers;
   }
 
   @Override

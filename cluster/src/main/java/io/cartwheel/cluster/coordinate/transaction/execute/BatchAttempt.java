@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 final class BatchAttempt implements Run.Host {
   /** The batch; the attempt is either aborted or decided. */
   interface Listener {
+    /** Adds to the batch, and returns, the queued transactions that declare only these keys. */
+    List<Member<?>> admitLatecomers(Set<Key> loaded);
+
     /**
      * @param running the member whose run it ended; null if none was running
      */
@@ -75,7 +78,7 @@ final class BatchAttempt implements Run.Host {
       ExecutorShard executor, AttemptPlan plan, ExecutorMemory.Account memory, Listener listener) {
     this.executor = executor;
     this.shard = executor.shard();
-    this.members = plan.members();
+    this.members = new ArrayList<>(plan.members());
     this.memory = memory;
     this.listener = listener;
     List<NodeName> peers = WitnessChoice.of(shard.ring(), members.get(0).request().keys());
@@ -113,8 +116,40 @@ final class BatchAttempt implements Run.Host {
       loader.beginShared(declared, this::runMembers);
     } else {
       long now = shard.time().machineNanos();
-      loader.begin(declared, executor.contention().isAnyContended(declared, now), this::runMembers);
+      boolean isContended = executor.contention().isAnyContended(declared, now);
+      loader.begin(declared, isContended, () -> admitLatecomers(declared));
     }
+  }
+
+  /** Transactions that have arrived during the wait for the locks need not wait for them again. */
+  private void admitLatecomers(Set<Key> declared) {
+    if (mayAdmit(declared)) {
+      members.addAll(listener.admitLatecomers(declared));
+    }
+    runMembers();
+  }
+
+  /**
+   * A latecomer sees copies from before its arrival. They are still current only if every write of
+   * their keys meets this attempt's locks.
+   */
+  private boolean mayAdmit(Set<Key> declared) {
+    if (workspace.aborted() != null
+        || declared.size() > Turns.KEYS
+        || !runner.isOfPresentVersion()) {
+      return false;
+    }
+    for (Key key : declared) {
+      if (!workspace.entryOf(key).replicas().isAnyQuorumEnough(shard.ring())) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  @Override
+  public boolean isLatecomerRunning() {
+    return next > plan.members().size();
   }
 
   private void declare(Set<Key> declared) {

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -35,9 +36,17 @@ public final class BatchScheduler {
     private final ArrayDeque<Member<?>> waiting = new ArrayDeque<>();
     private List<Key> keys;
 
+    /** Whether the present batch is the rest of one that was split. */
+    private boolean isClosed;
+
     Lane(ExecutorShard executor, List<Key> keys) {
       this.executor = executor;
       this.keys = keys;
+    }
+
+    @Override
+    public List<Member<?>> takeWaiting(int batchSize, Set<Key> loaded) {
+      return takeLatecomers(this, MAX_MEMBERS - batchSize, loaded);
     }
 
     @Override
@@ -195,16 +204,33 @@ public final class BatchScheduler {
     List<Member<?>> members = new ArrayList<>(deferred);
     deferred.forEach(member -> lane.keys.addAll(member.request().keys()));
     // What was too much together gets no further company.
-    while (deferred.isEmpty()
-        && !lane.waiting.isEmpty()
-        && members.size() < MAX_MEMBERS
-        && lane.keys.size() < MAX_KEYS) {
-      Member<?> member = lane.waiting.remove();
-      waiting--;
-      members.add(member);
-      lane.keys.addAll(member.request().keys());
+    lane.isClosed = !deferred.isEmpty();
+    while (hasRoomForNext(lane) && members.size() < MAX_MEMBERS) {
+      members.add(takeNext(lane));
     }
     claim(lane);
     return members;
+  }
+
+  /** Further keys would cost a round trip, and wound the batches that wait at other nodes. */
+  private synchronized List<Member<?>> takeLatecomers(Lane lane, int most, Set<Key> loaded) {
+    List<Member<?>> members = new ArrayList<>(0);
+    while (hasRoomForNext(lane)
+        && members.size() < most
+        && loaded.containsAll(lane.waiting.element().request().keys())) {
+      members.add(takeNext(lane));
+    }
+    return members;
+  }
+
+  private static boolean hasRoomForNext(Lane lane) {
+    return !lane.isClosed && !lane.waiting.isEmpty() && lane.keys.size() < MAX_KEYS;
+  }
+
+  private Member<?> takeNext(Lane lane) {
+    Member<?> member = lane.waiting.remove();
+    waiting--;
+    lane.keys.addAll(member.request().keys());
+    return member;
   }
 }

@@ -66,6 +66,11 @@ final class CommandRunner {
     this.sites = ring.sites();
   }
 
+  /** Whether the cluster still has the version by which it executes commands. */
+  boolean isOfPresentVersion() {
+    return clusterVersion == shard.ring().clusterVersion();
+  }
+
   /** Whether it has kept its loop busy for long enough. */
   boolean isTurnOver() {
     return work >= TURN_WORK;

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,11 +52,15 @@ final class LockRound extends Operation {
     }
   }
 
+  /** A replica's digest that has arrived before the coordinator's. */
+  private record EarlyDigest(Item item, long digest) {}
+
   private final LockScope scope;
   private final Workspace workspace;
   private final Runnable done;
   private final Deadline deadline;
   private final Map<NodeName, Peer> peers = new LinkedHashMap<>(4);
+  private final List<EarlyDigest> early = new ArrayList<>(0);
 
   /** How much longer than usual it waits for a replica; 0 unless the round is large. */
   private long graceNanos;
@@ -113,6 +118,9 @@ final class LockRound extends Operation {
         new Request(peer).send();
       }
       isComplete &= peer.inFlight == 0 && peer.waiting.isEmpty();
+    }
+    if (isComplete && !early.isEmpty()) {
+      giveUp();
     }
     if (!isEnded() && (isComplete || workspace.aborted() != null)) {
       end();
@@ -243,6 +251,7 @@ final class LockRound extends Operation {
         for (int i = 0; i < items.size(); i++) {
           onFetched(items.get(i), all.results().get(i));
         }
+        compareEarlyDigests();
       } else {
         giveUp();
       }
@@ -293,7 +302,21 @@ final class LockRound extends Operation {
       }
     }
 
+    /**
+     * While the coordinator's lock is awaited, a replica that its holder has not locked answers
+     * with an old digest. That replica is asked again, which is cheaper than another attempt.
+     */
+    private void compareEarlyDigests() {
+      List<EarlyDigest> all = List.copyOf(early);
+      early.clear();
+      all.forEach(one -> onDigest(one.item, one.digest));
+    }
+
     private void onDigest(Item item, long digest) {
+      if (!item.key.hasDigest() && isFetching && item.role == Role.REPLICA) {
+        early.add(new EarlyDigest(item, digest));
+        return;
+      }
       if (!item.key.hasDigest()) {
         item.key.expectDigest(digest);
       } else if (digest != item.key.digest()) {
@@ -302,10 +325,11 @@ final class LockRound extends Operation {
     }
 
     private void onDifferent(Item item) {
-      if (item.role != Role.REPLICA || peer.node.equals(shard.self())) {
+      if (item.role != Role.REPLICA || item.node.equals(shard.self())) {
         workspace.abort(Abort.stale(item.key.key()));
       } else if (item.retries < LAGGING_RETRIES) {
-        peer.waiting.add(new Item(item.node, item.key, item.role, item.retries + 1));
+        Item again = new Item(item.node, item.key, item.role, item.retries + 1);
+        Objects.requireNonNull(peers.get(item.node)).waiting.add(again);
       } else {
         giveUp();
       }

@@ -39,6 +39,11 @@ final class Run<R> implements TransactionRun<R> {
 
     /** The member has rolled back, or has committed without a thread of its own. */
     void onEnded();
+
+    /** Whether the running member has arrived after its attempt asked for its first locks. */
+    default boolean isLatecomerRunning() {
+      return false;
+    }
   }
 
   /** Removes fields that have expired, where there are too many for a command to pass over. */
@@ -243,6 +248,9 @@ final class Run<R> implements TransactionRun<R> {
         () -> {
           if (counts) {
             member.onRun(result, false, 0);
+          }
+          // The locks may have been broken before a latecomer arrived, which only a witness knows.
+          if (counts && !host.isLatecomerRunning()) {
             member.succeed(executor.shard(), Result.NOT_WRITTEN);
           }
         });

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.coordinate.transaction.execute;
 
 import io.cartwheel.cluster.coordinate.operation.Operation;
+import io.cartwheel.cluster.ring.Key;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -41,6 +42,11 @@ final class SharedBatch extends Operation implements BatchAttempt.Listener {
             0,
             /* isShared= */ true);
     new BatchAttempt(executor, plan, executor.memory().open(), this).start();
+  }
+
+  @Override
+  public List<Member<?>> admitLatecomers(Set<Key> loaded) {
+    return List.of();
   }
 
   @Override

@@ -35,7 +35,7 @@ final class WorkspaceLoader {
   }
 
   /**
-   * Loads the declared keys. If they are contended, they are first locked at their coordinators, so
+   * Loads the declared keys. If they are contended, they are all locked before they are read, so
    * that executors take turns and do not run in vain.
    */
   void begin(Set<Key> declared, boolean isContended, Runnable then) {
@@ -43,7 +43,7 @@ final class WorkspaceLoader {
     if (declared.size() <= FEW_KEYS && areSpread(declared)) {
       for (Key key : declared) {
         WorkspaceKey entry = workspace.entryOf(key);
-        if ((isContended || !isLockedInParallel(entry)) && !missesLinkToOwner(entry)) {
+        if (!isLockedInParallel(entry) && !missesLinkToOwner(entry)) {
           entry.lockFirst();
         }
       }
@@ -70,8 +70,6 @@ final class WorkspaceLoader {
       Runnable afterBoth = onSecondCall(loadOwned);
       lock(owned, afterBoth);
       request(afterBoth);
-    } else if (isContended) {
-      request(then);
     } else {
       loadOwned.run();
     }
