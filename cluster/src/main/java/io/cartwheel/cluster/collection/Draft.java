@@ -118,6 +118,14 @@ public final class Draft {
     return edits.elementsRead();
   }
 
+  /**
+   * Asks for the pages that the index will need to follow the changes so far; also after this draft
+   * has thrown.
+   */
+  public void expectPages() {
+    edits.expectPages();
+  }
+
   /** As {@link StoredKey#missing}. */
   public int missing() {
     return stored.missing();
@@ -308,6 +316,11 @@ public final class Draft {
     return expiredElements() == 0
         && !isOverdue()
         && CollectionMetadata.agrees(before.row(), stored.index(), execution.nowMillis());
+  }
+
+  /** Whether all elements that were there have been deleted together. */
+  public boolean isCleared() {
+    return edits.isCleared();
   }
 
   /** Whether the collection that was there has expired. */

@@ -314,6 +314,11 @@ final class Edits {
     index.requirePages();
   }
 
+  /** As {@link Draft#expectPages}. */
+  void expectPages() {
+    index.arePagesResident(0);
+  }
+
   /** Ranks of fields would count those that are {@link #overdue}. */
   void requireOrders(ElementKind kind) {
     if (kind == ElementKind.FIELD && overdue > 0) {

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.collection;
 
+import io.cartwheel.cluster.collection.tree.Seek;
 import io.cartwheel.cluster.version.Row;
 import java.util.List;
 
@@ -27,8 +28,9 @@ public record Excerpt(List<StoredPage> pages, List<ElementRow> rows, int nextRan
    *
    * @param elements each comes with the pages that lead to it
    * @param fromRank asks for a bounded run of pages and rows from this rank of the index on
+   * @param seeks ask for pages below those that are named. They only save round trips
    */
-  public record Request(List<Long> pages, List<byte[]> elements, int fromRank) {}
+  public record Request(List<Long> pages, List<byte[]> elements, int fromRank, List<Seek> seeks) {}
 
   /** About how many bytes it takes in a message. */
   public long sizeBytes() {

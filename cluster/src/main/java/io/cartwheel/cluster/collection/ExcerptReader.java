@@ -51,6 +51,7 @@ public final class ExcerptReader {
       reader.addRange(0, size, false);
     } else {
       ElementKind.ALL.forEach(reader::addEnds);
+      reader.addFirstExpiry();
     }
     return reader.finish(0);
   }
@@ -63,6 +64,9 @@ public final class ExcerptReader {
     }
     for (int i = 0; i < wanted.elements().size() && !reader.isFull(); i++) {
       reader.addElement(wanted.elements().get(i));
+    }
+    for (int i = 0; i < wanted.seeks().size() && !reader.isFull(); i++) {
+      reader.hasMissed |= !reader.index.tree().tryComplete(wanted.seeks().get(i));
     }
     long from = wanted.fromRank();
     long to = Math.min(reader.index.tree().size(), from + RANGE_ITEMS);
@@ -90,6 +94,14 @@ public final class ExcerptReader {
     }
     if (count > 0 && kind.isRanked()) {
       addEnds(index.rankOf(Items.BY_VALUE + kind.code()), count);
+    }
+  }
+
+  /** Every draft looks where the order by expiry begins, to leave out what has expired. */
+  private void addFirstExpiry() {
+    long first = index.rankOf(Integer.MAX_VALUE);
+    if (first < index.tree().size()) {
+      addRange(first - 1, first + 1, false);
     }
   }
 

@@ -68,7 +68,7 @@ final class IndexDraft {
         requirePages();
       }
       if (!isIndexOwn) {
-        index = index.in(Pages.over(stored::page));
+        index = index.in(Pages.over(stored::page, stored::onMissed));
         isIndexOwn = true;
       }
       for (int from = 0; from < unindexed.size(); from += RowChange.TOGETHER) {
@@ -94,7 +94,7 @@ final class IndexDraft {
   }
 
   /** Whether the pages of the changes from this one on are in memory; requests the missing ones. */
-  private boolean arePagesResident(int first) {
+  boolean arePagesResident(int first) {
     boolean areResident = true;
     for (int from = first;
         from < unindexed.size() && !index.isOnePage();

@@ -5,6 +5,7 @@ import io.cartwheel.cluster.collection.tree.Item;
 import io.cartwheel.cluster.collection.tree.Page;
 import io.cartwheel.cluster.collection.tree.PageTable;
 import io.cartwheel.cluster.collection.tree.Pages;
+import io.cartwheel.cluster.collection.tree.Seek;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
@@ -57,13 +58,18 @@ public final class RemoteKey implements StoredKey {
   private static final int PAGE_ITEMS_PER_FETCH = 2_048;
 
   /**
-   * One command may take so many fetches to descend a few paths of the index, a level at a time.
-   * That is no sign that other pages will be needed.
+   * One command may take so many fetches to descend a few paths of the index. That is no sign that
+   * other pages will be needed.
    */
   private static final int DESCENT_FETCHES = 32;
 
   private static final int MAX_WANTED = 2_048;
   private static final int MAX_WANTED_BYTES = 256 << 10;
+
+  /** Further descents, and those for longer keys, take a fetch for each level. */
+  private static final int MAX_SEEKS = 512;
+
+  private static final int MAX_SEEK_KEY_BYTES = 512;
 
   /**
    * What drafts of such keys take their dots from. It never begins an actor, and so never changes:
@@ -79,7 +85,7 @@ public final class RemoteKey implements StoredKey {
   private final long actor;
   private final long grantedItems;
   private final PageTable fetchedPages = new PageTable();
-  private final Pages pages = Pages.over(this::fetchedPage);
+  private final Pages pages = Pages.over(this::fetchedPage, this::onMissed);
   private final ElementIndex index;
 
   /** All rows as they were read; null if they come from a snapshot. */
@@ -94,6 +100,7 @@ public final class RemoteKey implements StoredKey {
   private final ArrayDeque<Draft.Made> unindexed = new ArrayDeque<>(0);
   private final Set<Long> wantedPages = new LinkedHashSet<>();
   private final Set<EntryId> wantedRows = new LinkedHashSet<>();
+  private final List<Seek> seeks = new ArrayList<>(0);
   private StoredRow head;
   private boolean isChanged;
   private boolean hasNewValue;
@@ -201,6 +208,14 @@ public final class RemoteKey implements StoredKey {
     return page;
   }
 
+  @Override
+  public void onMissed(Seek seek) {
+    byte[] target = seek.key();
+    if (seeks.size() < MAX_SEEKS && (target == null || target.length <= MAX_SEEK_KEY_BYTES)) {
+      seeks.add(seek);
+    }
+  }
+
   private void add(Page page) {
     // A page that changes is there twice.
     sizeBytes += 2 * fetchedPages.add(page).sizeBytes();
@@ -260,6 +275,11 @@ public final class RemoteKey implements StoredKey {
   @Override
   public int missing() {
     return wantedPages.size() + wantedRows.size();
+  }
+
+  /** Whether it has elements that may have to be fetched. */
+  public boolean isOfSnapshot() {
+    return pack == null && grantedItems > 0;
   }
 
   @Override
@@ -323,7 +343,8 @@ public final class RemoteKey implements StoredKey {
     return new Excerpt.Request(
         wantedPages.stream().limit(MAX_WANTED).toList(),
         elements,
-        readsAhead ? nextRank : Excerpt.NO_RANGE);
+        readsAhead ? nextRank : Excerpt.NO_RANGE,
+        List.copyOf(seeks));
   }
 
   private void readAhead() {
@@ -352,6 +373,7 @@ public final class RemoteKey implements StoredKey {
   public void add(Excerpt excerpt) {
     fetches++;
     fetchesOfCommand++;
+    seeks.clear();
     if (excerpt.nextRank() != Excerpt.NO_RANGE) {
       nextRank = Math.max(nextRank, excerpt.nextRank());
     }

@@ -3,6 +3,8 @@ package io.cartwheel.cluster.collection;
 import io.cartwheel.cluster.collection.tree.LeafRun;
 import io.cartwheel.cluster.collection.tree.Page;
 import io.cartwheel.cluster.collection.tree.PageTable;
+import io.cartwheel.cluster.collection.tree.Pages;
+import io.cartwheel.cluster.collection.tree.Seek;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.Frontier;
@@ -31,6 +33,9 @@ public interface StoredKey {
 
   /** The same for a page of the index. */
   @Nullable Page page(long number);
+
+  /** As {@link Pages#onMissed}, for a copy of the index. */
+  default void onMissed(Seek seek) {}
 
   /** Offers the values that the rows of a run show now, as for {@link PageTable#keep}. */
   default void keep(LeafRun run, byte[] @Nullable [] values) {}

@@ -187,6 +187,9 @@ public enum Feature {
   /** A member tells its peers that it has broken a lock which others may still hold. */
   LOST_LOCKS(7),
 
+  /** A fetch says where its descents of an index are heading, and gets their pages at once. */
+  INDEX_SEEKS(7),
+
   /** One message reads many small keys, without locks. */
   BULK_READS(7),
   ;

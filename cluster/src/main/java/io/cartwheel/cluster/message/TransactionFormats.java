@@ -2,6 +2,7 @@ package io.cartwheel.cluster.message;
 
 import io.cartwheel.cluster.collection.Excerpt;
 import io.cartwheel.cluster.collection.PackSwap;
+import io.cartwheel.cluster.collection.tree.Seek;
 import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.TransactionMessages.Apply;
 import io.cartwheel.cluster.message.TransactionMessages.AskOutcome;
@@ -78,7 +79,10 @@ public final class TransactionFormats {
               .since(Feature.BULK_MESSAGES),
           new Format<>(
               142, Granted.class, TransactionFormats::granted, TransactionFormats::readGranted),
-          new Format<>(143, Fetch.class, TransactionFormats::fetch, TransactionFormats::readFetch),
+          new Format<>(143, Fetch.class, TransactionFormats::fetch, in -> readFetch(in, false)),
+          new Format<>(
+                  227, Fetch.class, TransactionFormats::fetchWithSeeks, in -> readFetch(in, true))
+              .since(Feature.INDEX_SEEKS),
           new Format<>(
               144,
               Fetched.class,
@@ -312,14 +316,38 @@ public final class TransactionFormats {
     out.writeList(m.wanted().elements(), ByteWriter::writeBytes).writeVarint(m.wanted().fromRank());
   }
 
-  private static Fetch readFetch(ByteReader in) {
+  private static void fetchWithSeeks(ByteWriter out, Fetch m) {
+    fetch(out, m);
+    out.writeList(m.wanted().seeks(), TransactionFormats::seek);
+  }
+
+  private static void seek(ByteWriter out, Seek seek) {
+    byte[] key = seek.key();
+    out.writeLong(seek.page()).writeBoolean(key != null);
+    if (key != null) {
+      out.writeBytes(key);
+    } else {
+      out.writeVarint(seek.rank());
+    }
+  }
+
+  private static Seek readSeek(ByteReader in) {
+    long page = in.readLong();
+    return in.readBoolean() ? Seek.toKey(page, in.readBytes()) : Seek.toRank(page, in.readVarint());
+  }
+
+  private static Fetch readFetch(ByteReader in, boolean hasSeeks) {
     return new Fetch(
         in.readLong(),
         Fields.partition(in),
         in.readVarint(),
         Fields.key(in),
         readId(in),
-        new Excerpt.Request(Fields.longs(in), in.readList(ByteReader::readBytes), count(in)));
+        new Excerpt.Request(
+            Fields.longs(in),
+            in.readList(ByteReader::readBytes),
+            count(in),
+            hasSeeks ? in.readList(TransactionFormats::readSeek) : List.of()));
   }
 
   private static void excerpt(ByteWriter out, Excerpt excerpt) {

@@ -58,6 +58,11 @@ public record TransactionRequest<R>(
     void release();
   }
 
+  /** Null unless its commands are known in advance. */
+  public @Nullable FixedBody<R> fixedBody() {
+    return body instanceof FixedBody<R> fixed ? fixed : null;
+  }
+
   public TransactionRequest(List<Key> keys, int w, Consumer<TransactionRun<R>> body) {
     this(keys, w, body, ValueNeed.ALL);
   }

@@ -1,10 +1,12 @@
 package io.cartwheel.cluster.request;
 
 import io.cartwheel.cluster.collection.BlockingQueues;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.BlockString;
 import io.cartwheel.cluster.version.RelativeExpiry;
 import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.cluster.version.Sibling;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +29,14 @@ public interface Update<R> {
   default Update<R> inTransaction() {
     return this;
   }
+
+  /** The updates that it executes one after the other on these keys; none if it is only one. */
+  default List<Command> stepsOn(List<Key> keys) {
+    return List.of();
+  }
+
+  /** An update, and the keys of its {@link WorkingSet}. */
+  record Command(List<Key> keys, Update<?> update) {}
 
   /**
    * Its result if an earlier attempt of the same request turns out to have been executed.

@@ -159,6 +159,13 @@ public final class Keyspaces {
     return level;
   }
 
+  /** Whether the entries of both lists all belong to one keyspace. */
+  public boolean areAlike(List<? extends EntryId> some, List<? extends EntryId> others) {
+    Keyspace shared = of(some.get(0));
+    return some.stream().allMatch(entry -> of(entry).equals(shared))
+        && others.stream().allMatch(entry -> of(entry).equals(shared));
+  }
+
   public boolean hasLinearizable() {
     return highest == Consistency.LINEARIZABLE;
   }

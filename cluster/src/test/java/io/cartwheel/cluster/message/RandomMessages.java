@@ -4,6 +4,7 @@ import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.collection.PackChange;
 import io.cartwheel.cluster.collection.PackRecord;
 import io.cartwheel.cluster.collection.PackSwap;
+import io.cartwheel.cluster.collection.tree.Seek;
 import io.cartwheel.cluster.format.StoredVersion;
 import io.cartwheel.cluster.message.ForwardMessages.Forwarded.Outcome;
 import io.cartwheel.cluster.ring.Database;
@@ -181,6 +182,10 @@ final class RandomMessages {
     }
     if (type == long.class || type == Long.class) {
       return name.equals("epoch") || name.equals("counter") ? count() : random.nextLong();
+    } else if (type == Seek.class) {
+      return random.nextBoolean()
+          ? Seek.toKey(random.nextLong(), bytes(random.nextInt(100)))
+          : Seek.toRank(random.nextLong(), count());
     } else if (type == Load.class) {
       return new Load(count(), count(), count());
     } else if (type == int.class || type == Integer.class) {

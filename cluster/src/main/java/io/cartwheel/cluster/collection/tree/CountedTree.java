@@ -31,6 +31,9 @@ public final class CountedTree {
   /** Where items are counted to bound the work, one counts once more for each so many bytes. */
   private static final int LONG_KEY_BYTES = 4 << 10;
 
+  /** A range of so few items mostly lies in the leaves at its two ends. */
+  private static final int SHORT_RANGE_ITEMS = 64;
+
   private static final byte[] NO_KEY = {};
 
   private final Pages pages;
@@ -146,7 +149,7 @@ public final class CountedTree {
 
   /** Whether the key can be looked up or changed at once; if not, a page is being fetched. */
   public boolean isResident(byte[] key) {
-    return leafOf(key, pages::find) != null;
+    return leafOf(key) != null;
   }
 
   /** The same for some dozens, whose pages are then in the processor's cache. */
@@ -157,13 +160,40 @@ public final class CountedTree {
   }
 
   public boolean contains(byte[] key) {
-    return required(leafOf(key, pages::find)).search(key) >= 0;
+    return required(leafOf(key)).search(key) >= 0;
   }
 
   /** Whether some of its pages are enough to tell that it does not {@link #contains} the key. */
   public boolean lacks(byte[] key, LongFunction<@Nullable Page> some) {
     Page leaf = leafOf(key, some);
     return leaf != null && leaf.search(key) < 0;
+  }
+
+  private @Nullable Page leafOf(byte[] key) {
+    return leafOf(key, number -> towards(number, key));
+  }
+
+  private @Nullable Page towards(long number, byte[] key) {
+    Page page = pages.find(number);
+    if (page == null) {
+      pages.onMissed(Seek.toKey(number, key));
+    }
+    return page;
+  }
+
+  /** Finds the pages of another tree's descent, which shares them; false if one is not at hand. */
+  public boolean tryComplete(Seek seek) {
+    byte[] key = seek.key();
+    long rank = seek.rank();
+    Page page = pages.find(seek.page());
+    while (page != null && !page.isLeaf()) {
+      int at = key == null ? 0 : page.search(key);
+      while (key == null && at < page.size() - 1 && rank >= page.countBelow(at)) {
+        rank -= page.countBelow(at++);
+      }
+      page = pages.find(page.child(at));
+    }
+    return page != null;
   }
 
   private @Nullable Page leafOf(byte[] key, LongFunction<@Nullable Page> source) {
@@ -194,7 +224,7 @@ public final class CountedTree {
       if (page.isLeaf()) {
         return sum;
       }
-      page = childOf(page, at);
+      page = required(towards(page.child(at), key));
     }
   }
 
@@ -216,7 +246,15 @@ public final class CountedTree {
    * How many bytes the keys from one rank up to another have; only the pages at both ends are read.
    */
   public long keyBytes(long from, long to) {
-    return keyBytesBefore(root, to) - keyBytesBefore(root, from);
+    long upToEnd;
+    try {
+      upToEnd = keyBytesBefore(root, to);
+    } catch (CacheMiss miss) {
+      // The pages of both ends are fetched together.
+      keyBytesBefore(root, from);
+      throw miss;
+    }
+    return upToEnd - keyBytesBefore(root, from);
   }
 
   /** Requests the missing children of all resident pages. */
@@ -230,8 +268,14 @@ public final class CountedTree {
     for (; at < page.size() && left >= page.count(at, at + 1); at++) {
       left -= page.count(at, at + 1);
     }
-    return page.keyBytes(0, at)
-        + (left == 0 || at == page.size() ? 0 : keyBytesBefore(childOf(page, at), left));
+    if (left == 0 || at == page.size()) {
+      return page.keyBytes(0, at);
+    }
+    Page child = pages.find(page.child(at));
+    if (child == null) {
+      pages.onMissed(Seek.toRank(page.child(at), left));
+    }
+    return page.keyBytes(0, at) + keyBytesBefore(required(child), left);
   }
 
   private boolean collect(Page page, long from, long to, List<LeafRun> into) {
@@ -245,6 +289,10 @@ public final class CountedTree {
       long end = begin + page.countBelow(i);
       if (end > from) {
         Page child = pages.find(page.child(i));
+        if (child == null && to - from <= SHORT_RANGE_ITEMS) {
+          pages.onMissed(Seek.toRank(page.child(i), Math.max(from, begin) - begin));
+          pages.onMissed(Seek.toRank(page.child(i), Math.min(to, end) - 1 - begin));
+        }
         isWhole &= child != null && collect(child, from - begin, to - begin, into);
       }
       begin = end;

@@ -41,6 +41,9 @@ final class Descent {
       for (int i = 0; i < level.length; i++) {
         level[i] = children[i] == Page.ROOT ? null : pages.find(children[i]);
         reaches &= level[i] != null;
+        if (level[i] == null && children[i] != Page.ROOT) {
+          pages.onMissed(Seek.toKey(children[i], keys.get(i)));
+        }
       }
     }
     root.seen = seen;

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.collection.tree;
 
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -7,6 +8,9 @@ import org.jspecify.annotations.Nullable;
 public interface Pages {
   /** The page, or null if it is not at hand; it is then being fetched. */
   @Nullable Page find(long number);
+
+  /** A descent has not found a page. */
+  default void onMissed(Seek seek) {}
 
   /** A page that was just found is about to change; returns it, or a copy to be changed instead. */
   Page edit(Page page);
@@ -40,12 +44,22 @@ public interface Pages {
 
   /** Pages that are as those of {@code base} until they are changed; it stays as it is. */
   static Pages over(LongFunction<@Nullable Page> base) {
+    return over(base, seek -> {});
+  }
+
+  /** The same, for a base that can use what {@link #onMissed} is told. */
+  static Pages over(LongFunction<@Nullable Page> base, Consumer<Seek> missed) {
     PageTable own = new PageTable();
     return new Pages() {
       @Override
       public @Nullable Page find(long number) {
         Page page = own.get(number);
         return page != null ? page : base.apply(number);
+      }
+
+      @Override
+      public void onMissed(Seek seek) {
+        missed.accept(seek);
       }
 
       @Override

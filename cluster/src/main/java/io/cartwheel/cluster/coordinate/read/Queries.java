@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The queries on collections that this shard executes, for its own clients and for peers. They wait
- * neither for the keys' writes nor make them wait; queries on one key that arrive together share a
- * read-check. On the shard's loop only.
+ * neither for the keys' writes nor make them wait; queries on the same keys that arrive together
+ * share a read-check. On the shard's loop only.
  */
 public final class Queries {
   /** How a query has come here. */
@@ -81,7 +81,15 @@ public final class Queries {
         new KeyQueues<>(
             shard.settings().limits().writesPerKey(),
             (later, first) -> later.route == first.route,
+            this::widens,
             this::begin);
+  }
+
+  /** The queries of a group share a read-check, so their keys must have the same quorums. */
+  private boolean widens(Pending next, Pending first) {
+    return next.route == Route.COORDINATOR
+        && first.route == Route.COORDINATOR
+        && shard.ring().keyspaces().areAlike(first.entries(), next.entries());
   }
 
   /** A peer forwards a client's query. A duplicate is executed again, unless it is a probe. */
@@ -248,7 +256,7 @@ public final class Queries {
       resultBytes = 0;
       keys.get(0)
           .whenStored(
-              List.of(keys.get(0).key()),
+              List.copyOf(group.keys()),
               KeyReplicas.durability(keys.replicas()),
               () -> {
                 executed.forEach(query -> query.end(AttemptResult.UNCHANGED));

@@ -3,6 +3,7 @@ package io.cartwheel.resp.command.plan;
 import io.cartwheel.cluster.request.Trait;
 import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.request.WorkingSet;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.ByteRange;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Sibling;
@@ -11,6 +12,7 @@ import io.cartwheel.resp.command.update.ResultSizes;
 import io.cartwheel.resp.command.update.SliceQuery;
 import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +26,11 @@ public sealed interface AtomicStep {
 
   /** The step as an update of only its own keys. */
   CommandUpdate update();
+
+  /** Its own keys, among all those of the transaction. */
+  default List<Key> keysAmong(List<Key> all) {
+    return Arrays.stream(indices()).mapToObj(all::get).toList();
+  }
 
   /**
    * Yields what a key holds.

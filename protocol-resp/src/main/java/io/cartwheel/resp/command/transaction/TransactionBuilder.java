@@ -6,7 +6,6 @@ import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.SingleStep;
 import io.cartwheel.cluster.request.Trait;
 import io.cartwheel.cluster.request.TransactionRequest;
-import io.cartwheel.cluster.request.TransactionRun;
 import io.cartwheel.cluster.request.ValueNeed;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.Call;
@@ -23,7 +22,6 @@ import io.cartwheel.resp.command.update.NoLoopUpdate;
 import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -262,13 +260,8 @@ public class TransactionBuilder extends AtomicExecutor {
       runScripts(scriptRunner, steps.stream().map(step -> writeOf(step, keys)).toList(), done);
       return;
     }
-    long maxResultBytes = maxResultBytes();
-    Consumer<TransactionRun<UpdateResult>> body =
-        run -> {
-          update.onNamed(run.id());
-          new TransactionDriver(run, keys, steps, maxResultBytes, call.services().clock())
-              .proceed();
-        };
+    TransactionDriver.Body body =
+        new TransactionDriver.Body(update, keys, steps, maxResultBytes(), call.services().clock());
     TransactionRequest<UpdateResult> request =
         new TransactionRequest<>(
             keys,
@@ -345,8 +338,7 @@ public class TransactionBuilder extends AtomicExecutor {
   }
 
   static Plan.Write writeOf(AtomicStep step, List<Key> keys) {
-    return new Plan.Write(
-        Arrays.stream(step.indices()).mapToObj(keys::get).toList(), step.update(), null, 0);
+    return new Plan.Write(step.keysAmong(keys), step.update(), null, 0);
   }
 
   /** A command's own W must not weaken what the keyspaces promise to the others. */

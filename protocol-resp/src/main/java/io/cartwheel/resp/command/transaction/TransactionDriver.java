@@ -2,8 +2,10 @@ package io.cartwheel.resp.command.transaction;
 
 import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.request.Failure;
+import io.cartwheel.cluster.request.FixedBody;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.TransactionRun;
+import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.plan.AtomicStep;
 import io.cartwheel.resp.command.plan.Failures;
@@ -12,7 +14,6 @@ import io.cartwheel.resp.command.update.ResultSizes;
 import io.cartwheel.resp.command.update.StepTimes;
 import io.cartwheel.resp.command.update.UpdateResult;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -23,6 +24,33 @@ import java.util.List;
  * <p>On the thread that the run is on, one thread at a time.
  */
 final class TransactionDriver {
+  /**
+   * The transaction, which gets a new driver for each run.
+   *
+   * @param whole all steps as one update, which learns the transaction's id
+   * @param keys to which the steps' indices refer
+   * @param maxResultBytes of all results together: short commands can have long ones
+   */
+  record Body(
+      CommandUpdate whole, List<Key> keys, List<AtomicStep> steps, long maxResultBytes, Clock clock)
+      implements FixedBody<UpdateResult> {
+    @Override
+    public void accept(TransactionRun<UpdateResult> run) {
+      whole.onNamed(run.id());
+      new TransactionDriver(run, this).proceed();
+    }
+
+    @Override
+    public int commandCount() {
+      return steps.size();
+    }
+
+    @Override
+    public Update.Command command(int index) {
+      return new Update.Command(steps.get(index).keysAmong(keys), steps.get(index).update());
+    }
+  }
+
   private final TransactionRun<UpdateResult> run;
   private final List<Key> keys;
   private final List<AtomicStep> steps;
@@ -32,30 +60,20 @@ final class TransactionDriver {
 
   private final ResultSizes sizes = new ResultSizes();
 
-  /**
-   * @param keys to which the steps' indices refer
-   * @param maxResultBytes of all results together: short commands can have long ones
-   */
-  TransactionDriver(
-      TransactionRun<UpdateResult> run,
-      List<Key> keys,
-      List<AtomicStep> steps,
-      long maxResultBytes,
-      Clock clock) {
+  private TransactionDriver(TransactionRun<UpdateResult> run, Body body) {
     this.run = run;
-    this.keys = keys;
-    this.steps = steps;
-    this.maxResultBytes = maxResultBytes;
-    this.times = new StepTimes(clock::monotonicNanos, steps.size());
+    this.keys = body.keys;
+    this.steps = body.steps;
+    this.maxResultBytes = body.maxResultBytes;
+    this.times = new StepTimes(body.clock::monotonicNanos, steps.size());
   }
 
   /** Executes the remaining steps, and commits or rolls back. */
-  void proceed() {
+  private void proceed() {
     while (results.size() < steps.size()) {
       AtomicStep step = steps.get(results.size());
       CommandUpdate update = step.update().after(results);
-      Result<UpdateResult> executed =
-          run.tryExecute(Arrays.stream(step.indices()).mapToObj(keys::get).toList(), update);
+      Result<UpdateResult> executed = run.tryExecute(step.keysAmong(keys), update);
       if (executed == null) {
         run.fetch(this::proceed);
         return;

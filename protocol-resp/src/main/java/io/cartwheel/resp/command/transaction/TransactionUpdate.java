@@ -2,9 +2,11 @@ package io.cartwheel.resp.command.transaction;
 
 import io.cartwheel.cluster.collection.StepTooLarge;
 import io.cartwheel.cluster.request.Access;
+import io.cartwheel.cluster.request.Coordinator.QueryRequest;
 import io.cartwheel.cluster.request.Trait;
 import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.request.WorkingSet;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.resp.command.plan.AtomicStep;
@@ -55,9 +57,21 @@ public record TransactionUpdate(List<AtomicStep> steps, long maxBytes) implement
   }
 
   @Override
+  public List<Command> stepsOn(List<Key> keys) {
+    return steps.stream().map(step -> new Command(step.keysAmong(keys), step.update())).toList();
+  }
+
+  @Override
+  public int place() {
+    boolean mayLeaveCoordinator =
+        queriesOneKey() && steps.stream().anyMatch(step -> runsAtAnyOwner(step.update()));
+    return mayLeaveCoordinator ? QueryRequest.ANY_OWNER : QueryRequest.COORDINATOR;
+  }
+
+  @Override
   public Traits traits() {
     return Traits.ofSteps(steps, step -> step.update().traits())
-        .with(readsSlicesOfOneKey() ? Access.QUERY : Access.READ_MODIFY_WRITE)
+        .with(queriesOneKey() ? Access.QUERY : Access.READ_MODIFY_WRITE)
         .with(Trait.MAY_ONLY_READ)
         .with(Trait.LIKELY_READ_ONLY, isLikelyReadOnly());
   }
@@ -74,18 +88,27 @@ public record TransactionUpdate(List<AtomicStep> steps, long maxBytes) implement
   }
 
   /**
-   * Such steps are atomic as one query. Above {@code eventual}, a write would instead bring the
-   * whole value to the client's node.
+   * Such steps are atomic as one query. Above {@code eventual}, a write would instead lock a large
+   * key, and bring its value or its index to the client's node.
    */
-  private boolean readsSlicesOfOneKey() {
+  private boolean queriesOneKey() {
     for (AtomicStep step : steps) {
       if (!(step instanceof AtomicStep.Write write
-          && (write.update() instanceof SliceQuery || write.update() instanceof InstantQuery)
-          && write.indices()[0] == 0)) {
+          && write.indices().length == 1
+          && write.indices()[0] == 0
+          && (write.update() instanceof SliceQuery
+              || write.update() instanceof InstantQuery
+              || runsAtAnyOwner(write.update())))) {
         return false;
       }
     }
-    return !steps.isEmpty() && steps.get(0).update() instanceof SliceQuery;
+    return !steps.isEmpty() && !(steps.get(0).update() instanceof InstantQuery);
+  }
+
+  private static boolean runsAtAnyOwner(CommandUpdate step) {
+    return step.isQuery()
+        && step.traits().has(Trait.USES_ELEMENTS)
+        && step.place() == QueryRequest.ANY_OWNER;
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.cartwheel.resp.command.update;
 
 import io.cartwheel.cluster.collection.BlockingQueues;
 import io.cartwheel.cluster.request.Traits;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.RequestId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,11 @@ public interface UpdateWrapper extends CommandUpdate {
   @Override
   default CommandUpdate inTransaction() {
     return around(update().inTransaction());
+  }
+
+  @Override
+  default List<Command> stepsOn(List<Key> keys) {
+    return update().stepsOn(keys);
   }
 
   @Override

@@ -67,6 +67,9 @@ final class BatchAttempt implements Run.Host {
   /** All keys whose locks have been asked for; without rows. */
   private final CommitRecord.Builder asked = new CommitRecord.Builder();
 
+  /** Null until a command has missed something. */
+  private @Nullable Lookahead lookahead;
+
   private boolean isRunning;
   private int next;
   private boolean isInRunLoop;
@@ -171,12 +174,17 @@ final class BatchAttempt implements Run.Host {
   }
 
   @Override
-  public void fetch(Runnable then) {
+  public void fetch(long executed, Runnable then) {
     splitIfShared();
+    if (lookahead == null) {
+      lookahead = new Lookahead(executor, members, workspace, runner, loader);
+    }
+    Lookahead ahead = lookahead;
+    Runnable fetch = () -> ahead.fetch(next - 1, executed, () -> resume(then));
     if (runner.isTurnOver()) {
-      Turns.next(shard.loop(), () -> loader.fetch(() -> resume(then)));
+      Turns.next(shard.loop(), fetch);
     } else {
-      loader.fetch(() -> resume(then));
+      fetch.run();
     }
   }
 

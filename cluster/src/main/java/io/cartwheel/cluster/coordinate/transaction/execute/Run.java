@@ -31,8 +31,12 @@ final class Run<R> implements TransactionRun<R> {
 
   /** The attempt; called on its loop. */
   interface Host {
-    /** Gets what the workspace misses, and then runs the task in a new turn. */
-    void fetch(Runnable then);
+    /**
+     * Gets what the workspace misses, and then runs the task in a new turn.
+     *
+     * @param executed how many commands the run has executed
+     */
+    void fetch(long executed, Runnable then);
 
     /** Validates what the workspace has read, and then runs the task. */
     void validate(Runnable then);
@@ -184,7 +188,9 @@ final class Run<R> implements TransactionRun<R> {
   @Override
   public void fetch(Runnable ready) {
     Runnable resume = () -> guard(ready);
-    onLoop(() -> host.fetch(needsWorker ? () -> executor.workers().execute(resume) : resume));
+    onLoop(
+        () ->
+            host.fetch(commands, needsWorker ? () -> executor.workers().execute(resume) : resume));
   }
 
   @Override

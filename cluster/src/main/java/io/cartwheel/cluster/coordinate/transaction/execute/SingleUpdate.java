@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.coordinate.transaction.execute;
 
 import io.cartwheel.cluster.request.Caller;
+import io.cartwheel.cluster.request.FixedBody;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.Trait;
 import io.cartwheel.cluster.request.Traits;
@@ -14,7 +15,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** A write or a query that needs a transaction, as the body of one. */
-public final class SingleUpdate<R> {
+public final class SingleUpdate<R> implements FixedBody<Result<R>> {
   private final List<Key> keys;
   private final Update<R> update;
   private final boolean isQuery;
@@ -34,7 +35,7 @@ public final class SingleUpdate<R> {
         new TransactionRequest<Result<R>>(
             keys,
             w,
-            this::run,
+            this,
             ValueNeed.of(update),
             TransactionRequest.Permit.NONE,
             true,
@@ -55,7 +56,18 @@ public final class SingleUpdate<R> {
     return (isQuery || traits.isLikelyReadOnly()) && !traits.has(Trait.PROBE);
   }
 
-  private void run(TransactionRun<Result<R>> run) {
+  @Override
+  public int commandCount() {
+    return 1;
+  }
+
+  @Override
+  public Update.Command command(int index) {
+    return new Update.Command(keys, update.inTransaction());
+  }
+
+  @Override
+  public void accept(TransactionRun<Result<R>> run) {
     if (!isNamed) {
       isNamed = true;
       update.onNamed(run.id());
@@ -65,7 +77,7 @@ public final class SingleUpdate<R> {
             keys,
             isQuery ? new LocalUpdate<>(this::query, update.traits()) : update.inTransaction());
     if (result == null) {
-      run.fetch(() -> run(run));
+      run.fetch(() -> accept(run));
     } else if (result.failure() == null) {
       run.commit(result);
     } else {

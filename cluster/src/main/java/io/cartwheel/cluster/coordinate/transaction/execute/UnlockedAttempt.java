@@ -75,7 +75,7 @@ final class UnlockedAttempt extends Operation implements Run.Host {
 
   void start() {
     workspace.require(member.request().keys(), member.request().values());
-    fetch(this::runBody);
+    fetch(0, this::runBody);
   }
 
   private void runBody() {
@@ -99,7 +99,7 @@ final class UnlockedAttempt extends Operation implements Run.Host {
   }
 
   @Override
-  public void fetch(Runnable then) {
+  public void fetch(long executed, Runnable then) {
     List<WorkspaceKey> keys = workspace.takeKeysToLoad();
     if (versions.size() + keys.size() > MAX_KEYS) {
       fail(Why.UNSUITABLE, keys.get(0));

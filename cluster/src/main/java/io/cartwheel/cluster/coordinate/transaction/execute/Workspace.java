@@ -50,7 +50,7 @@ final class Workspace {
   private final Map<Key, WorkspaceKey> keys = new LinkedHashMap<>();
   private final Set<WorkspaceKey> toLoad = new LinkedHashSet<>();
   private final List<WorkspaceKey> toValidate = new ArrayList<>();
-  private final List<WorkspaceKey> toFetch = new ArrayList<>(0);
+  private final Set<WorkspaceKey> toFetch = new LinkedHashSet<>(0);
   private final List<Key> eventKeys = new ArrayList<>(0);
   private final List<Update.Event> events = new ArrayList<>(0);
 
@@ -215,6 +215,11 @@ final class Workspace {
   Abort lateness() {
     return Abort.late(
         keys.values().stream().filter(WorkspaceKey::isUsed).map(WorkspaceKey::key).toList());
+  }
+
+  /** Whether the next fetch asks for rows or index pages. */
+  boolean missesElements() {
+    return !toFetch.isEmpty() && toFetch.stream().anyMatch(WorkspaceKey::missesElements);
   }
 
   List<WorkspaceKey> takeKeysToFetch() {

@@ -137,6 +137,10 @@ final class WorkspaceKey {
     return copy != null && copy.missing() > 0;
   }
 
+  boolean mayMissElements() {
+    return copy != null && copy.isOfSnapshot();
+  }
+
   /** As {@link RemoteKey#addValue}. */
   boolean addValue(Row whole) {
     boolean isAdded = copy().addValue(whole);

@@ -144,7 +144,7 @@ final class WorkspaceLoader {
   /** Gets what the workspace misses; the task runs in a later turn. */
   void fetch(Runnable then) {
     List<WorkspaceKey> keys = workspace.keysToLoad(this::isLockedInParallel);
-    List<Item> claims = ParallelLocks.claimsFor(keys.size() > Turns.KEYS ? List.of() : keys);
+    List<Item> claims = ParallelLocks.claimsFor(keys);
     if (claims.isEmpty()) {
       request(then);
       return;

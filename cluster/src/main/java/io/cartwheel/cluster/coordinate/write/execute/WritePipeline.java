@@ -14,8 +14,6 @@ import io.cartwheel.cluster.message.ForwardMessages.Forward;
 import io.cartwheel.cluster.message.ForwardMessages.Write;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
-import io.cartwheel.cluster.ring.Keyspace;
-import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.cluster.version.VersionVector;
 import java.util.ArrayList;
@@ -23,7 +21,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Stream;
 
 /**
  * The entrance for all writes that this shard coordinates. It admits them, and at the end of the
@@ -59,12 +56,9 @@ public final class WritePipeline {
 
   /** The writes of a group are acknowledged together, so they must have the same quorums. */
   private boolean widens(PendingWrite next, PendingWrite first) {
-    Keyspaces keyspaces = shard.ring().keyspaces();
-    Keyspace shared = keyspaces.of(first.entries().get(0));
     return first.mayRunOnDrafts()
         && next.mayRunOnDrafts()
-        && Stream.concat(first.entries().stream(), next.entries().stream())
-            .allMatch(key -> keyspaces.of(key).equals(shared));
+        && shard.ring().keyspaces().areAlike(first.entries(), next.entries());
   }
 
   /** Coordinates a write, or ends it with the reason why this node cannot. */
