@@ -19,12 +19,18 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Redis 7.0's own tests of its types, keys, functions and users, against one node, against three,
- * and through a gateway. All must pass but those of {@code redis-units-differences.txt}. What they
- * print is in {@code target/redis-units}; {@code -Dseed} gives them other random numbers, and
- * {@code -Dunits} is a pattern that chooses among them.
+ * and through a gateway, there also on transactional keys. All must pass but those of {@code
+ * redis-units-differences.txt}. What they print is in {@code target/redis-units}; {@code -Dseed}
+ * gives them other random numbers, and {@code -Dunits} and {@code -Dlevels} are patterns that
+ * choose among them.
  */
-@ParameterizedClass(name = "{0} nodes, at a {1}")
-@CsvSource({"3, member", "1, member", "3, gateway"})
+@ParameterizedClass(name = "{0} nodes, at a {1}, {2}")
+@CsvSource({
+  "3, member, eventual",
+  "1, member, eventual",
+  "3, gateway, eventual",
+  "3, gateway, transactional"
+})
 @Timeout(3600)
 @Tag("long")
 @Tag("compatibility")
@@ -37,18 +43,20 @@ class RedisUnitsTest {
 
   private final String setup;
 
-  RedisUnitsTest(int nodeCount, String role) {
-    this.setup = nodeCount + "-at-" + role;
+  RedisUnitsTest(int nodeCount, String role, String level) {
+    this.setup = nodeCount + "-at-" + role + "-" + level;
   }
 
   @BeforeParameterizedClassInvocation
-  static void start(int nodeCount, String role) throws Exception {
+  static void start(int nodeCount, String role, String level) throws Exception {
+    assumeTrue(level.matches(System.getProperty("levels", ".*")));
     assertTrue(
         Files.exists(RedisUnits.ARCHIVE),
         "deploy/bin/test --only compatibility fetches " + RedisUnits.ARCHIVE);
     cluster =
         TestCluster.start(
             nodeCount,
+            "cartwheel.keyspaces.default.consistency=" + level,
             // A busy machine makes them slow, not wrong.
             "cartwheel.request-timeout=20s",
             "cartwheel.reap.floor=120s",

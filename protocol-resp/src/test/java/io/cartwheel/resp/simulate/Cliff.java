@@ -73,7 +73,8 @@ enum Cliff {
   private static boolean isTransaction(GrowthCase subject, Route route) {
     return route.mode() == Mode.ACROSS_SLOTS
         || (route.level().isTransactional()
-            && (subject.spec().isWrite()
+            && (route.mode() != Mode.ALONE
+                || subject.spec().isWrite()
                 || subject.spec().name().equals("eval")
                 || subject.spec().name().equals("json.mget")));
   }

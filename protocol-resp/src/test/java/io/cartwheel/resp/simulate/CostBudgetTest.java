@@ -119,12 +119,9 @@ class CostBudgetTest {
 
   private static Simulation withGateways(Simulation cluster, int count) {
     for (int i = 0; i < count; i++) {
-      SimulatedNode gateway = cluster.gateways.add();
-      gateway.meter = cluster.meter;
-      gateway.start();
+      cluster.gateways.addMetered();
     }
-    cluster.awaitConvergence();
-    cluster.time.advanceMillis(5_000);
+    cluster.gateways.startAll();
     return cluster;
   }
 

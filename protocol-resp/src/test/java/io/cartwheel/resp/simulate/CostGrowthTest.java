@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.Tier;
+import io.cartwheel.cluster.node.NodeSettings;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.simulate.GrowthRig.Count;
 import io.cartwheel.resp.simulate.GrowthTrial.Mode;
@@ -74,14 +75,21 @@ class CostGrowthTest {
 
   @Test
   void manual_listsExactlyTheExceptions() throws IOException {
-    List<String> rows =
-        Files.readAllLines(Path.of("../docs/using/limits.md")).stream()
-            .dropWhile(line -> !line.equals("## Costs that grow faster than in Redis"))
-            .dropWhile(line -> !line.startsWith("|---"))
-            .skip(1)
-            .takeWhile(line -> line.startsWith("|"))
-            .toList();
-    assertEquals(Stream.of(Cliff.values()).map(Cliff::row).toList(), rows);
+    assertEquals(
+        Stream.of(Cliff.values()).map(Cliff::row).toList(),
+        tableUnder("## Costs that grow faster than in Redis"));
+    assertEquals(
+        Stream.of(GatewayCliff.values()).map(GatewayCliff::row).toList(),
+        tableUnder("## Transactional keys at gateways"));
+  }
+
+  private static List<String> tableUnder(String heading) throws IOException {
+    return Files.readAllLines(Path.of("../docs/using/limits.md")).stream()
+        .dropWhile(line -> !line.equals(heading))
+        .dropWhile(line -> !line.startsWith("|---"))
+        .skip(1)
+        .takeWhile(line -> line.startsWith("|"))
+        .toList();
   }
 
   @TestFactory
@@ -100,10 +108,11 @@ class CostGrowthTest {
    * Linear commands have clusters of their own, since their aftermath outweighs a cheap command.
    */
   private static String groupOf(GrowthTrial trial) {
-    return "%s at %s%s"
+    return "%s at %s%s%s"
         .formatted(
             trial.subject().section().name(),
             trial.route().level().word(),
+            trial.route().place() == Place.GATEWAY ? ", at a gateway" : "",
             trial.mayBeLinear() ? ", linear" : "");
   }
 
@@ -119,6 +128,9 @@ class CostGrowthTest {
         trials.add(
             new GrowthTrial(
                 subject, new Route(EVENTUAL, mode, Place.NON_OWNER), large, 10 * large));
+        if (Tier.isLong()) {
+          trials.add(new GrowthTrial(subject, Route.atGateway(mode), large, 10 * large));
+        }
       }
     } else {
       routes(subject)
@@ -138,6 +150,9 @@ class CostGrowthTest {
       routes.add(new Route(EVENTUAL, Mode.MULTI, Place.NON_OWNER));
       routes.add(new Route(EVENTUAL, Mode.ACROSS_SLOTS, Place.NON_OWNER));
       routes.add(new Route(TRANSACTIONAL, Mode.ALONE, Place.NON_OWNER));
+      routes.add(Route.atGateway(Mode.ALONE));
+      routes.add(Route.atGateway(Mode.MULTI));
+      routes.add(Route.atGateway(Mode.SCRIPT));
       routes.add(new Route(LINEARIZABLE, Mode.ALONE, Place.OWNER));
       routes.add(new Route(LINEARIZABLE, Mode.ALONE, Place.NON_OWNER));
     }
@@ -158,6 +173,9 @@ class CostGrowthTest {
         (size, ofSize) -> {
           try (GrowthRig rig =
               new GrowthRig(first.subject().section(), size, first.route().level(), directory)) {
+            if (first.route().place() == Place.GATEWAY) {
+              rig.addGateway(NodeSettings.Limits.DEFAULTS);
+            }
             for (GrowthTrial trial : ofSize) {
               try {
                 Map<Count, Long> counts = measure(rig, trial, size);
@@ -195,11 +213,14 @@ class CostGrowthTest {
     boolean isLinear = trial.mayBeLinear();
     List<String> grown = new ArrayList<>();
     for (Count count : Count.values()) {
+      if (count == Count.ROUNDS && trial.route().place() != Place.GATEWAY) {
+        continue;
+      }
       long before = Objects.requireNonNull(small.get(count));
       long after = Objects.requireNonNull(large.get(count));
-      long expected =
+      double expected =
           isLinear
-              ? (before / trial.smallSize() + count.elementAllowance) * trial.largeSize()
+              ? ((double) before / trial.smallSize() + count.elementAllowance) * trial.largeSize()
               : before;
       if (after > LOGARITHM * expected + count.allowance) {
         grown.add(count + " " + before + " -> " + after);

@@ -1,5 +1,6 @@
 package io.cartwheel.resp.simulate;
 
+import io.cartwheel.cluster.node.NodeSettings;
 import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.simulate.CostMeter.Cost;
@@ -24,7 +25,12 @@ final class GrowthRig implements AutoCloseable {
     BYTES_READ(8 << 10, 600),
     BYTES_STORED(16 << 10, 600),
     BYTES_SENT(8 << 10, 600),
-    BYTES_ALLOCATED(64 << 10, 3_000);
+    BYTES_ALLOCATED(64 << 10, 3_000),
+    /**
+     * Serial round trips between nodes, judged only at a gateway. A linear command may take one for
+     * every 250 elements.
+     */
+    ROUNDS(4, 0.004);
 
     /**
      * What a large key may cost whatever a small one does. It covers a block of a string, or the
@@ -36,9 +42,9 @@ final class GrowthRig implements AutoCloseable {
      * The same for each element, if the cost may be linear. A small key can hide such a cost: its
      * elements share a record, and its scripts need no transaction.
      */
-    final long elementAllowance;
+    final double elementAllowance;
 
-    Count(long allowance, long elementAllowance) {
+    Count(long allowance, double elementAllowance) {
       this.allowance = allowance;
       this.elementAllowance = elementAllowance;
     }
@@ -81,8 +87,7 @@ final class GrowthRig implements AutoCloseable {
     this.cluster = Simulation.prepare(new Setup(1, NODES, 1, Set.of(), true), directory);
     for (SimulatedNode node : cluster.nodes) {
       node.makeQuiet();
-      node.config.maxValueSizeBytes = node.nodeLimits.maxValueSizeBytes();
-      node.config.protoMaxBulkLenBytes = 2L * node.nodeLimits.maxValueSizeBytes();
+      allowLargeValues(node);
     }
     cluster.startSteadyAt(level);
     // The owners come first, and then the fallback.
@@ -96,6 +101,20 @@ final class GrowthRig implements AutoCloseable {
     this.owners = preferred.subList(0, Setup.N);
     clients.put(Place.OWNER, owners.get(1));
     clients.put(Place.NON_OWNER, preferred.get(Setup.N));
+  }
+
+  /** Starts the node for {@link Place#GATEWAY}. */
+  void addGateway(NodeSettings.Limits limits) {
+    SimulatedNode gateway = cluster.gateways.addMetered();
+    gateway.nodeLimits = limits;
+    allowLargeValues(gateway);
+    cluster.gateways.startAll();
+    clients.put(Place.GATEWAY, new Connection(cluster, gateway, CLIENT_DELAY_NANOS, 0));
+  }
+
+  private static void allowLargeValues(SimulatedNode node) {
+    node.config.maxValueSizeBytes = node.nodeLimits.maxValueSizeBytes();
+    node.config.protoMaxBulkLenBytes = 2L * node.nodeLimits.maxValueSizeBytes();
   }
 
   /** Runs a trial's command several times, and returns the median of each count. */
@@ -129,7 +148,8 @@ final class GrowthRig implements AutoCloseable {
     GrowthCase subject = trial.subject();
     Connection client = Objects.requireNonNull(clients.get(trial.route().place()));
     if (!isBuilt) {
-      build(client);
+      // A gateway may have too little memory to write the keys.
+      build(trial.route().place() == Place.GATEWAY ? owners.get(0) : client);
     }
     isBuilt = !subject.destroys();
     String previousReply = runAll(client, subject.preparation());
@@ -148,7 +168,8 @@ final class GrowthRig implements AutoCloseable {
         Count.BYTES_READ, disk.bytesRead(),
         Count.BYTES_STORED, disk.bytesStored(),
         Count.BYTES_SENT, Objects.requireNonNull(costs.get(Cost.BYTES)).longValue(),
-        Count.BYTES_ALLOCATED, Objects.requireNonNull(costs.get(Cost.ALLOCATED)).longValue());
+        Count.BYTES_ALLOCATED, Objects.requireNonNull(costs.get(Cost.ALLOCATED)).longValue(),
+        Count.ROUNDS, Math.round(Objects.requireNonNull(costs.get(Cost.ROUNDS))));
   }
 
   /** A command that misses its key would be cheap at any size. */
@@ -231,6 +252,6 @@ final class GrowthRig implements AutoCloseable {
 
   @Override
   public void close() {
-    cluster.nodes.forEach(SimulatedNode::close);
+    cluster.allNodes().forEach(SimulatedNode::close);
   }
 }

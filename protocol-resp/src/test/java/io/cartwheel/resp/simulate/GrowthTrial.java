@@ -20,10 +20,16 @@ record GrowthTrial(GrowthCase subject, Route route, int smallSize, int largeSize
   enum Place {
     /** An owner that forwards writes to the first. */
     OWNER,
-    NON_OWNER
+    NON_OWNER,
+    GATEWAY
   }
 
   record Route(Consistency level, Mode mode, Place place) {
+    /** In the recommended setup. */
+    static Route atGateway(Mode mode) {
+      return new Route(Consistency.TRANSACTIONAL, mode, Place.GATEWAY);
+    }
+
     @Override
     public String toString() {
       return (level + " " + mode + " " + place).toLowerCase(Locale.ROOT);

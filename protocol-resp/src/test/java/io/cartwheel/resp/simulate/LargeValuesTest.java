@@ -24,7 +24,7 @@ class LargeValuesTest {
   /** Transactional and linearizable, in many slots and in one. */
   private static final List<String> PREFIXES = List.of("t", "l", "t{k}");
 
-  private Simulation simulation;
+  Simulation simulation;
 
   @BeforeEach
   void start(@TempDir Path directory) {
@@ -43,7 +43,7 @@ class LargeValuesTest {
 
   @AfterEach
   void stop() {
-    simulation.nodes.forEach(SimulatedNode::close);
+    simulation.allNodes().forEach(SimulatedNode::close);
   }
 
   @Test

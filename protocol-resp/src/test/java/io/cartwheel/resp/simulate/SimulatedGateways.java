@@ -38,6 +38,20 @@ final class SimulatedGateways {
     return gateway;
   }
 
+  /** The same, whose work the simulation's meter counts. */
+  SimulatedNode addMetered() {
+    SimulatedNode gateway = add();
+    gateway.meter = simulation.meter;
+    return gateway;
+  }
+
+  /** Starts those that were added, and lets their first exchanges end. */
+  void startAll() {
+    all.forEach(SimulatedNode::start);
+    simulation.awaitConvergence();
+    simulation.time.advanceMillis(5_000);
+  }
+
   /**
    * Starts two gateways with the members' limits, and waits for their leases. They share the
    * machines of the first two members, if those have names.

@@ -34,9 +34,13 @@ class TransactionGrowthTest {
   @TempDir Path directory;
   private Simulation simulation;
 
+  Simulation start(int nodes, Consistency level) {
+    return Simulation.startSteady(nodes, 1, level, directory);
+  }
+
   @AfterEach
   void stop() {
-    simulation.nodes.forEach(SimulatedNode::close);
+    simulation.allNodes().forEach(SimulatedNode::close);
   }
 
   @Test
@@ -53,7 +57,7 @@ class TransactionGrowthTest {
   }
 
   private void checkSort(int nodes, Consistency level, int keysPerRound) {
-    simulation = Simulation.startSteady(nodes, 1, level, directory);
+    simulation = start(nodes, level);
     int small = 1_000;
     Map<Cost, Double> large =
         assertLinear(
@@ -74,7 +78,7 @@ class TransactionGrowthTest {
 
   @Test
   void multiOnManyKeys_isLinear() {
-    simulation = Simulation.startSteady(3, 1, Consistency.EVENTUAL, directory);
+    simulation = start(3, Consistency.EVENTUAL);
     Map<Cost, Double> large =
         assertLinear(
             2_000,
@@ -87,7 +91,7 @@ class TransactionGrowthTest {
 
   @Test
   void unionOfTwoLargeKeys_isLinear() {
-    simulation = Simulation.startSteady(3, 1, Consistency.EVENTUAL, directory);
+    simulation = start(3, Consistency.EVENTUAL);
     Map<Cost, Double> large =
         assertLinear(
             3_000,
@@ -106,7 +110,7 @@ class TransactionGrowthTest {
   @ParameterizedTest
   @ValueSource(strings = {"SUNIONSTORE", "SINTERSTORE", "ZUNIONSTORE", "ZINTERSTORE"})
   void combinationOfManyKeys_fetchesThemTogether(String command) {
-    simulation = Simulation.startSteady(5, 1, Consistency.EVENTUAL, directory);
+    simulation = start(5, Consistency.EVENTUAL);
     int members = 300;
     Map<Cost, Double> large =
         assertLinear(
@@ -124,7 +128,7 @@ class TransactionGrowthTest {
   /** Its keys wait for their turn for longer than any request may wait for an answer. */
   @Test
   void transactionThatLocksForLong_getsNoErrorFromAHealthyCluster() {
-    simulation = Simulation.startSteady(3, 1, Consistency.LINEARIZABLE, directory);
+    simulation = start(3, Consistency.LINEARIZABLE);
     simulation.query("RPUSH", "posts", numbers(0, 10_000));
     VirtualNetwork.Passage far = new VirtualNetwork.Passage(List.of(50_000_000L), false);
     simulation.network.setWeather((from, to, message, drawnNanos) -> far);
@@ -134,12 +138,13 @@ class TransactionGrowthTest {
     assertEquals(List.of("0"), sort.texts());
     assertTrue(sort.endedNanos - sort.beganNanos > 10e9, "not long enough to show anything");
     assertEquals(
-        0, simulation.nodes.stream().mapToLong(node -> node.count("transaction.faults")).sum());
+        0,
+        simulation.allNodes().stream().mapToLong(node -> node.count("transaction.faults")).sum());
   }
 
   @Test
   void pipelinedTransactions_widenTheConcurrencyLimitOfAFreshNode() {
-    simulation = Simulation.startSteady(3, 1, Consistency.EVENTUAL, directory);
+    simulation = start(3, Consistency.EVENTUAL);
     Connection client = CostLoad.connect(simulation, 0);
     double roundTrips = 0;
     for (int run = 0; run < 4; run++) {
