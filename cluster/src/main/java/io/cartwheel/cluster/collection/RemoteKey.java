@@ -9,6 +9,8 @@ import io.cartwheel.cluster.collection.tree.Seek;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.version.BlockSource;
+import io.cartwheel.cluster.version.BlockString;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.Dot;
 import io.cartwheel.cluster.version.DotAllocator;
@@ -102,6 +104,10 @@ public final class RemoteKey implements StoredKey {
   private final Set<EntryId> wantedRows = new LinkedHashSet<>();
   private final List<Seek> seeks = new ArrayList<>(0);
   private StoredRow head;
+
+  /** The head before the transaction's changes; null while there are none. */
+  private @Nullable Row originalHead;
+
   private boolean isChanged;
   private boolean hasNewValue;
   private int fetches;
@@ -410,6 +416,7 @@ public final class RemoteKey implements StoredKey {
         }
         // A changed row is there twice, once in the commit record.
         sizeBytes += 2 * (after.sizeBytes() - (isChanged ? head.row().sizeBytes() : 0));
+        originalHead = originalHead();
         head = one.after();
         isChanged = true;
         index.onHead(after.elements());
@@ -445,14 +452,33 @@ public final class RemoteKey implements StoredKey {
 
   /** Takes the value that its head has omitted; returns false if the row does not have it. */
   public boolean addValue(Row whole) {
-    if (!whole.sameDots(head()) || whole.sibling(0).form() != Sibling.Form.VALUE) {
+    Row original = originalHead();
+    if (!whole.sameDots(original) || whole.sibling(0).form() != Sibling.Form.VALUE) {
       return false;
     }
     sizeBytes += whole.sibling(0).contentBytes();
-    head =
-        new StoredRow(
-            new Row(head().context(), whole.siblings()).knowing(head().elements()), head.mint());
+    Row next = new Row(original.context(), whole.siblings()).knowing(original.elements());
+    if (isChanged) {
+      originalHead = next;
+      byte[] bytes = whole.sibling(0).value();
+      next =
+          head()
+              .withEach(
+                  one -> one.isPartial() ? one.holding(one.blocks().completedBy(bytes)) : one);
+      sizeBytes += 2 * (next.sizeBytes() - head().sizeBytes());
+    }
+    head = new StoredRow(next, head.mint());
     return true;
+  }
+
+  /** From here on, the value that its head has omitted is a partial one. */
+  public void readValueFrom(BlockSource source) {
+    head = new StoredRow(head().holding(BlockString.partial(source)), head.mint());
+  }
+
+  /** The key's own row as it was loaded. */
+  public Row originalHead() {
+    return originalHead == null ? head() : originalHead;
   }
 
   /** The key's own row. */
@@ -491,6 +517,11 @@ public final class RemoteKey implements StoredKey {
     if (isChanged) {
       action.accept(key, head.row());
     }
+    forEachElementChange(action);
+  }
+
+  /** The same without the head. */
+  public void forEachElementChange(BiConsumer<EntryId, Row> action) {
     changed.forEach(
         (id, isNew) -> {
           Row row = Objects.requireNonNull(rows.get(id)).siftedBy(head.row().elements());

@@ -63,8 +63,8 @@ final class ValueDraft {
 
   private void set(Sibling sibling) {
     // Only the last value is stored: a script may set many bits of a long bitmap.
-    writer.execution().onChanged(Math.max(0, sibling.valueBytes() - longestBytes));
-    longestBytes = Math.max(longestBytes, sibling.valueBytes());
+    writer.execution().onChanged(Math.max(0, sibling.heldBytes() - longestBytes));
+    longestBytes = Math.max(longestBytes, sibling.heldBytes());
     siblings = sibling.isLive(writer.execution().nowMillis()) ? List.of(sibling) : List.of();
   }
 

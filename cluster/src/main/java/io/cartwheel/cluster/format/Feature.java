@@ -192,6 +192,9 @@ public enum Feature {
 
   /** One message reads many small keys, without locks. */
   BULK_READS(7),
+
+  /** A transaction fetches single blocks of a long string, and commits its edit as a patch. */
+  COMMIT_PATCHES(7),
   ;
 
   private final int version;

@@ -11,7 +11,9 @@ import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.MalformedException;
+import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.RowCodec;
+import io.cartwheel.cluster.version.StringPatch;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -114,6 +116,27 @@ final class Fields {
 
   static List<KeyedRow> rows(ByteReader in) {
     return in.readList(row -> new KeyedRow(entry(row), RowCodec.read(row)));
+  }
+
+  /** Writes whether the row has a patch, and then that. */
+  static void patch(ByteWriter out, KeyedRow row) {
+    StringPatch patch = row.patch();
+    out.writeBoolean(patch != null);
+    if (patch != null) {
+      patch.write(out);
+    }
+  }
+
+  /** The row with what {@link #patch} has written for it. */
+  static KeyedRow patched(ByteReader in, KeyedRow bare) {
+    if (!in.readBoolean()) {
+      return bare;
+    }
+    Row row = bare.row();
+    if (!(bare.entry() instanceof Key) || row.count() != 1 || row.isWhole()) {
+      throw new MalformedException("a patch for " + row);
+    }
+    return new KeyedRow(bare.entry(), row, StringPatch.read(in));
   }
 
   static void largeRows(ByteWriter out, List<LargeRow> rows) {

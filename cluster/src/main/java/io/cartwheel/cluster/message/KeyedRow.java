@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * What an entry holds: a whole row, or part of one.
  *
- * @param patch stands for the row's one value, which is omitted; only in a {@code Merge}
+ * @param patch stands for the row's one value, which is omitted; only in a {@code Merge} or a
+ *     commit record
  */
 public record KeyedRow(EntryId entry, Row row, @Nullable StringPatch patch) {
   public KeyedRow(EntryId entry, Row row) {
@@ -51,9 +52,14 @@ public record KeyedRow(EntryId entry, Row row, @Nullable StringPatch patch) {
     return sizeOf(entry, row) + (patch == null ? 0 : patch.sizeBytes());
   }
 
+  /** About how many bytes its receiver holds to merge it: a patch needs its whole string. */
+  public long mergedBytes() {
+    return sizeBytes() + (patch == null ? 0 : patch.length());
+  }
+
   /**
-   * The same for an entry and a row that are not yet together; sizes elsewhere are derived from
-   * this.
+   * {@link #sizeBytes} for an entry and a row that are not yet together; sizes elsewhere are
+   * derived from this.
    */
   public static long sizeOf(EntryId entry, Row row) {
     return entry.key().length + entry.element().length + row.sizeBytes();

@@ -5,14 +5,11 @@ import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.MergeMessages.Merge;
 import io.cartwheel.cluster.message.MergeMessages.MergedAll;
 import io.cartwheel.cluster.message.MergeMessages.PatchRefused;
-import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.MalformedException;
-import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.RowCodec;
-import io.cartwheel.cluster.version.StringPatch;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -168,11 +165,7 @@ final class MergeFormats {
 
   private static void writePatched(ByteWriter out, KeyedRow row) {
     RowCodec.write(Fields.entry(out, row.entry()), row.row());
-    StringPatch patch = row.patch();
-    out.writeBoolean(patch != null);
-    if (patch != null) {
-      patch.write(out);
-    }
+    Fields.patch(out, row);
   }
 
   private static List<KeyedRow> readRows(ByteReader in, int flags) {
@@ -180,15 +173,7 @@ final class MergeFormats {
   }
 
   private static KeyedRow readPatched(ByteReader in) {
-    EntryId entry = Fields.entry(in);
-    Row row = RowCodec.read(in);
-    if (!in.readBoolean()) {
-      return new KeyedRow(entry, row);
-    }
-    if (!(entry instanceof Key) || row.count() != 1 || row.isWhole()) {
-      throw new MalformedException("a patch for " + row);
-    }
-    return new KeyedRow(entry, row, StringPatch.read(in));
+    return Fields.patched(in, new KeyedRow(Fields.entry(in), RowCodec.read(in)));
   }
 
   private static void writeOther(ByteWriter out, Message.Reply reply) {

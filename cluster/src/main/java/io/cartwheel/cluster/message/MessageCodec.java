@@ -34,6 +34,7 @@ public final class MessageCodec {
       Stream.of(
               RowFormats.ALL,
               SliceFormats.ALL,
+              BlockFormats.ALL,
               CacheFormats.ALL,
               MergeFormats.ALL,
               NodeFormats.ALL,

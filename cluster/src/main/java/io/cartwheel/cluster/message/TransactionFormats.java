@@ -140,9 +140,10 @@ public final class TransactionFormats {
               (out, m) -> out.writeLong(m.id()).writeBoolean(m.yes()),
               in -> new Verdict(in.readLong(), in.readBoolean())));
 
-  // The flags of a slice. Swaps need Feature.PACK_SUMMARY.
+  // The flags of a slice. Swaps need Feature.PACK_SUMMARY, and patches Feature.COMMIT_PATCHES.
   private static final int LAST_SLICE = 1;
   private static final int HAS_SWAPS = 2;
+  private static final int HAS_PATCHES = 4;
 
   private TransactionFormats() {}
 
@@ -179,7 +180,14 @@ public final class TransactionFormats {
   public static void writeSlice(ByteWriter out, Slice slice) {
     Fields.nullableName(out.writeVarint(slice.copies()), slice.coordinator());
     Fields.rows(out, slice.rows());
-    out.writeVarint((slice.isLast() ? LAST_SLICE : 0) | (slice.swaps().isEmpty() ? 0 : HAS_SWAPS));
+    boolean hasPatches = slice.hasPatches();
+    out.writeVarint(
+        (slice.isLast() ? LAST_SLICE : 0)
+            | (slice.swaps().isEmpty() ? 0 : HAS_SWAPS)
+            | (hasPatches ? HAS_PATCHES : 0));
+    if (hasPatches) {
+      slice.rows().forEach(row -> Fields.patch(out, row));
+    }
     if (!slice.swaps().isEmpty()) {
       out.writeList(slice.swaps(), (to, swap) -> swap.write(Fields.entry(to, swap.key())));
     }
@@ -189,7 +197,11 @@ public final class TransactionFormats {
     int copies = count(in);
     NodeName coordinator = Fields.nullableName(in);
     List<KeyedRow> rows = Fields.rows(in);
-    int flags = in.readVarint(LAST_SLICE | HAS_SWAPS);
+    int flags = in.readVarint(LAST_SLICE | HAS_SWAPS | HAS_PATCHES);
+    if ((flags & HAS_PATCHES) != 0) {
+      rows = new ArrayList<>(rows);
+      rows.replaceAll(row -> Fields.patched(in, row));
+    }
     List<PackSwap> swaps =
         (flags & HAS_SWAPS) == 0
             ? List.of()

@@ -131,6 +131,24 @@ public final class TransactionMessages {
       return rows.isEmpty() && swaps.isEmpty();
     }
 
+    public boolean hasPatches() {
+      for (int i = 0; i < rows.size(); i++) {
+        if (rows.get(i).patch() != null) {
+          return true;
+        }
+      }
+      return false;
+    }
+
+    /** As {@link KeyedRow#mergedBytes}. */
+    public long mergedBytes() {
+      long bytes = sizeBytes();
+      for (int i = 0; i < rows.size(); i++) {
+        bytes += rows.get(i).mergedBytes() - rows.get(i).sizeBytes();
+      }
+      return bytes;
+    }
+
     /** The entries of its rows, and the keys of its swaps. */
     public Stream<EntryId> entries() {
       return Stream.concat(rows.stream().map(KeyedRow::entry), swaps.stream().map(PackSwap::key));
@@ -161,6 +179,8 @@ public final class TransactionMessages {
   /**
    * Asks to merge a slice of a committed transaction, and gets a {@link Verdict} when that is
    * stored. Without rows it only ends locks, also those of an aborted attempt, and gets no answer.
+   * {@link MergeMessages.PatchRefused} means that the slice is stored but for a patch whose base no
+   * owner holds any more.
    *
    * @param sentTime hybrid time
    * @param hintFor as in {@link MergeMessages.Merge}

@@ -23,15 +23,12 @@ import io.cartwheel.cluster.version.StringPatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Merges the rows that peers send into those of one shard, and answers once they are stored. On the
  * shard's loop only.
  */
 final class PeerMerges {
-  private static final Logger log = LoggerFactory.getLogger(PeerMerges.class);
 
   private final Shard shard;
   private final Ring ring;
@@ -184,22 +181,9 @@ final class PeerMerges {
         isOverloaded = true;
         return Row.EMPTY;
       }
-      Sibling base = patch.baseIn(ours);
-      Row whole = base == null ? null : patch.apply(theirs.row(), base);
-      if (whole != null) {
-        disk.metrics().appliedPatches.inc();
-        return whole;
-      }
-      if (base == null) {
-        disk.metrics().missedPatches.inc();
-      } else {
-        disk.metrics().corruptPatches.inc();
-        log.error(
-            "a patch from {} gives a wrong checksum, so the string is sent again whole; check the memory of both machines",
-            from);
-      }
-      isPatchRefused = true;
-      return Row.EMPTY;
+      Row whole = updates.applyPatch(from, theirs, ours);
+      isPatchRefused |= whole == null;
+      return whole == null ? Row.EMPTY : whole;
     }
 
     private StoredRow merge(Row theirs, StoredRow ours) {

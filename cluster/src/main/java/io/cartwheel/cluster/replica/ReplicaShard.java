@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.replica;
 
+import io.cartwheel.cluster.message.BlockMessages.ReadBlocks;
 import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.message.MergeAll;
 import io.cartwheel.cluster.message.MergeMessages;
@@ -209,6 +210,8 @@ public final class ReplicaShard implements ShardService, LocalRows {
       onReadRow(from, asked);
     } else if (message instanceof ReadMessages.ReadSlices asked) {
       onReadSlices(from, asked);
+    } else if (message instanceof ReadBlocks asked) {
+      serve(from, asked, this::onReadBlocks);
     } else if (message instanceof MergeMessages.Sync asked) {
       onSync(from, asked);
     } else if (message instanceof PassedOver told) {
@@ -271,6 +274,14 @@ public final class ReplicaShard implements ShardService, LocalRows {
     if (known != null && SlicedRow.canBeMadeOf(known.row(), asked.ranges(), blocks())) {
       reader.accept(known);
     } else if (!rows.tryRead(id, reader)) {
+      shard.send(from, new Overloaded(asked.id()));
+    }
+  }
+
+  private void onReadBlocks(NodeName from, ReadBlocks asked) {
+    // The transaction already knows this version, so the reply need not wait for a commit.
+    if (belongs(asked.key(), asked, from)
+        && !rows.tryRead(asked.key(), stored -> shard.send(from, asked.answerFrom(stored.row())))) {
       shard.send(from, new Overloaded(asked.id()));
     }
   }

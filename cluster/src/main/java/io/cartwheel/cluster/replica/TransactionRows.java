@@ -7,8 +7,10 @@ import io.cartwheel.cluster.replica.rows.PeerUpdates;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.replica.rows.commit.SecondaryIndex;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
+import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.OptimisticReads;
 import io.cartwheel.cluster.shard.TransactionStorage;
+import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.WriteBatch;
 import java.util.ArrayList;
@@ -63,6 +65,11 @@ final class TransactionRows implements TransactionStorage, SecondaryIndex {
             stored.run();
           }
         });
+  }
+
+  @Override
+  public @Nullable Row applyPatch(NodeName from, KeyedRow theirs, Row ours) {
+    return updates.applyPatch(from, theirs, ours);
   }
 
   @Override

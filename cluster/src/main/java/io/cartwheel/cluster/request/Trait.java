@@ -17,6 +17,12 @@ public enum Trait {
   /** The update neither reads nor keeps stored strings and documents, so they may be omitted. */
   IGNORES_VALUES(Inherited.FROM_ALL),
 
+  /**
+   * The update reads and edits a stored value only through its blocks, and neither its result nor
+   * another key keeps them. So a transaction may fetch only the blocks that it touches.
+   */
+  READS_PARTS(Inherited.FROM_ALL),
+
   /** A slice of the expired fields is removed before the update runs, even if there are many. */
   REMOVES_EXPIRED(Inherited.FROM_ANY),
 

@@ -55,8 +55,9 @@ public final class Traits {
       Traits step = traitsOf.apply(steps.get(i));
       access = i == 0 || step.access == access ? step.access : Access.READ_MODIFY_WRITE;
       any |= step.bits;
-      all &= step.bits;
+      all &= step.has(Trait.IGNORES_VALUES) ? step.bits | bit(Trait.READS_PARTS) : step.bits;
     }
+    all &= any;
     return of(access, (any & FROM_ANY) | all);
   }
 

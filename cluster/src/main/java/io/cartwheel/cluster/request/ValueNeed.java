@@ -6,13 +6,20 @@ package io.cartwheel.cluster.request;
 public enum ValueNeed {
   /** Long values stay at their replicas. */
   NONE,
+
+  /** Only the blocks that commands touch are fetched of a long value, if it can be patched. */
+  PARTS,
   /** Values are loaded if that is cheap, and otherwise when a command reads them. */
   UNKNOWN,
   /** Values are loaded with their keys. */
   ALL;
 
   public static ValueNeed of(Update<?> update) {
-    return update.traits().has(Trait.IGNORES_VALUES) ? NONE : ALL;
+    Traits traits = update.traits();
+    if (traits.has(Trait.IGNORES_VALUES)) {
+      return NONE;
+    }
+    return traits.has(Trait.READS_PARTS) ? PARTS : ALL;
   }
 
   /** The greater of the two. */

@@ -2,6 +2,8 @@ package io.cartwheel.cluster.shard;
 
 import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.message.TransactionMessages;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -32,6 +34,9 @@ public interface TransactionStorage {
       TransactionMessages.Slice slice,
       BiFunction<List<KeyedRow>, List<StoredRow>, List<StoredRow>> merge,
       Runnable stored);
+
+  /** Rebuilds a row that has a patch; null if ours lacks the base, or the result is wrong. */
+  @Nullable Row applyPatch(NodeName from, KeyedRow theirs, Row ours);
 
   /**
    * Whether this node is about to give the partition to another, and waits for its locks to end.

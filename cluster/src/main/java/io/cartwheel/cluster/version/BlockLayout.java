@@ -20,6 +20,14 @@ public record BlockLayout(int blockBytes, int thresholdBytes) {
     return valueBytes > thresholdBytes;
   }
 
+  /**
+   * Up to this length a transaction fetches and commits a value whole, which costs less than
+   * another round trip.
+   */
+  public long wholeInTransactionBytes() {
+    return 4L * thresholdBytes;
+  }
+
   /** A fresh write as it is to be stored: only a large edited string stays in blocks. */
   public Sibling applyTo(Sibling fresh) {
     if (!fresh.hasBlocks()) {

@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  * <p>It consists of a <em>base</em>, the array that it was made of, and a persistent radix tree of
  * the blocks that have been edited since. So wrapping an array costs nothing, and an edit costs its
  * blocks and their paths in the tree. Whatever neither holds reads as zeros.
+ *
+ * <p>The base of a <em>partial</em> string is a {@link BlockSource} instead. Such a string belongs
+ * to one transaction, and is never stored or sent.
  */
 public final class BlockString {
   static final int DEFAULT_BLOCK_BYTES = 4 << 10;
@@ -41,6 +44,7 @@ public final class BlockString {
   private static final class Base {
     final byte[] bytes;
     final int blockBytes;
+    final @Nullable BlockSource source;
 
     /** Entry i is the sum of the hashes of the first i blocks; null until a checksum needs it. */
     private volatile long @Nullable [] prefixSums;
@@ -48,10 +52,21 @@ public final class BlockString {
     Base(byte[] bytes, int blockBytes) {
       this.bytes = bytes;
       this.blockBytes = blockBytes;
+      this.source = null;
+    }
+
+    Base(BlockSource source) {
+      this.bytes = Node.NO_BYTES;
+      this.blockBytes = source.blockBytes();
+      this.source = source;
     }
 
     int blockCount() {
       return blocksIn(bytes.length, blockBytes);
+    }
+
+    boolean isSameAs(Base other) {
+      return bytes == other.bytes && Objects.equals(source, other.source);
     }
 
     long sumOfHashes(long fromBlock, long toBlock) {
@@ -112,6 +127,37 @@ public final class BlockString {
     return new BlockString(new Base(bytes, blockBytes), null, 0, 0, bytes.length);
   }
 
+  /** A string that takes its blocks from the source when they are read. */
+  public static BlockString partial(BlockSource source) {
+    return new BlockString(new Base(source), null, 0, 0, source.length());
+  }
+
+  public boolean isPartial() {
+    return base.source != null;
+  }
+
+  /** This partial string with all its edits, given the whole value of its source. */
+  public BlockString completedBy(byte[] whole) {
+    return new BlockString(new Base(whole, blockBytes()), root, height, editedBlocks, length);
+  }
+
+  /** These bytes are about to be read, so a partial string fetches them with its next miss. */
+  public void expect(int from, int count) {
+    BlockSource source = base.source;
+    if (source != null && count > 0 && from < source.length()) {
+      int end = (int) Math.min((long) from + count, source.length());
+      source.expect(from / blockBytes(), blocksIn(end, blockBytes()));
+    }
+  }
+
+  /** Its length; for a partial string, only what its edits have changed or added. */
+  int heldBytes() {
+    BlockSource source = base.source;
+    return source == null
+        ? length
+        : (int) Math.min(length, (long) editedBlocks * blockBytes() + length - source.length());
+  }
+
   public int length() {
     return length;
   }
@@ -132,6 +178,7 @@ public final class BlockString {
 
   /** A copy of a range, with zeros where it lies beyond the end. */
   public byte[] read(int from, int count) {
+    expect(from, count);
     byte[] range = new byte[count];
     copyTo(from, range, 0, count);
     return range;
@@ -163,9 +210,9 @@ public final class BlockString {
     for (int next = from; next < end; ) {
       int index = next / blockBytes();
       int step = Math.min(end - next, blockBytes() - next % blockBytes());
-      Node edited = find(index);
-      byte[] source = edited == null ? base.bytes : edited.bytes;
-      int offset = edited == null ? next : next % blockBytes();
+      byte[] block = separateBlock(index);
+      byte[] source = block == null ? base.bytes : block;
+      int offset = block == null ? next : next % blockBytes();
       if (offset < source.length) {
         System.arraycopy(
             source, offset, target, at + next - from, Math.min(step, source.length - offset));
@@ -174,14 +221,26 @@ public final class BlockString {
     }
   }
 
+  /** The array of a block that is edited or fetched; null if the base's array has the block. */
+  private byte @Nullable [] separateBlock(int index) {
+    Node edited = find(index);
+    if (edited != null) {
+      return edited.bytes;
+    }
+    BlockSource source = base.source;
+    return source != null && index < blocksIn(source.length(), blockBytes())
+        ? source.block(index)
+        : null;
+  }
+
   /** How many bits are set in the bytes from one index to another, exclusive. */
   long countOnes(int from, int to) {
     long ones = 0;
     for (int next = from; next < to; ) {
       int step = Math.min(to - next, blockBytes() - next % blockBytes());
-      Node edited = find(next / blockBytes());
-      byte[] source = edited == null ? base.bytes : edited.bytes;
-      int at = edited == null ? next : next % blockBytes();
+      byte[] block = separateBlock(next / blockBytes());
+      byte[] source = block == null ? base.bytes : block;
+      int at = block == null ? next : next % blockBytes();
       int end = Math.min(at + step, source.length);
       for (; at + Long.BYTES <= end; at += Long.BYTES) {
         ones += Long.bitCount((long) ByteWriter.LONGS.get(source, at));
@@ -203,6 +262,7 @@ public final class BlockString {
   /** The string with a copy of these bytes at an offset, padded with zeros up to there. */
   public BlockString with(int at, byte[] part) {
     int end = Math.addExact(at, part.length);
+    expect(at, part.length);
     BlockString edited = new BlockString(base, root, height, editedBlocks, Math.max(length, end));
     for (int next = at; next < end; ) {
       int index = next / blockBytes();
@@ -294,7 +354,7 @@ public final class BlockString {
 
     void compare(@Nullable Node ours, @Nullable Node theirs, int level, long first) {
       boolean isShared =
-          ours == theirs && (base.bytes == other.base.bytes || (level == 0 && ours != null));
+          ours == theirs && (base.isSameAs(other.base) || (level == 0 && ours != null));
       if (isShared || first >= blocks) {
         return;
       }
@@ -314,7 +374,20 @@ public final class BlockString {
    * reads only the edited blocks.
    */
   public long checksum() {
-    return length + sumOfHashes(root, height, 0) + base.sumOfHashes(span(height), Long.MAX_VALUE);
+    BlockSource source = base.source;
+    if (source == null) {
+      return length + sumOfHashes(root, height, 0) + base.sumOfHashes(span(height), Long.MAX_VALUE);
+    }
+    BlockString original = partial(source);
+    long sum = source.checksum() - source.length() + length;
+    for (int index : changedSince(original)) {
+      sum += hashOfBlock(index) - original.hashOfBlock(index);
+    }
+    return sum;
+  }
+
+  private long hashOfBlock(int index) {
+    return hash(index, read(index * blockBytes(), blockBytes()), 0, blockBytes());
   }
 
   private long sumOfHashes(@Nullable Node node, int level, long first) {

@@ -36,6 +36,7 @@ public record ByteRange(long start, long end, Want want) {
     int length = value.length();
     int from = from(length);
     int to = to(length);
+    expectIn(value);
     if (want == Want.COUNT_OF_ONES) {
       return ValueSlice.ofCount(from, value.countOnes(from, to));
     }
@@ -47,8 +48,16 @@ public record ByteRange(long start, long end, Want want) {
     return new ValueSlice(from, count == length ? value.toBytes() : value.read(from, count));
   }
 
+  private void expectIn(BlockString value) {
+    int from = from(value.length());
+    value.expect(from, to(value.length()) - from);
+  }
+
   /** A slice of a sibling's value for each range. */
   public static List<ValueSlice> cutEach(Sibling whole, List<ByteRange> ranges) {
+    if (whole.isPartial()) {
+      ranges.forEach(range -> range.expectIn(whole.blocks()));
+    }
     List<ValueSlice> slices = new ArrayList<>(ranges.size());
     for (int i = 0; i < ranges.size(); i++) {
       slices.add(ranges.get(i).cut(whole.blocks()));

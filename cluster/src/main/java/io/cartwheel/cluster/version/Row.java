@@ -495,6 +495,16 @@ public final class Row {
     return false;
   }
 
+  /** Whether any sibling {@link Sibling#isPartial}. */
+  public boolean isPartial() {
+    for (int i = 0; i < count(); i++) {
+      if (sibling(i).isPartial()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Whether any sibling has a {@link Tally}. */
   public boolean hasTally() {
     for (int i = 0; i < count(); i++) {

@@ -234,6 +234,11 @@ public final class Sibling {
     return value instanceof BlockString;
   }
 
+  /** Whether the value {@link BlockString#isPartial}. */
+  public boolean isPartial() {
+    return value instanceof BlockString blocks && blocks.isPartial();
+  }
+
   /** The value without a copy, however it is held; only for {@link Form#VALUE}. */
   public BlockString blocks() {
     return value instanceof BlockString blocks ? blocks : BlockString.of(value());
@@ -417,10 +422,15 @@ public final class Sibling {
     return value == null ? 0 : storedBytes;
   }
 
+  /** The same, but a partial value counts only with its edits. */
+  public int heldBytes() {
+    return value instanceof BlockString blocks ? blocks.heldBytes() : valueBytes();
+  }
+
   /** The same, with about what its tally and derivation take. */
   public int contentBytes() {
     Tally tally = tally();
-    return valueBytes()
+    return heldBytes()
         + (tally == null ? 0 : TallyCodec.sizeBytes(tally))
         + (history instanceof Derived derived ? derived.derivation.sizeBytes() : 0);
   }

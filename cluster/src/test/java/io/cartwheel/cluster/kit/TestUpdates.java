@@ -1,5 +1,7 @@
 package io.cartwheel.cluster.kit;
 
+import io.cartwheel.cluster.request.Trait;
+import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.request.Update.Change;
 import io.cartwheel.cluster.ring.Key;
@@ -135,6 +137,12 @@ public final class TestUpdates implements Update.Decoder {
     @Override
     public Decision decide(List<Reading> current, long nowMillis) {
       return decider.decide(current, nowMillis);
+    }
+
+    @Override
+    public Traits traits() {
+      boolean readsParts = text.startsWith("SETRANGE ") || text.startsWith("PEXPIREAT ");
+      return TestUpdate.super.traits().with(Trait.READS_PARTS, readsParts);
     }
 
     @Override

@@ -189,7 +189,9 @@ final class RandomMessages {
     } else if (type == Load.class) {
       return new Load(count(), count(), count());
     } else if (type == int.class || type == Integer.class) {
-      return name.equals("shards") ? 1 + random.nextInt(1 << 10) : random.nextInt(1 << 14);
+      return List.of("shards", "blockBytes").contains(name)
+          ? 1 + random.nextInt(1 << 10)
+          : random.nextInt(1 << 14);
     } else if (type == boolean.class) {
       return random.nextBoolean();
     } else if (type == StoredVersion.class) {

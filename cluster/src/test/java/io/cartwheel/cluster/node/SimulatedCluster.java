@@ -423,7 +423,7 @@ final class SimulatedCluster implements AutoCloseable {
 
   @Override
   public void close() {
-    for (Machine machine : Stream.concat(machines.stream(), gateways.stream()).toList()) {
+    for (Machine machine : withGateways().toList()) {
       if (machine.isRunning()) {
         machine.kill();
       }
@@ -452,6 +452,11 @@ final class SimulatedCluster implements AutoCloseable {
     gateway.build = Build.GATEWAY.supported();
     gateways.add(gateway);
     return gateway;
+  }
+
+  /** All machines, and then the gateways. */
+  Stream<Machine> withGateways() {
+    return Stream.concat(machines.stream(), gateways.stream());
   }
 
   Machine machine(int index) {

@@ -233,8 +233,8 @@ abstract class TransactionCluster {
   }
 
   private Machine machineAt(String address) {
-    return IntStream.range(0, cluster.size())
-        .mapToObj(cluster::machine)
+    return cluster
+        .withGateways()
         .filter(machine -> machine.address().equals(address))
         .findAny()
         .orElseThrow();

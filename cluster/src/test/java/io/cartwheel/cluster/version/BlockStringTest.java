@@ -37,6 +37,50 @@ class BlockStringTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3, 16})
+  void randomEditsOfAPartialString_giveTheSameBytesAndChecksum(int blockBytes) {
+    for (int seed = 0; seed < 20; seed++) {
+      SplittableRandom random = new SplittableRandom(seed);
+      byte[] first = someBytes(random, 1 + random.nextInt(500));
+      BlockSource source = new Source(BlockString.of(first, blockBytes));
+      Version partial = new Version(BlockString.partial(source), first);
+      for (int edit = 0; edit < 10; edit++) {
+        partial = edited(partial, random);
+
+        BlockString whole = BlockString.of(partial.bytes, blockBytes);
+        assertEquals(whole.checksum(), partial.string.checksum(), "seed " + seed);
+        assertArrayEquals(partial.bytes, partial.string.toBytes(), "seed " + seed);
+        assertArrayEquals(partial.bytes, partial.string.completedBy(first).toBytes());
+      }
+    }
+  }
+
+  private record Source(BlockString whole) implements BlockSource {
+    @Override
+    public int length() {
+      return whole.length();
+    }
+
+    @Override
+    public int blockBytes() {
+      return whole.blockBytes();
+    }
+
+    @Override
+    public void expect(int from, int to) {}
+
+    @Override
+    public byte[] block(int index) {
+      return whole.block(index);
+    }
+
+    @Override
+    public long checksum() {
+      return whole.checksum();
+    }
+  }
+
   private static Version edited(Version before, SplittableRandom random) {
     int at = random.nextInt(before.bytes.length + (random.nextInt(8) == 0 ? 300 : 1));
     byte[] part = someBytes(random, random.nextInt(40));

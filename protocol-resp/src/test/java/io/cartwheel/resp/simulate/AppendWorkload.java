@@ -1,5 +1,6 @@
 package io.cartwheel.resp.simulate;
 
+import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -17,9 +18,13 @@ import org.jspecify.annotations.Nullable;
 final class AppendWorkload implements Workload {
 
   private static final String SCRIPT =
-      "for _, key in ipairs(KEYS) do redis.call('RPUSH', key, ARGV[1]) end return 1";
+      "for _, key in ipairs(KEYS) do redis.call('%s', key, ARGV[1]) end return 1";
+
+  /** Longer than any value that a script gets unasked. */
+  private static final String BLANK = " ".repeat(500);
 
   private final Simulation simulation;
+  private final boolean usesStrings;
   private final List<String> keys;
   private final List<Append> appends = new ArrayList<>();
   private final List<Call> reads = new ArrayList<>();
@@ -31,29 +36,50 @@ final class AppendWorkload implements Workload {
   private record Append(int id, List<String> lists, Call call) {}
 
   AppendWorkload(Simulation simulation) {
+    this(simulation, false);
+  }
+
+  /**
+   * The lists are long strings of ids. Concurrent strings do not merge, so the run must keep
+   * transactions isolated.
+   */
+  static AppendWorkload ofStrings(Simulation simulation) {
+    return new AppendWorkload(simulation, true);
+  }
+
+  private AppendWorkload(Simulation simulation, boolean usesStrings) {
     this.simulation = simulation;
+    this.usesStrings = usesStrings;
     this.keys =
         Stream.of("a", "b", "c", "d").map(name -> simulation.setup.key("log", name)).toList();
+    if (usesStrings) {
+      keys.forEach(key -> simulation.query("SET", key, BLANK));
+    }
     simulation.clients.add(3, this::append);
     simulation.clients.add(1, this::read);
   }
 
   private void append(Connection connection, Runnable done) {
     int id = appends.size();
+    String command = usesStrings ? "APPEND" : "RPUSH";
+    String item = usesStrings ? id + " " : Integer.toString(id);
     List<String> lists = simulation.some(simulation.random.nextInt(2, 4), keys);
     List<Call> calls =
         simulation.random.nextBoolean()
-            ? List.of(new Call("EVAL", SCRIPT, lists.size(), lists, id))
-            : Call.transaction(lists.stream().map(list -> new Call("RPUSH", list, id)).toList());
+            ? List.of(new Call("EVAL", SCRIPT.formatted(command), lists.size(), lists, item))
+            : Call.transaction(lists.stream().map(list -> new Call(command, list, item)).toList());
     appends.add(new Append(id, lists, Call.last(calls)));
     connection.send(calls, done);
   }
 
   private void read(Connection connection, Runnable done) {
-    List<Call> calls =
-        Call.transaction(keys.stream().map(list -> new Call("LRANGE", list, 0, -1)).toList());
+    List<Call> calls = Call.transaction(keys.stream().map(this::readOf).toList());
     reads.add(Call.last(calls));
     connection.send(calls, done);
+  }
+
+  private Call readOf(String list) {
+    return usesStrings ? new Call("GET", list) : new Call("LRANGE", list, 0, -1);
   }
 
   @Override
@@ -72,9 +98,14 @@ final class AppendWorkload implements Workload {
 
   private List<List<Append>> listsOf(Call read) {
     return read.items().stream()
-        .map(
-            list -> Call.texts(list).stream().map(id -> appends.get(Integer.parseInt(id))).toList())
+        .map(list -> idsIn(list).map(id -> appends.get(Integer.parseInt(id))).toList())
         .toList();
+  }
+
+  private static Stream<String> idsIn(Reply list) {
+    return Call.texts(list).stream()
+        .flatMap(text -> Stream.of(text.split(" ")))
+        .filter(id -> !id.isEmpty());
   }
 
   private void checkAtomicity(Call read) {

@@ -1,5 +1,6 @@
 package io.cartwheel.resp.simulate;
 
+import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.resp.simulate.GrowthTrial.Mode;
 import io.cartwheel.resp.simulate.GrowthTrial.Route;
 import java.util.function.BiPredicate;
@@ -18,14 +19,15 @@ enum Cliff {
 
   TRANSACTION(
       "a command on a large string, document or element in a transaction, other than `STRLEN`,"
-          + " `TTL`, `EXISTS`, `SET`, `DEL` and the like",
+          + " `TTL`, `EXISTS`, `SET`, `DEL`, [edits of `transactional` strings](#large-strings)"
+          + " and the like",
       "the value's length",
-      "The client's node executes it on whole values, and its commit record must suffice to"
-          + " finish it.",
+      "The client's node executes it on whole values, and its commit record holds them whole.",
       (subject, route) ->
           subject.section().hasLargeValue()
               && isTransaction(subject, route)
-              && !leavesLargeValueAlone(subject)),
+              && !leavesLargeValueAlone(subject)
+              && !usesSingleBlocks(subject, route)),
 
   JSON_EDIT(
       "an edit of a JSON document",
@@ -88,6 +90,15 @@ enum Cliff {
             "long-item/(LLEN|LINDEX|LPOP) .*",
             "long-entry/X(LEN|PENDING|CLAIM|AUTOCLAIM|INFO|ADD) .*")
         .anyMatch(subject.toString()::matches);
+  }
+
+  /** Whether the transaction fetches only the blocks that it touches, and commits a patch. */
+  static boolean usesSingleBlocks(GrowthCase subject, Route route) {
+    return route.level() == Consistency.TRANSACTIONAL
+        && route.mode() != Mode.SCRIPT
+        && subject
+            .toString()
+            .matches("string/([GS]ET(BIT|RANGE)|SUBSTR|BIT\\w+|APPEND|P?EXPIRE(AT)?|PERSIST) .*");
   }
 
   private static BiPredicate<GrowthCase, Route> matching(String regex) {

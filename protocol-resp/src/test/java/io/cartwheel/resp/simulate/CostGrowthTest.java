@@ -146,10 +146,13 @@ class CostGrowthTest {
       routes.add(new Route(EVENTUAL, Mode.ALONE, Place.OWNER));
       routes.add(new Route(EVENTUAL, Mode.SCRIPT, Place.NON_OWNER));
     }
+    Route transactional = new Route(TRANSACTIONAL, Mode.ALONE, Place.NON_OWNER);
+    if (Tier.isLong() || Cliff.usesSingleBlocks(subject, transactional)) {
+      routes.add(transactional);
+    }
     if (Tier.isLong()) {
       routes.add(new Route(EVENTUAL, Mode.MULTI, Place.NON_OWNER));
       routes.add(new Route(EVENTUAL, Mode.ACROSS_SLOTS, Place.NON_OWNER));
-      routes.add(new Route(TRANSACTIONAL, Mode.ALONE, Place.NON_OWNER));
       routes.add(Route.atGateway(Mode.ALONE));
       routes.add(Route.atGateway(Mode.MULTI));
       routes.add(Route.atGateway(Mode.SCRIPT));

@@ -99,6 +99,52 @@ class LargeValuesTest {
     }
   }
 
+  @Test
+  void partsOfATransactionalString_areReadAndEditedWithoutTheRest() {
+    int length = 3 * VALUE.length();
+    simulation.query("SET", "t", "v".repeat(length));
+
+    assertCheap("0", "SETBIT", "t", 7, 1);
+    assertCheap("118", "BITFIELD", "t", "SET", "u8", 8 * 100_000, 65);
+    assertCheap("" + (length + 1), "APPEND", "t", "!");
+    assertCheap("1", "EXPIRE", "t", 1_000);
+    assertCheap("1", "PERSIST", "t");
+    List<Call> commands =
+        List.of(
+            new Call("SETRANGE", "t", 9_000, "w"),
+            new Call("APPEND", "t", "x"),
+            new Call("GETRANGE", "t", 8_999, 9_001),
+            new Call("BITCOUNT", "t", -1, -1));
+    assertEquals(
+        List.of("" + (length + 1), "" + (length + 2), "vwv", "4"),
+        simulation.query(Call.transaction(commands)).texts());
+
+    StringBuilder expected = new StringBuilder("v".repeat(length)).append("!x");
+    expected.setCharAt(0, 'w');
+    expected.setCharAt(9_000, 'w');
+    expected.setCharAt(100_000, 'A');
+    assertEquals(List.of(expected.toString()), simulation.query("GET", "t").texts());
+  }
+
+  @Test
+  void commandOnTheWholeValue_seesTheEarlierEditsOfItsTransaction() {
+    String edited = "w" + VALUE + "x";
+    simulation.query("SET", "t1", VALUE + "v");
+    List<Call> commands =
+        List.of(
+            new Call("SETRANGE", "t1", 0, "w"),
+            new Call("APPEND", "t1", "x"),
+            new Call("COPY", "t1", "t2"),
+            new Call("SETRANGE", "t1", 1, "y"),
+            new Call("GETRANGE", "t1", 0, 2));
+
+    List<String> replies = simulation.query(Call.transaction(commands)).texts();
+
+    assertEquals("wyv", replies.get(4));
+    assertEquals(List.of(edited), simulation.query("GET", "t2").texts());
+    assertEquals(List.of("wy" + edited.substring(2)), simulation.query("GET", "t1").texts());
+  }
+
   private List<String> fill(String prefix) {
     List<String> keys = IntStream.range(0, 12).mapToObj(i -> prefix + i).toList();
     keys.forEach(key -> simulation.query("SET", key, VALUE));

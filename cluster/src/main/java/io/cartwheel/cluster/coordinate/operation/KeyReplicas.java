@@ -1,6 +1,8 @@
 package io.cartwheel.cluster.coordinate.operation;
 
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.ForwardMessages.Forwarded.Outcome;
+import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.NodeName;
@@ -15,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /** One key of a request, with its owners and quorums as they were when it was looked up. */
 public record KeyReplicas(EntryId entry, Keyspace keyspace, Owners owners, QuorumPolicy policy) {
+  /** So many owners must hold a patch's base, so that one of them outlives the loss of a disk. */
+  public static final int BASE_HOLDERS = 2;
+
   /** Looks a key up in the present table. */
   public static KeyReplicas of(Ring ring, EntryId entry) {
     return of(ring, entry, ring.keyspaces().of(entry));
@@ -150,6 +155,17 @@ public record KeyReplicas(EntryId entry, Keyspace keyspace, Owners owners, Quoru
         && owners.isSettled()
         && !ring.keyspaceChange().isUnderWay()
         && !ring.sites().isLinked();
+  }
+
+  /**
+   * Whether a commit record may hold a patch of the key. All its writes then respect locks, and it
+   * shows only its newest value, so a write that overtakes a late patch would hide that anyway.
+   */
+  public boolean allowsCommitPatches(Ring ring) {
+    return ring.isActive(Feature.COMMIT_PATCHES)
+        && keyspace.consistency() == Consistency.TRANSACTIONAL
+        && isAnyQuorumEnough(ring)
+        && owners.copies() >= BASE_HOLDERS;
   }
 
   public int partition() {

@@ -10,15 +10,21 @@ import io.cartwheel.cluster.replica.rows.load.ColdRows;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
+import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.version.Row;
+import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.cluster.version.StoredRow;
+import io.cartwheel.cluster.version.StringPatch;
 import io.cartwheel.storage.Durability;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The updates of a {@link RowStore} that bring peers' rows. They are as durable as their keyspaces
@@ -26,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  * already, or the engine takes no writes. On the shard's loop only.
  */
 public final class PeerUpdates {
+  private static final Logger log = LoggerFactory.getLogger(PeerUpdates.class);
+
   /** Computes what a row becomes; returning the same object means no change. */
   public interface Step extends UnaryOperator<StoredRow> {
     /**
@@ -203,6 +211,26 @@ public final class PeerUpdates {
 
   private static boolean overwrites(KeyedRow theirs, Row ours) {
     return theirs.patch() == null && theirs.row().supersedes(ours);
+  }
+
+  /**
+   * Rebuilds a peer's row that has a patch; null if ours lacks the base, or the result is wrong.
+   */
+  public @Nullable Row applyPatch(NodeName from, KeyedRow theirs, Row ours) {
+    StringPatch patch = Objects.requireNonNull(theirs.patch());
+    Sibling base = patch.baseIn(ours);
+    Row whole = base == null ? null : patch.apply(theirs.row(), base);
+    if (whole != null) {
+      rows.metrics.appliedPatches.inc();
+    } else if (base == null) {
+      rows.metrics.missedPatches.inc();
+    } else {
+      rows.metrics.corruptPatches.inc();
+      log.error(
+          "a patch from {} gives a wrong checksum, so the string is sent again whole; check the memory of both machines",
+          from);
+    }
+    return whole;
   }
 
   /** How durable a peer's row of this key has to be before the peer is answered. */

@@ -24,19 +24,26 @@ public record FieldsUpdate(List<FieldOperation> operations, boolean bare, long n
 
   @Override
   public Edited edit(BlockString before) {
+    for (FieldOperation operation : operations) {
+      before.expect((int) (operation.offset() >>> 3), windowBytes(operation));
+    }
     int needed = neededBytes();
     BlockString after = needed > before.length() ? before.with(needed, new byte[0]) : before;
     List<Reply> replies = new ArrayList<>(operations.size());
     for (FieldOperation operation : operations) {
       int from = (int) (operation.offset() >>> 3);
       FieldOperation inWindow = operation.fromItsFirstByte();
-      byte[] old = after.read(from, (int) ((inWindow.end() + 7) >>> 3));
+      byte[] old = after.read(from, windowBytes(operation));
       byte[] window = old.clone();
       replies.add(inWindow.apply(window));
       after = Arrays.equals(old, window) ? after : after.with(from, window);
     }
     return new Edited(
         after == before ? null : after, bare ? replies.get(0) : new Reply.Array(replies));
+  }
+
+  private static int windowBytes(FieldOperation operation) {
+    return (int) ((operation.fromItsFirstByte().end() + 7) >>> 3);
   }
 
   private int neededBytes() {

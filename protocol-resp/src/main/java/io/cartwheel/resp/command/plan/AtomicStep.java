@@ -57,7 +57,12 @@ public sealed interface AtomicStep {
 
     @Override
     public UpdateResult execute(WorkingSet keys) {
-      return new UpdateResult.Read(keys.reading(key));
+      Reading reading = keys.reading(key);
+      // A partial value can fetch its blocks only while the step runs.
+      return new UpdateResult.Read(
+          ranges != null && reading.live().stream().anyMatch(Sibling::isPartial)
+              ? reading.sliced(ranges)
+              : reading);
     }
 
     /** The same step for a coordinator that can leave out what is not wanted of a value. */
@@ -84,14 +89,17 @@ public sealed interface AtomicStep {
             List<Sibling> versions = reading.live().stream().map(Sibling::versionOnly).toList();
             return new UpdateResult.Read(new Reading(reading.context(), versions));
           }
-          return view != null && reading.live().stream().anyMatch(ResultSizes::isLong)
-              ? new UpdateResult.Done(view.apply(reading))
-              : new UpdateResult.Read(reading);
+          if (view != null && reading.live().stream().anyMatch(ResultSizes::isLong)) {
+            return new UpdateResult.Done(view.apply(reading));
+          }
+          return new UpdateResult.Read(ranges == null ? reading : reading.sliced(ranges));
         }
 
         @Override
         public Traits traits() {
-          return Traits.QUERY.with(Trait.IGNORES_VALUES, !withValues);
+          return Traits.QUERY
+              .with(Trait.IGNORES_VALUES, !withValues)
+              .with(Trait.READS_PARTS, withValues && ranges != null);
         }
 
         @Override

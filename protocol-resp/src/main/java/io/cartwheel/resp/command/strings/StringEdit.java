@@ -1,6 +1,8 @@
 package io.cartwheel.resp.command.strings;
 
 import io.cartwheel.cluster.request.SystemDatabase.Change;
+import io.cartwheel.cluster.request.Trait;
+import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.version.BlockString;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.acl.UserChanges.Outcome;
@@ -22,6 +24,11 @@ public interface StringEdit extends KeyUpdate {
 
   /** Of a key that does not exist yet. */
   long newExpiryMillis();
+
+  @Override
+  default Traits traits() {
+    return KeyUpdate.super.traits().with(Trait.READS_PARTS);
+  }
 
   @Override
   default Outcome decide(@Nullable Sibling current, long nowMillis) {

@@ -4,7 +4,6 @@ import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.SingleStep;
-import io.cartwheel.cluster.request.Trait;
 import io.cartwheel.cluster.request.TransactionRequest;
 import io.cartwheel.cluster.request.ValueNeed;
 import io.cartwheel.cluster.ring.Key;
@@ -328,13 +327,13 @@ public class TransactionBuilder extends AtomicExecutor {
   }
 
   private ValueNeed valueNeed() {
-    int readers = 0;
+    ValueNeed need = steps.isEmpty() ? ValueNeed.NONE : ValueNeed.of(steps.get(0).update());
     for (AtomicStep step : steps) {
-      readers += step.update().traits().has(Trait.IGNORES_VALUES) ? 0 : 1;
+      if (ValueNeed.of(step.update()) != need) {
+        return ValueNeed.UNKNOWN;
+      }
     }
-    return readers == 0
-        ? ValueNeed.NONE
-        : readers == steps.size() ? ValueNeed.ALL : ValueNeed.UNKNOWN;
+    return need;
   }
 
   static Plan.Write writeOf(AtomicStep step, List<Key> keys) {

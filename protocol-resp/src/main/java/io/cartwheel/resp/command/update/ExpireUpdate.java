@@ -1,5 +1,7 @@
 package io.cartwheel.resp.command.update;
 
+import io.cartwheel.cluster.request.Trait;
+import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.HeldExpiry;
@@ -60,6 +62,11 @@ public record ExpireUpdate(int flags, long expiryMillis) implements KeyUpdate {
         && ((flags & IF_EXISTS) == 0 || !none)
         && ((flags & IF_LATER) == 0 || (!none && expiryMillis > before))
         && ((flags & IF_EARLIER) == 0 || none || expiryMillis < before);
+  }
+
+  @Override
+  public Traits traits() {
+    return KeyUpdate.super.traits().with(Trait.READS_PARTS);
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.cartwheel.resp.command.update;
 
+import io.cartwheel.cluster.request.Trait;
+import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.protocol.Reply;
@@ -16,6 +18,11 @@ public record PersistUpdate() implements KeyUpdate {
     return current == null || current.expiryMillis() == Sibling.NO_EXPIRY
         ? Outcome.reply(Reply.ZERO)
         : new Outcome(Change.expiring(current, Sibling.NO_EXPIRY), Reply.ONE);
+  }
+
+  @Override
+  public Traits traits() {
+    return KeyUpdate.super.traits().with(Trait.READS_PARTS);
   }
 
   @Override

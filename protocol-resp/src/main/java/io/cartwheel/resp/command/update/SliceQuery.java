@@ -30,7 +30,7 @@ public record SliceQuery(List<ByteRange> ranges) implements CommandUpdate {
 
   @Override
   public Traits traits() {
-    return Traits.QUERY.with(Trait.IGNORES_VALUES, ranges.isEmpty());
+    return Traits.QUERY.with(ranges.isEmpty() ? Trait.IGNORES_VALUES : Trait.READS_PARTS);
   }
 
   @Override

@@ -59,6 +59,15 @@ public final class CommitRecord {
       return bytes;
     }
 
+    /** The most that an owner holds to merge one of its slices. */
+    long largestMergeBytes() {
+      long bytes = 0;
+      for (int i = 0; i < slices.size(); i++) {
+        bytes = Math.max(bytes, slices.get(i).mergedBytes());
+      }
+      return bytes;
+    }
+
     boolean hasRows() {
       return !slices.get(0).isEmpty();
     }
@@ -81,7 +90,11 @@ public final class CommitRecord {
 
       /** Adds a new row; a key's head comes first. */
       public void add(EntryId entry, Row row) {
-        sliceFor(KeyedRow.sizeOf(entry, row)).rows.add(new KeyedRow(entry, row));
+        add(new KeyedRow(entry, row));
+      }
+
+      public void add(KeyedRow row) {
+        sliceFor(row.mergedBytes()).rows.add(row);
       }
 
       public void add(PackSwap swap) {
@@ -210,6 +223,15 @@ public final class CommitRecord {
   /** Whether {@link #readParts} can read it. */
   public boolean isSmall() {
     return chunks.size() == 1 && chunks.get(0).size() == shares.size();
+  }
+
+  /** Whether a witness can merge all its shares at once: each patch needs its whole string. */
+  boolean isMergedAtOnce() {
+    int patched = 0;
+    for (Share share : shares) {
+      patched += share.slices.get(0).hasPatches() ? 1 : 0;
+    }
+    return isSmall() && patched <= 1;
   }
 
   /** Whether it takes too little of a witness's memory to make another record wait. */

@@ -6,6 +6,7 @@ import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.write.replicate.QuorumWrite;
 import io.cartwheel.cluster.message.BulkMessages;
+import io.cartwheel.cluster.message.MergeMessages;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.TransactionMessages.Apply;
 import io.cartwheel.cluster.message.TransactionMessages.Verdict;
@@ -63,6 +64,7 @@ public final class RecordDelivery extends Operation {
   private final WitnessMerges merges;
   private long runningBytes;
   private int belowQuorum;
+  private boolean isPatchLost;
   private int fewestOwners = Integer.MAX_VALUE;
 
   public RecordDelivery(
@@ -125,7 +127,7 @@ public final class RecordDelivery extends Operation {
       if (share.hasRows()) {
         ShareDelivery delivery = new ShareDelivery(share);
         running.add(delivery);
-        runningBytes += delivery.sliceBytes;
+        runningBytes += delivery.mergeBytes;
         delivery.start();
         delivery.onProgress();
       } else {
@@ -135,8 +137,16 @@ public final class RecordDelivery extends Operation {
     outbox.flush();
     if (running.isEmpty() && !isEnded()) {
       end();
-      listener.onEnded(belowQuorum == 0);
+      listener.onEnded(belowQuorum == 0 && !isPatchLost);
     }
+  }
+
+  /**
+   * After the end: whether all has been delivered but a patch whose base no owner holds any more.
+   * Another delivery would not help, and no client may be told that its write is stored.
+   */
+  boolean hasLostOnlyPatch() {
+    return belowQuorum == 0 && isPatchLost;
   }
 
   @Override
@@ -152,6 +162,7 @@ public final class RecordDelivery extends Operation {
   private final class ShareDelivery extends QuorumWrite {
     private final CommitRecord.Share share;
     private final long sliceBytes;
+    private final long mergeBytes;
     private final Deadline deadline;
 
     /** By owner, while its rows are on their way. */
@@ -172,11 +183,12 @@ public final class RecordDelivery extends Operation {
           share.copies());
       this.share = share;
       this.sliceBytes = share.largestSliceBytes();
+      this.mergeBytes = share.largestMergeBytes();
       this.deadline =
           shard
               .time()
               .deadlineIn(
-                  PATIENCE * shard.settings().requestTimeoutMillis(sliceBytes) * NANOS_PER_MILLI);
+                  PATIENCE * shard.settings().requestTimeoutMillis(mergeBytes) * NANOS_PER_MILLI);
     }
 
     @Override
@@ -288,12 +300,12 @@ public final class RecordDelivery extends Operation {
           && (storedOwners() >= w.size() || rule().commitsAtFallbacks(owners, this::lacksRows))) {
         hasQuorum = true;
         fewestOwners = Math.min(fewestOwners, storedOwners());
-        if (--belowQuorum == 0) {
+        if (--belowQuorum == 0 && !isPatchLost) {
           listener.onQuorum(fewestOwners);
         }
       }
       if (legs.isEmpty() && running.remove(this)) {
-        runningBytes -= sliceBytes;
+        runningBytes -= mergeBytes;
       }
     }
 
@@ -352,6 +364,9 @@ public final class RecordDelivery extends Operation {
         }
         if (reply instanceof Verdict stored) {
           onVerdict(stored.yes());
+        } else if (reply instanceof MergeMessages.PatchRefused) {
+          isPatchLost = true;
+          onVerdict(true);
         } else if (!followMove(from, reply)) {
           sendAgainIn(from, shard.settings().retryPauseNanos());
         }

@@ -48,6 +48,11 @@ final class RecoveryHistory {
     }
   }
 
+  /** The witness may neither confirm nor deny such an attempt. */
+  void onDeliveredInPart(Attempt attempt) {
+    forgottenAge = Math.max(forgottenAge, attempt.age());
+  }
+
   boolean wasDelivered(Attempt attempt) {
     return delivered.containsKey(attempt.id());
   }

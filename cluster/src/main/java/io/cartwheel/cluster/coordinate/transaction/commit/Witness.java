@@ -25,6 +25,8 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The commit records that one shard keeps for other nodes' transactions. A complete record is a
@@ -33,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * <em>fenced</em>, and can no longer commit here. On the shard's loop only.
  */
 public final class Witness {
+  private static final Logger log = LoggerFactory.getLogger(Witness.class);
 
   /** An executor may leave so many questions unanswered, a request timeout apart. */
   private static final int PATIENCE = 2;
@@ -273,7 +276,7 @@ public final class Witness {
     private boolean isOverdue;
     private int unanswered;
     private boolean isTakenOver;
-    private boolean isDelivering;
+    private @Nullable RecordDelivery delivery;
 
     /** Whether a delivery has ended short of a quorum. Locks no longer wait for the next. */
     private boolean hasTried;
@@ -332,19 +335,26 @@ public final class Witness {
         delete();
       } else if (shard.ring().table() == null || !isStored) {
         setTimer(shard.settings().retryPauseNanos());
-      } else if (!isDelivering && !shard.ring().isSelfRemoved()) {
-        isDelivering = true;
-        new RecordDelivery(shard, record.attempt().id(), record.decode(), this::onDelivered)
-            .start();
+      } else if (delivery == null && !shard.ring().isSelfRemoved()) {
+        delivery =
+            new RecordDelivery(shard, record.attempt().id(), record.decode(), this::onDelivered);
+        delivery.start();
       }
     }
 
     private void onDelivered(boolean isDelivered) {
-      isDelivering = false;
+      boolean hasLostOnlyPatch = Objects.requireNonNull(delivery).hasLostOnlyPatch();
+      delivery = null;
       hasTried = true;
       if (isDelivered) {
         shard.metrics().transactions.recovered.inc();
         history.onDelivered(record.attempt());
+        delete();
+      } else if (hasLostOnlyPatch) {
+        log.warn(
+            "a transaction of {} has edited a string that was overwritten, expired or lost at all its owners before the edit reached them; the edit is dropped",
+            record.attempt().executor());
+        history.onDeliveredInPart(record.attempt());
         delete();
       }
     }

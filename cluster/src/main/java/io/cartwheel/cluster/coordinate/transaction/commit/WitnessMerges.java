@@ -50,7 +50,7 @@ public final class WitnessMerges {
   /** Prepares the requests that {@link RecordSender} sends with the record. */
   public void plan(Attempt attempt, CommitRecord record) {
     if (!shard.ring().isActive(Feature.WITNESS_MERGE)
-        || !record.isSmall()
+        || !record.isMergedAtOnce()
         || !savesRoundTrip(attempt.witnesses(), record)) {
       return;
     }

@@ -232,6 +232,22 @@ final class BatchAttempt implements Run.Host {
     if (workspace.aborted() == null) {
       runner.finish();
     }
+    List<WorkspaceKey> edited = workspace.aborted() == null ? workspace.editedKeys() : List.of();
+    if (edited.isEmpty()) {
+      onChangesComplete();
+    } else {
+      new CommitPatches(shard, workspace, this::fetchForRecord, this::onChangesComplete)
+          .start(edited);
+    }
+  }
+
+  /** No command follows, so there is nothing to look ahead for. */
+  private void fetchForRecord(Runnable then) {
+    splitIfShared();
+    loader.fetch(() -> resume(then));
+  }
+
+  private void onChangesComplete() {
     // The last rows may have exceeded the memory limit.
     if (workspace.aborted() == null) {
       // What the members publish gets its place during the validation's round trip.

@@ -8,6 +8,7 @@ import io.cartwheel.cluster.collection.SharedDraft;
 import io.cartwheel.cluster.collection.StepTooLarge;
 import io.cartwheel.cluster.collection.tree.CacheMiss;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.request.Access;
 import io.cartwheel.cluster.request.Trait;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.request.ValueNeed;
@@ -50,6 +51,9 @@ final class CommandRunner {
 
   /** Null while there are none, as in most clusters. */
   private @Nullable Set<Key> writtenAtHome;
+
+  /** Whether the last command may change its keys. */
+  private boolean isWrite;
 
   private long changes;
   private long work;
@@ -94,7 +98,8 @@ final class CommandRunner {
             clusterVersion,
             sites.ownNumber(),
             sharedVersion,
-            completeness),
+            completeness,
+            shard.settings().blocks()),
         request,
         time.instantMillis());
   }
@@ -110,6 +115,7 @@ final class CommandRunner {
       List<Key> of, Update<T> update, ExecutionContext context, int maxKeys, boolean isShared) {
     used.clear();
     ValueNeed need = ValueNeed.of(update);
+    isWrite = update.traits().access() != Access.QUERY;
     try {
       List<Draft> drafts = new ArrayList<>(of.size());
       forEachDraft(of, need, context, isShared, (key, draft) -> drafts.add(draft));
@@ -133,7 +139,7 @@ final class CommandRunner {
     } catch (CacheMiss miss) {
       shared.rollBack(used);
       used.stream()
-          .filter(key -> key.missesElements() || (need == ValueNeed.ALL && key.lacksValue()))
+          .filter(key -> key.missesElements() || key.missesValue())
           .distinct()
           .forEach(workspace::onMissed);
       throw miss;
@@ -216,7 +222,7 @@ final class CommandRunner {
       used.add(locked);
       workspace.onUsed(locked);
       try {
-        if (need == ValueNeed.ALL && locked.lacksValue()) {
+        if (!workspace.provideValue(locked, need, isWrite)) {
           throw new CacheMiss();
         }
         Draft draft = isShared ? shared.open(locked, context) : locked.newDraft(context);

@@ -7,6 +7,7 @@ import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.ReachableQuorum;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.format.Feature;
+import io.cartwheel.cluster.message.BlockMessages.BlocksRead;
 import io.cartwheel.cluster.message.ForwardMessages.Forwarded.Outcome;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.ReadMessages;
@@ -64,12 +65,17 @@ final class KeyRequests {
 
   void start() {
     workspace.takeKeysToLoad().forEach(key -> waiting.add(() -> new LockAsk(key)));
-    workspace
-        .takeKeysToFetch()
-        .forEach(
-            key -> waiting.add(() -> key.lacksValue() ? new ValueAsk(key) : new FetchAsk(key)));
+    workspace.takeKeysToFetch().forEach(key -> waiting.add(() -> fetchOf(key)));
 
     advance();
+  }
+
+  private Ask fetchOf(WorkspaceKey key) {
+    if (!key.lacksValue()) {
+      return new FetchAsk(key);
+    }
+    FetchedBlocks blocks = workspace.blocksToFetch(key);
+    return blocks == null ? new ValueAsk(key) : new BlocksAsk(key, blocks);
   }
 
   /** Starts within a round trip that a {@link LockRound} counts. */
@@ -171,7 +177,9 @@ final class KeyRequests {
     @Override
     protected boolean takeResult(NodeName from, Message.Reply reply) {
       boolean isResult =
-          reply instanceof Message.TransactionReply || reply instanceof ReadMessages.RowRead;
+          reply instanceof Message.TransactionReply
+              || reply instanceof ReadMessages.RowRead
+              || reply instanceof BlocksRead;
       if (!isResult || !from.equals(target)) {
         return false;
       }
@@ -349,6 +357,33 @@ final class KeyRequests {
     @Override
     void take(Message.Reply reply) {
       workspace.onValueFetched(locked, ((ReadMessages.RowRead) reply).row());
+    }
+  }
+
+  private final class BlocksAsk extends HolderAsk {
+    private final FetchedBlocks blocks;
+    private final FetchedBlocks.Portion portion;
+
+    BlocksAsk(WorkspaceKey locked, FetchedBlocks blocks) {
+      super(locked);
+      this.blocks = blocks;
+      this.portion = blocks.nextPortion();
+    }
+
+    @Override
+    Message question(long id) {
+      shard.metrics().transactions.fetches.inc();
+      return portion.question(id, route.owners(), key);
+    }
+
+    @Override
+    void take(Message.Reply reply) {
+      if (!portion.take((BlocksRead) reply)) {
+        workspace.abort(Abort.stale(key));
+      } else if (blocks.missesBlocks()) {
+        waiting.addFirst(() -> new BlocksAsk(locked, blocks));
+      }
+      workspace.recount(locked);
     }
   }
 

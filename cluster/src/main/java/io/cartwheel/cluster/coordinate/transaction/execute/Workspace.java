@@ -14,6 +14,7 @@ import io.cartwheel.cluster.request.RequestEvents;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.request.ValueNeed;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.version.BlockLayout;
 import io.cartwheel.cluster.version.Dot;
 import io.cartwheel.cluster.version.ErasedValues;
 import io.cartwheel.cluster.version.Row;
@@ -118,14 +119,70 @@ final class Workspace {
   /** These keys are going to be loaded. */
   void declare(Collection<Key> wanted, ValueNeed need) {
     for (Key key : wanted) {
-      entryOf(key).addNeed(need);
+      addNeed(entryOf(key), need);
     }
+  }
+
+  private void addNeed(WorkspaceKey key, ValueNeed need) {
+    key.addNeed(need == ValueNeed.PARTS && !mayPatch(key) ? ValueNeed.ALL : need);
+  }
+
+  private boolean mayPatch(WorkspaceKey key) {
+    return key.replicas().allowsCommitPatches(sources.executor().shard().ring());
+  }
+
+  private BlockLayout layout() {
+    return sources.executor().shard().settings().blocks();
+  }
+
+  /** Prepares the key's value for a command; returns false if all of it has to be fetched first. */
+  boolean provideValue(WorkspaceKey key, ValueNeed need, boolean isWrite) {
+    if (need == ValueNeed.NONE || !key.lacksValue()) {
+      return true;
+    }
+    if (need == ValueNeed.PARTS && isReadInParts(key)) {
+      FetchedBlocks blocks = key.readInParts(layout().blockBytes());
+      if (isWrite) {
+        blocks.expectEdit();
+      }
+      return true;
+    }
+    key.wantWholeValue();
+    return false;
+  }
+
+  private boolean isReadInParts(WorkspaceKey key) {
+    return key.source() != WorkspaceKey.Source.BULK_READ
+        && mayPatch(key)
+        && key.copy().head().sibling(0).storedBytes() > layout().wholeInTransactionBytes();
+  }
+
+  /** As {@link WorkspaceKey#blocksToFetch}. */
+  @Nullable FetchedBlocks blocksToFetch(WorkspaceKey key) {
+    return key.blocksToFetch(sources.executor().memory().limitBytes() / 2 - usedBytes());
+  }
+
+  /** The keys whose long values may be committed as patches, or have to be completed. */
+  List<WorkspaceKey> editedKeys() {
+    long wholeBytes = layout().wholeInTransactionBytes();
+    List<WorkspaceKey> edited = new ArrayList<>(0);
+    for (WorkspaceKey key : keys.values()) {
+      if (key.hasEditedValueOver(wholeBytes)) {
+        edited.add(key);
+      }
+    }
+    return edited;
+  }
+
+  boolean changesOneKey() {
+    return keys.values().stream().filter(WorkspaceKey::isChanged).limit(2).count() == 1;
   }
 
   /** The key is to be loaded without its value if that is longer. */
   long maxValueBytes(WorkspaceKey key) {
     return switch (key.need()) {
       case NONE -> SHORT_VALUE_BYTES;
+      case PARTS -> layout().wholeInTransactionBytes();
       case UNKNOWN -> Math.max(SHORT_VALUE_BYTES, speculativeBytes(key));
       case ALL -> Long.MAX_VALUE;
     };
@@ -150,7 +207,7 @@ final class Workspace {
     boolean areLoaded = true;
     for (int k = 0; k < wanted.size(); k++) {
       WorkspaceKey key = entryOf(wanted.get(k));
-      key.addNeed(need);
+      addNeed(key, need);
       areLoaded &= require(key);
     }
     return areLoaded;

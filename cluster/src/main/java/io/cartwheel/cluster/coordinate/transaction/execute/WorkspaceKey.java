@@ -9,8 +9,10 @@ import io.cartwheel.cluster.collection.PackSwap;
 import io.cartwheel.cluster.collection.RemoteKey;
 import io.cartwheel.cluster.collection.SharedDraft;
 import io.cartwheel.cluster.collection.SharedSnapshot;
+import io.cartwheel.cluster.collection.tree.CacheMiss;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.transaction.commit.CommitRecord;
+import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.message.TransactionMessages.Granted;
 import io.cartwheel.cluster.request.Publication;
 import io.cartwheel.cluster.request.ValueNeed;
@@ -19,6 +21,7 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.version.Dot;
 import io.cartwheel.cluster.version.Lifetimes;
 import io.cartwheel.cluster.version.Row;
+import io.cartwheel.cluster.version.StringPatch;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -72,6 +75,15 @@ final class WorkspaceKey {
   private boolean isUsed;
   private long loadedMillis;
   private boolean isValueOmitted;
+  private boolean missesWholeValue;
+  private boolean isLockedEverywhere;
+
+  /** Null unless the copy's value is read in parts. */
+  private @Nullable FetchedBlocks blocks;
+
+  /** What the commit record has in place of the new value; null if it has the value. */
+  private @Nullable StringPatch patch;
+
   private long originalBytes;
   private long originalExpiryMillis;
   private boolean isOriginalExpired;
@@ -129,7 +141,54 @@ final class WorkspaceKey {
    * Whether its value was omitted when it was loaded, and has been neither fetched nor replaced.
    */
   boolean lacksValue() {
-    return copy == null ? isValueOmitted : !copy.head().isWhole();
+    return copy == null ? isValueOmitted : !copy.head().isWhole() || copy.head().isPartial();
+  }
+
+  /** A command or the commit record needs all of the value that the key lacks. */
+  void wantWholeValue() {
+    missesWholeValue = true;
+  }
+
+  /** Whether a command has missed the value, or some of its blocks. */
+  boolean missesValue() {
+    return lacksValue() && (missesWholeValue || (blocks != null && blocks.missesBlocks()));
+  }
+
+  /** Makes the value that the key lacks a partial one, unless it is that already. */
+  FetchedBlocks readInParts(int blockBytes) {
+    if (blocks == null) {
+      blocks = new FetchedBlocks(copy().head().sibling(0), blockBytes);
+      copy().readValueFrom(blocks);
+      original = null;
+    }
+    return blocks;
+  }
+
+  /** The blocks to fetch more of; null if the value is to be fetched whole. */
+  @Nullable FetchedBlocks blocksToFetch(long spareBytes) {
+    return blocks == null || missesWholeValue || blocks.isWholeCheaper(spareBytes) ? null : blocks;
+  }
+
+  /** Whether commands have changed a value that was longer than this, and may have kept blocks. */
+  boolean hasEditedValueOver(long bytes) {
+    if (copy == null || !copy.isChanged() || !copy.head().hasBlocks()) {
+      return false;
+    }
+    Row before = copy.originalHead();
+    // A new value that has replaced a partial one cannot be compared with it.
+    return copy.head().isPartial()
+        || (before.count() == 1 && !before.isPartial() && before.sibling(0).valueBytes() > bytes);
+  }
+
+  /** Prepares an edited value for the commit record; returns false if that needs a fetch. */
+  boolean tryEncodeEdit(boolean mayPatch) {
+    try {
+      patch = mayPatch ? StringPatch.between(copy().originalHead(), copy().head()) : null;
+    } catch (CacheMiss miss) {
+      return false;
+    }
+    missesWholeValue = patch == null && copy().head().isPartial();
+    return !missesWholeValue;
   }
 
   /** Whether a command has missed rows or index pages of it. */
@@ -144,6 +203,8 @@ final class WorkspaceKey {
   /** As {@link RemoteKey#addValue}. */
   boolean addValue(Row whole) {
     boolean isAdded = copy().addValue(whole);
+    missesWholeValue = false;
+    blocks = null;
     original = null;
     return isAdded;
   }
@@ -169,6 +230,15 @@ final class WorkspaceKey {
   /** All owners have locked the key and hold what was loaded, so it needs no validation. */
   void onLockedEverywhere() {
     source = Source.QUORUM;
+    isLockedEverywhere = true;
+  }
+
+  /** How many owners have shown the digest of what was loaded, once the attempt is validated. */
+  int comparedOwners() {
+    if (isLockedEverywhere) {
+      return replicas.owners().committed().size();
+    }
+    return source == Source.QUORUM ? 0 : replicas.policy().lock().size();
   }
 
   long digest() {
@@ -349,6 +419,7 @@ final class WorkspaceKey {
       countedBytes = copy().sizeBytes();
       original = null;
     }
+    countedBytes += blocks == null ? 0 : blocks.sizeBytes();
     return countedBytes - beforeBytes;
   }
 
@@ -373,6 +444,11 @@ final class WorkspaceKey {
   /** Adds its changes to a commit record: as a swap if it stays a pack, or else as rows. */
   void addWritesTo(CommitRecord.Builder.Open share, Pack.Limits packing) {
     if (copy == null) {
+      return;
+    }
+    if (patch != null) {
+      share.add(new KeyedRow(key(), copy.head().versionsOnly(), patch));
+      copy.forEachElementChange(share::add);
       return;
     }
     PackSwap swap = base == null ? null : base.swapFor(copy, packing);

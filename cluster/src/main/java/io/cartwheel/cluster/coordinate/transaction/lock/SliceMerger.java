@@ -2,20 +2,27 @@ package io.cartwheel.cluster.coordinate.transaction.lock;
 
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.message.KeyedRow;
+import io.cartwheel.cluster.message.MergeMessages;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.TransactionMessages.Apply;
 import io.cartwheel.cluster.message.TransactionMessages.Slice;
 import io.cartwheel.cluster.message.TransactionMessages.Verdict;
+import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.TransactionStorage;
+import io.cartwheel.cluster.version.Row;
+import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.Durability;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Merges the rows of committed transactions, and ends their locks with the last slice. On the
@@ -25,17 +32,27 @@ final class SliceMerger {
   private final RequestShard shard;
   private final TransactionStorage storage;
   private final Holders holders;
+  private final BasePulls pulls;
 
   SliceMerger(RequestShard shard, TransactionStorage storage, Holders holders) {
     this.shard = shard;
     this.storage = storage;
     this.holders = holders;
+    this.pulls = new BasePulls(shard);
   }
 
   /**
    * @param reply not called for a slice without rows
    */
   void onApply(NodeName from, Apply asked, Consumer<Message> reply) {
+    apply(from, asked, Map.of(), reply);
+  }
+
+  /**
+   * @param pulled what {@link BasePulls} has found for the patches that this replica cannot apply
+   */
+  private void apply(
+      NodeName from, Apply asked, Map<EntryId, Row> pulled, Consumer<Message> reply) {
     holders.onEnded(asked.attemptId());
     Slice slice = asked.slice();
     if (slice.isEmpty()) {
@@ -45,7 +62,7 @@ final class SliceMerger {
     Message refusal = shard.ring().refusal(from, asked);
     if (refusal != null) {
       reply.accept(refusal);
-    } else if (!admits(asked) || !new Merging(reply, asked).begin()) {
+    } else if (!admits(asked) || !new Merging(from, asked, pulled, reply).begin()) {
       reply.accept(new Message.Overloaded(asked.id()));
     }
   }
@@ -65,9 +82,17 @@ final class SliceMerger {
     private final Consumer<Message> reply;
     private final Apply asked;
     private final Slice slice;
+    private final NodeName from;
+    private final Map<EntryId, Row> pulled;
     private boolean lacksSpace;
+    private boolean isPatchLost;
 
-    Merging(Consumer<Message> reply, Apply asked) {
+    /** A row whose patch cannot be applied yet, so that nothing of the slice is merged. */
+    private @Nullable KeyedRow unapplied;
+
+    Merging(NodeName from, Apply asked, Map<EntryId, Row> pulled, Consumer<Message> reply) {
+      this.from = from;
+      this.pulled = pulled;
       this.reply = reply;
       this.asked = asked;
       this.slice = asked.slice();
@@ -78,7 +103,11 @@ final class SliceMerger {
         shard.freshness().onPassedOver(slice.coordinator(), asked.partition());
       }
       holders.beforeMerge(asked.attemptId(), asked.partition(), slice.copies(), slice.isLast());
-      boolean maySwap = !slice.swaps().isEmpty() && asked.hintFor() == null && !isDiskLow();
+      boolean maySwap =
+          !slice.swaps().isEmpty()
+              && !slice.hasPatches()
+              && asked.hintFor() == null
+              && !isDiskLow();
       if (maySwap
           && storage.trySwap(slice, (rows, ours) -> merge(rows, ours, false), this::onStored)) {
         return true;
@@ -96,7 +125,12 @@ final class SliceMerger {
       List<StoredRow> merged = new ArrayList<>(ours.size());
 
       for (int i = 0; i < ours.size(); i++) {
-        merged.add(ours.get(i).merge(rows.get(i).row()));
+        Row theirs = rebuilt(rows.get(i), ours.get(i).row());
+        if (theirs == null) {
+          unapplied = rows.get(i);
+          return ours;
+        }
+        merged.add(ours.get(i).merge(theirs));
         lacksSpace |= isDiskLow && merged.get(i).row().hasValueBeside(ours.get(i).row());
       }
       if (lacksSpace) {
@@ -111,11 +145,12 @@ final class SliceMerger {
           loan = holders.findLoan(asked.attemptId(), asked.partition(), Key.of(theirs.entry()));
           isSynced |= shard.ring().keyspaces().of(theirs.entry()).fsync() == Keyspace.Fsync.ONE;
         }
-        if (loan != null) {
+        if (loan != null && !isPatchLost) {
           merged.set(i, loan.adopt(theirs, merged.get(i)));
         }
         if (asked.hintFor() != null) {
-          shard.rows().keepFor(asked.hintFor(), theirs.entry(), theirs.row());
+          Row kept = theirs.patch() == null ? theirs.row() : merged.get(i).row();
+          shard.rows().keepFor(asked.hintFor(), theirs.entry(), kept);
         }
       }
       if (isSynced) {
@@ -125,7 +160,47 @@ final class SliceMerger {
       return merged;
     }
 
+    /** The row with as much of its value as the merge needs; null if that is lacking. */
+    private @Nullable Row rebuilt(KeyedRow theirs, Row ours) {
+      // A doubled or overtaken patch brings no value.
+      if (theirs.patch() == null || ours.merge(theirs.row()).isWhole()) {
+        return theirs.row();
+      }
+      if (shard.rows().isStalled()) {
+        // The budget has counted only the patch, and the string would stay until the commit.
+        return null;
+      }
+      Row whole = pulled.get(theirs.entry());
+      if (whole == null) {
+        return storage.applyPatch(from, theirs, ours);
+      }
+      if (whole.isEmpty() && !theirs.row().sibling(0).isLive(shard.hybrid().expiry().nowMillis())) {
+        // The string has expired with its base, and its version is all that would be kept.
+        return theirs.row().withEach(Sibling::stripped);
+      }
+      isPatchLost |= whole.isEmpty();
+      return whole;
+    }
+
+    private void onPulled(EntryId entry, @Nullable Row whole) {
+      if (whole == null) {
+        reply.accept(new Message.Overloaded(asked.id()));
+      } else {
+        Map<EntryId, Row> more = new HashMap<>(pulled);
+        more.put(entry, whole);
+        apply(from, asked, more, reply);
+      }
+    }
+
     private void onStored() {
+      KeyedRow patched = unapplied;
+      if (patched != null) {
+        if (shard.rows().isStalled()
+            || !pulls.tryAdd(asked, patched, whole -> onPulled(patched.entry(), whole))) {
+          reply.accept(new Message.Overloaded(asked.id()));
+        }
+        return;
+      }
       if (lacksSpace) {
         holders.breakLocks(asked.attemptId(), LockRecovery.Fate.UNKNOWN);
         reply.accept(new Verdict(asked.id(), false));
@@ -133,6 +208,12 @@ final class SliceMerger {
       }
       if (slice.coordinator() != null) {
         shard.freshness().onPassedOverStored(slice.coordinator(), asked.partition());
+      }
+      if (isPatchLost) {
+        // A hint may still hold the string under its dot, so the lent actor must be retired.
+        holders.breakLocks(asked.attemptId(), LockRecovery.Fate.UNKNOWN);
+        reply.accept(new MergeMessages.PatchRefused(asked.id()));
+        return;
       }
       reply.accept(new Verdict(asked.id(), true));
       if (slice.isLast()) {
