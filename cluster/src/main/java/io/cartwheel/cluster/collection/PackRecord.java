@@ -86,6 +86,19 @@ public final class PackRecord {
     return new PackRecord(head, bytes, UNKNOWN, null);
   }
 
+  /**
+   * Takes over the bytes of a stored pack, without its node's own fields, and decodes all of it.
+   *
+   * @throws MalformedException if they are not a pack
+   */
+  public static PackRecord adopt(byte[] bytes) {
+    Pack pack = PackCodec.decode(bytes, 0, bytes.length);
+    if (pack.head().row().elements().isEmpty()) {
+      throw new MalformedException("a record that is no pack");
+    }
+    return new PackRecord(pack.head(), bytes, UNKNOWN, pack).withMint(null);
+  }
+
   /** Copies and decodes a stored record; null if it has no fingerprint. */
   public static @Nullable PackRecord copyOf(byte[] bytes, int from, int length) {
     long fingerprint = fingerprintOf(bytes, from, length);

@@ -195,6 +195,9 @@ public enum Feature {
 
   /** A transaction fetches single blocks of a long string, and commits its edit as a patch. */
   COMMIT_PATCHES(7),
+
+  /** The pages of moves and refills carry small collections as their stored records. */
+  PACKS_IN_PAGES(7),
   ;
 
   private final int version;

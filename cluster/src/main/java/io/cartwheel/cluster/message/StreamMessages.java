@@ -19,6 +19,8 @@ public final class StreamMessages {
    * @param maxBytes the page ends once it has this much
    * @param held fingerprints of the asker's rows in the range; equal rows are left out
    * @param keptForOthers in a move, the entries in the range for which the asker holds hints
+   * @param keepsPacks whether a pack within the range has one fingerprint and travels whole; never
+   *     together with {@code keptForOthers}
    */
   public record FetchPage(
       long id,
@@ -29,14 +31,16 @@ public final class StreamMessages {
       StorageKey to,
       int maxBytes,
       List<Long> held,
-      List<EntryId> keptForOthers)
+      List<EntryId> keptForOthers,
+      boolean keepsPacks)
       implements Request {}
 
   /**
-   * The rows that the asker lacks, in storage order.
+   * The rows that the asker lacks.
    *
    * @param readTime hybrid time at which the sender began to read them
    * @param until where the next page begins
+   * @param packs further rows, if the asker keeps packs
    * @param large further rows, which the asker is to read one by one
    * @param coveredBytes the size of all rows up to there, also of those that were left out
    * @param isFromEmpty whether the sender has yet to get all rows itself
@@ -46,6 +50,7 @@ public final class StreamMessages {
       long readTime,
       StorageKey until,
       List<KeyedRow> rows,
+      List<KeyedPack> packs,
       List<LargeRow> large,
       long coveredBytes,
       boolean isFromEmpty)

@@ -7,12 +7,14 @@ import io.cartwheel.cluster.message.StreamMessages.FetchPage;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.replica.rows.disk.RecordDecoder;
+import io.cartwheel.cluster.replica.rows.disk.UnpackingIterator;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.storage.StorageIterator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -102,6 +104,29 @@ public final class RowRanges {
       int maxBytes,
       Predicate<EntryId> counts,
       Consumer<WatchedRange> then) {
+    watch(from, to, range -> WatchedRange.list(range, to, maxBytes, counts), then);
+  }
+
+  /** As {@link #watch}, but lists a pack as its head alone; such a list cannot drop rows. */
+  public void watchKeepingPacks(
+      StorageKey from,
+      StorageKey to,
+      int maxBytes,
+      Predicate<EntryId> counts,
+      Consumer<WatchedRange> then) {
+    Function<UnpackingIterator, WatchedRange.Listing> lister =
+        range -> {
+          range.keepPacks();
+          return WatchedRange.list(range, to, maxBytes, counts);
+        };
+    watch(from, to, lister, then);
+  }
+
+  private void watch(
+      StorageKey from,
+      StorageKey to,
+      Function<UnpackingIterator, WatchedRange.Listing> lister,
+      Consumer<WatchedRange> then) {
     WatchedRange watched = new WatchedRange(rows, from, to);
     Consumer<WatchedRange.Listing> onListed =
         listing -> {
@@ -112,8 +137,7 @@ public final class RowRanges {
     walks.addOwn(
         () -> {
           watched.watch();
-          disk.walk(
-              from, to, range -> WatchedRange.list(range, to, maxBytes, counts), loop, onListed);
+          disk.walk(from, to, lister, loop, onListed);
         });
   }
 

@@ -1,5 +1,8 @@
 package io.cartwheel.cluster.replica;
 
+import io.cartwheel.cluster.collection.Pack;
+import io.cartwheel.cluster.collection.PackChange;
+import io.cartwheel.cluster.message.KeyedPack;
 import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.replica.rows.RowListener;
 import io.cartwheel.cluster.replica.rows.RowStore;
@@ -83,7 +86,11 @@ public final class WatchedRange {
       EntryId id = RecordDecoder.entryAt(key);
       if (counts.test(id)) {
         StoredRow versions = range.row().versionsOnly();
-        listed.add(new Listed(id, versions, StreamPage.fingerprint(id, versions.row(), scratch)));
+        long fingerprint =
+            range.isAtPack()
+                ? StreamPage.packFingerprint(id, range)
+                : StreamPage.fingerprint(id, versions.row(), scratch);
+        listed.add(new Listed(id, versions, fingerprint));
         heldBytes += Math.max(StreamPage.LEAST_ROW_BYTES, key.length);
       }
     }
@@ -139,9 +146,11 @@ public final class WatchedRange {
    * Merges a peer's rows into ours.
    *
    * @param theirs whole rows of entries that count and are {@linkplain #includes included}
+   * @param packs of such keys, none of which has a row in {@code theirs}
    * @param stored called once all are as durable as asked
    */
-  public void merge(List<KeyedRow> theirs, Durability durability, Runnable stored) {
+  public void merge(
+      List<KeyedRow> theirs, List<KeyedPack> packs, Durability durability, Runnable stored) {
     List<KeyedRow> rest = new ArrayList<>();
     for (KeyedRow row : theirs) {
       StoredRow ours = row.row().elements().isEmpty() ? ifKnown(row.entry()) : null;
@@ -151,11 +160,28 @@ public final class WatchedRange {
         rest.add(row);
       }
     }
+    for (KeyedPack pack : packs) {
+      if (!tryStageWhole(pack)) {
+        rest.addAll(pack.rows());
+      }
+    }
     update(
         rest.stream().map(KeyedRow::entry).toList(),
         (i, ours) -> ours.merge(rest.get(i).row()),
         durability,
         stored);
+  }
+
+  /** Stages the peer's record as it is, if a merge into no rows at all would give the same. */
+  private boolean tryStageWhole(KeyedPack theirs) {
+    StoredRow ours = ifKnown(theirs.key());
+    Pack pack = theirs.record().pack();
+    return ours != null
+        && ours.isAbsent()
+        && pack.isSifted()
+        && pack.entries().stream().allMatch(entry -> entry.row().mint() == null)
+        && rows.stager()
+            .tryStageFirst(PackChange.between(theirs.key(), Pack.EMPTY, theirs.record()));
   }
 
   /**

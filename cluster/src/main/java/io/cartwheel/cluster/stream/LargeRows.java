@@ -23,7 +23,7 @@ record LargeRows(
     StreamSource source,
     SourceCalls calls,
     BooleanSupplier goesOn,
-    Consumer<List<KeyedRow>> onStored) {
+    Consumer<Slice> onStored) {
   private static final int RETRIES = 3;
   private static final long FIRST_PAUSE_MILLIS = 100;
   private static final long MAX_PAUSE_MILLIS = 800;
@@ -65,7 +65,7 @@ record LargeRows(
   }
 
   private void store(LargeTransfers.Attempt attempt, Row row) {
-    List<KeyedRow> stored = List.of(new KeyedRow(attempt.entry(), row));
+    Slice stored = new Slice(List.of(new KeyedRow(attempt.entry(), row)), List.of());
     ports
         .rows()
         .update(

@@ -78,6 +78,7 @@ final class PageServer {
     int partition = asked.partition();
     int partitions = shard.ring().requireTable().partitions();
     return asked.maxBytes() > 0
+        && (!asked.keepsPacks() || asked.keptForOthers().isEmpty())
         && asked.from().compareTo(StorageKey.startOf(partition, partitions)) >= 0
         && asked.from().compareTo(asked.to()) < 0
         && asked.to().compareTo(StorageKey.endOf(partition, partitions)) <= 0;
@@ -105,6 +106,7 @@ final class PageServer {
                       readTime,
                       page.until(),
                       page.rows(),
+                      page.packs(),
                       page.large(),
                       page.coveredBytes(),
                       isEmpty);

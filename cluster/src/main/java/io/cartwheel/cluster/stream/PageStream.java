@@ -1,6 +1,6 @@
 package io.cartwheel.cluster.stream;
 
-import io.cartwheel.cluster.message.KeyedRow;
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.StreamMessages.FetchPage;
 import io.cartwheel.cluster.message.StreamMessages.FetchedPage;
@@ -12,7 +12,9 @@ import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.version.HybridClock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -23,11 +25,6 @@ import org.jspecify.annotations.Nullable;
  * there. On the shard's loop only.
  */
 public final class PageStream {
-  /** A slice is one commit, and clients get their turn between two. */
-  private static final int SLICE_ROWS = 256;
-
-  private static final int SLICE_BYTES = 256 << 10;
-
   /** How it has ended. */
   public enum End {
     /** The cursor is at the end. */
@@ -153,23 +150,36 @@ public final class PageStream {
         source.isOtherSite()
             ? id -> true
             : ports.rowsOf(source.partition(), source.isMove(), shard.self(), source.node());
-    ports
-        .ranges()
-        .watch(
-            next,
-            cursor.end(),
-            Math.min(listBytes, maxBytes),
-            counts,
-            range -> fetch(range, maxBytes, counts));
+    int bytes = Math.min(listBytes, maxBytes);
+    boolean keepsPacks = mayKeepPacks();
+    Consumer<WatchedRange> onListed = range -> fetch(range, maxBytes, counts, keepsPacks);
+    if (keepsPacks) {
+      ports.ranges().watchKeepingPacks(next, cursor.end(), bytes, counts, onListed);
+    } else {
+      ports.ranges().watch(next, cursor.end(), bytes, counts, onListed);
+    }
+  }
+
+  /** Quorum writes take rows, and so do the hints that a taker has to name to its giver. */
+  private boolean mayKeepPacks() {
+    return ports.ring().isActive(Feature.PACKS_IN_PAGES)
+        && !source.isOtherSite()
+        && (!source.isMove() || ports.hints().table().targetsIn(source.partition()).isEmpty());
   }
 
   private int pageBytes() {
     return ports.limit().cap(cursor.pageSize().bytes(ports.settings().pageBytes()));
   }
 
-  private void fetch(WatchedRange range, int maxBytes, Predicate<EntryId> counts) {
+  private void fetch(
+      WatchedRange range, int maxBytes, Predicate<EntryId> counts, boolean keepsPacks) {
     own = range;
     if (!goesOn()) {
+      return;
+    }
+    if (keepsPacks && !mayKeepPacks()) {
+      range.close();
+      listOwnRows(maxBytes);
       return;
     }
     List<Long> held = new ArrayList<>();
@@ -193,7 +203,8 @@ public final class PageStream {
                 range.until(),
                 maxBytes,
                 held,
-                keptForOthers),
+                keptForOthers,
+                keepsPacks),
         maxBytes,
         reply -> {
           boolean isEarly = isEarly(askedNanos);
@@ -203,7 +214,9 @@ public final class PageStream {
             reservedBytes = 0;
             cursor.pageSize().shrink();
             end(End.FAILED);
-          } else if (reply instanceof FetchedPage page && isValid(page, range, counts)) {
+          } else if (reply instanceof FetchedPage page
+              && (keepsPacks || page.packs().isEmpty())
+              && isValid(page, range, counts)) {
             adjustPageSize(page, maxBytes, isEarly);
             onPage(page, range);
           } else {
@@ -218,6 +231,7 @@ public final class PageStream {
     return page.until().compareTo(next) > 0
         && page.until().compareTo(range.until()) <= 0
         && page.rows().stream().allMatch(row -> row.row().isWhole() && belongs.test(row.entry()))
+        && page.packs().stream().allMatch(pack -> belongs.test(pack.key()))
         && page.large().stream().allMatch(row -> belongs.test(row.entry()));
   }
 
@@ -245,11 +259,12 @@ public final class PageStream {
     long enough =
         page.until().equals(range.until()) ? 4L * listBytes : 2 * used * StreamPage.LEAST_ROW_BYTES;
     listBytes = (int) Math.min(maxBytes, Math.max(1 + maxBytes / 64, enough));
-    settleRateLimit(page.rows().stream().mapToLong(KeyedRow::sizeBytes).sum());
-    if (page.rows().isEmpty()) {
-      store(page, range, 0);
+    Queue<Slice> slices = Slice.of(page);
+    settleRateLimit(slices.stream().mapToLong(Slice::sizeBytes).sum());
+    if (slices.isEmpty()) {
+      store(page, range, slices);
     } else {
-      enter(stages.storing, () -> store(page, range, 0));
+      enter(stages.storing, () -> store(page, range, slices));
     }
   }
 
@@ -258,11 +273,11 @@ public final class PageStream {
     reservedBytes = 0;
   }
 
-  private void store(FetchedPage page, WatchedRange range, int from) {
+  private void store(FetchedPage page, WatchedRange range, Queue<Slice> slices) {
     if (!goesOn()) {
       return;
     }
-    if (from == page.rows().size()) {
+    if (slices.isEmpty()) {
       range.close();
       fetchLargeRows(page);
       return;
@@ -272,25 +287,20 @@ public final class PageStream {
       end(End.PARTLY);
       return;
     }
-    int to = from;
-    for (long bytes = 0;
-        to < page.rows().size() && to - from < SLICE_ROWS && bytes < SLICE_BYTES; ) {
-      bytes += page.rows().get(to++).sizeBytes();
-    }
-    List<KeyedRow> slice = page.rows().subList(from, to);
+    Slice slice = slices.remove();
     shard.admission().onWork();
     long begunNanos = shard.clock().monotonicNanos();
     Runnable stored =
         () -> {
           onStored(slice);
-          afterRest(begunNanos, () -> store(page, range, from + slice.size()));
+          afterRest(begunNanos, () -> store(page, range, slices));
         };
     StreamSource.QuorumWrites quorum = source.quorum();
     if (quorum == null) {
-      range.merge(slice, ports.durabilityOf(slice), stored);
+      range.merge(slice.rows(), slice.packs(), ports.durabilityOf(slice), stored);
     } else {
       quorum.merge(
-          slice,
+          slice.rows(),
           page.readTime(),
           isStored -> {
             if (isStored) {
@@ -314,10 +324,11 @@ public final class PageStream {
         () -> large.fetch(page.large(), areAll -> onPageStored(page, areAll)));
   }
 
-  private void onStored(List<KeyedRow> rows) {
-    long bytes = rows.stream().mapToLong(KeyedRow::sizeBytes).sum();
-    ports.meter().onStored(rows.size(), bytes);
-    caller.onStored(rows.size(), bytes);
+  private void onStored(Slice slice) {
+    int rows = slice.rowCount();
+    long bytes = slice.sizeBytes();
+    ports.meter().onStored(rows, bytes);
+    caller.onStored(rows, bytes);
   }
 
   private void onPageStored(FetchedPage page, boolean isWhole) {

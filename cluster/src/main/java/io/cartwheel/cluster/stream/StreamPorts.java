@@ -1,6 +1,5 @@
 package io.cartwheel.cluster.stream;
 
-import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.replica.RowRanges;
 import io.cartwheel.cluster.replica.hints.Hints;
 import io.cartwheel.cluster.replica.rows.RowStore;
@@ -12,7 +11,6 @@ import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.storage.Durability;
-import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
 
@@ -47,9 +45,9 @@ public record StreamPorts(
   }
 
   /** As durable as the keyspaces of these rows ask. */
-  Durability durabilityOf(List<KeyedRow> some) {
+  Durability durabilityOf(Slice some) {
     Keyspaces keyspaces = ring().keyspaces();
-    return some.stream().anyMatch(row -> keyspaces.of(row.entry()).fsync() == Keyspace.Fsync.ALWAYS)
+    return some.entries().anyMatch(entry -> keyspaces.of(entry).fsync() == Keyspace.Fsync.ALWAYS)
         ? Durability.SYNCED
         : Durability.BUFFERED;
   }

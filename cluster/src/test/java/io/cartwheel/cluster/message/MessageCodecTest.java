@@ -5,11 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.format.StoredVersion;
 import io.cartwheel.cluster.kit.Tier;
 import io.cartwheel.cluster.message.Control.ClockReading;
 import io.cartwheel.cluster.message.Control.Heartbeat;
 import io.cartwheel.cluster.message.ReadMessages.ReadRow;
+import io.cartwheel.cluster.message.StreamMessages.FetchedPage;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Load;
 import io.cartwheel.cluster.ring.NodeName;
@@ -55,6 +57,24 @@ class MessageCodecTest {
     MessageCodec.write(out, reply, new StoredVersion(1, 2));
 
     assertEquals(reply, decode(out.toByteArray()));
+  }
+
+  @Test
+  void packsOfAPage_travelAsRows_untilTheSenderHasActivatedTheirLayout() {
+    RandomMessages messages = new RandomMessages(new SplittableRandom(1));
+    int version = Feature.PACKS_IN_PAGES.version();
+    for (int i = 0; i < 20; i++) {
+      FetchedPage page = (FetchedPage) messages.message(FetchedPage.class);
+      List<KeyedRow> rows = new ArrayList<>(page.rows());
+      page.packs().forEach(pack -> rows.addAll(pack.rows()));
+      ByteWriter out = new ByteWriter();
+
+      MessageCodec.write(out, page, new StoredVersion(version - 1, version));
+
+      FetchedPage back = (FetchedPage) decode(out.toByteArray());
+      assertEquals(rows, back.rows());
+      assertEquals(List.of(), back.packs());
+    }
   }
 
   @ParameterizedTest

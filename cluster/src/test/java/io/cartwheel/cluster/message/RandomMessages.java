@@ -238,6 +238,8 @@ final class RandomMessages {
     } else if (type == StringPatch.class) {
       // Only some layouts of a merge have one; StringPatchTest covers those.
       return null;
+    } else if (type == PackRecord.class) {
+      return pack();
     } else if (type == PackSwap.class) {
       boolean isOfSlice = name.equals("swaps");
       PackChange change = PackChange.between(key(), pack().pack(), pack());
@@ -386,6 +388,9 @@ final class RandomMessages {
     }
     if (a instanceof List) {
       return lists(a, b);
+    }
+    if (a instanceof PackRecord pack) {
+      return Arrays.equals(pack.bytes(), ((PackRecord) b).bytes());
     }
     if (!a.getClass().isRecord()) {
       return a.equals(b);

@@ -329,7 +329,9 @@ final class FaultInjector {
 
   /** So does a stream of pages, here, and so some of its messages attract a fault too. */
   void onStreamed(Message message, Machine from, Machine to) {
-    boolean hasRows = message instanceof StreamMessages.FetchedPage page && !page.rows().isEmpty();
+    boolean hasRows =
+        message instanceof StreamMessages.FetchedPage page
+            && !(page.rows().isEmpty() && page.packs().isEmpty());
     if (!storm || lasting.isEmpty() || !(hasRows || message instanceof StreamMessages.Taken)) {
       return;
     }

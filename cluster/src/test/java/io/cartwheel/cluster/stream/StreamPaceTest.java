@@ -134,7 +134,8 @@ class StreamPaceTest {
         bytes += row.sizeBytes();
       }
     }
-    return new FetchedPage(asked.id(), one.clock.now(), until, rows, large, bytes, false);
+    return new FetchedPage(
+        asked.id(), one.clock.now(), until, rows, List.of(), large, bytes, false);
   }
 
   private void fetchAll() {

@@ -94,6 +94,11 @@ final class ElementCommits implements ElementIndexes, SecondaryIndex {
   }
 
   @Override
+  public boolean tryPrepareFirst(PackChange change) {
+    return packs.tryPrepareFirst(change);
+  }
+
+  @Override
   public boolean isReadingRecord(Key key) {
     PinnedKey held = keys.ifOpen(key);
     return held != null && held.open.layout.isFetching();

@@ -145,6 +145,16 @@ final class WholePacks {
     return base == null ? null : change.withElements(base.pack());
   }
 
+  /** As {@link ElementIndexes#tryPrepareFirst}. Elements that came before it have an index. */
+  boolean tryPrepareFirst(PackChange change) {
+    Key key = change.key();
+    return ports.packing().admit(change.summary().rows(), change.summary().contentBytes())
+        && !ports.indexes().mayHave(key)
+        && !records.isStagedAsRow(key)
+        && !keys.isChanged(key)
+        && tryPrepare(change);
+  }
+
   /** What a swap needs to know of the record that it replaces. */
   private record Stored(long fingerprint, StoredRow.@Nullable Mint mint) {
     static Stored of(byte[] bytes, int from, int length) {

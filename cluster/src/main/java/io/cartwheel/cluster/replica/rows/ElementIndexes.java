@@ -44,6 +44,9 @@ public interface ElementIndexes {
    */
   @Nullable PackChange accept(PackSwap swap);
 
+  /** Whether a key without a head can take this pack, which must then be staged in this step. */
+  boolean tryPrepareFirst(PackChange change);
+
   /** Whether the key's record is being read to find out whether it is packed. */
   boolean isReadingRecord(Key key);
 

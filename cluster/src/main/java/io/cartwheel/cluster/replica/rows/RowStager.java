@@ -123,6 +123,15 @@ public final class RowStager {
     }
   }
 
+  /** Stages the pack of a key that has no head; false if its rows must be merged one by one. */
+  public boolean tryStageFirst(PackChange change) {
+    boolean isReady = indexes != null && indexes.tryPrepareFirst(change);
+    if (isReady) {
+      stage(change);
+    }
+    return isReady;
+  }
+
   /**
    * Whether any listener {@linkplain RowListener#needsElements needs} the elements of this pack.
    */

@@ -2,6 +2,7 @@ package io.cartwheel.cluster.replica.rows.disk;
 
 import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.collection.PackCodec;
+import io.cartwheel.cluster.collection.PackRecord;
 import io.cartwheel.cluster.environment.ReadLimiter;
 import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.version.MalformedException;
@@ -39,6 +40,8 @@ public final class UnpackingIterator implements StorageIterator {
 
   private @Nullable StoredRow row;
 
+  private boolean keepsPacks;
+
   /**
    * @param records of the range, and on to the last block of a key that begins in it
    * @param firstKey if the range begins after a key's head and before the next key: that key's
@@ -55,6 +58,11 @@ public final class UnpackingIterator implements StorageIterator {
     this.firstKey = firstKey;
     this.from = from.bytes();
     this.to = to.bytes();
+  }
+
+  /** From now on, a pack that lies wholly within the range is one entry, whose row is the head. */
+  public void keepPacks() {
+    keepsPacks = true;
   }
 
   @Override
@@ -79,9 +87,18 @@ public final class UnpackingIterator implements StorageIterator {
       return false;
     }
     byte[] record = Objects.requireNonNull(limiter.read(records::value));
-    row = SplitRecords.isHeader(record) ? join(record) : unpack(key, record);
+    if (SplitRecords.isHeader(record)) {
+      row = join(record);
+    } else if (!keepsPacks || endsWithinKey()) {
+      row = unpack(key, record);
+    }
     value = row == null ? record : NONE;
     return true;
+  }
+
+  /** The places of a key's elements begin with that of its head. */
+  private boolean endsWithinKey() {
+    return Arrays.mismatch(key, to) == key.length;
   }
 
   /** Skips the blocks of a string whose header lies before the range. */
@@ -144,6 +161,29 @@ public final class UnpackingIterator implements StorageIterator {
   /** The current row. Unlike its {@link #value}, this tells whether it is split. */
   public StoredRow row() {
     return row != null ? row : RecordDecoder.decode(value);
+  }
+
+  /** Whether the current entry is a whole pack; see {@link #keepPacks}. */
+  public boolean isAtPack() {
+    return PackCodec.isPack(value, 0, value.length);
+  }
+
+  /** The current pack, without this node's own fields. */
+  public PackRecord pack() {
+    try {
+      return PackRecord.adopt(value);
+    } catch (MalformedException damaged) {
+      throw RecordDecoder.failure(damaged);
+    }
+  }
+
+  /** As {@link PackRecord#fingerprint}, without decoding the current pack. */
+  public long packFingerprint() {
+    try {
+      return PackRecord.fingerprintOf(value, 0, value.length);
+    } catch (MalformedException damaged) {
+      throw RecordDecoder.failure(damaged);
+    }
   }
 
   @Override
