@@ -103,6 +103,8 @@ class LayersTest {
         .definedBy("io.cartwheel.cluster.reap..")
         .layer("eviction")
         .definedBy("io.cartwheel.cluster.eviction..")
+        .layer("restore")
+        .definedBy("io.cartwheel.cluster.restore..")
         .layer("inspect")
         .definedBy("io.cartwheel.cluster.inspect..")
         .layer("bus")
@@ -127,6 +129,8 @@ class LayersTest {
         .mayOnlyBeAccessedByLayers("node")
         .whereLayer("eviction")
         .mayOnlyBeAccessedByLayers("node")
+        .whereLayer("restore")
+        .mayOnlyBeAccessedByLayers("node")
         .whereLayer("inspect")
         .mayOnlyBeAccessedByLayers("node")
         .whereLayer("bus")
@@ -135,7 +139,7 @@ class LayersTest {
         .mayOnlyBeAccessedByLayers("site", "node")
         .whereLayer("request")
         .mayOnlyBeAccessedByLayers(
-            "site", "coordinate", "bus", "system", "inspect", "eviction", "node")
+            "site", "coordinate", "bus", "system", "inspect", "eviction", "restore", "node")
         .whereLayer("coordinate")
         .mayOnlyBeAccessedByLayers("site", "node")
         .whereLayer("replica")
@@ -149,6 +153,7 @@ class LayersTest {
             "system",
             "inspect",
             "eviction",
+            "restore",
             "node")
         .whereLayer("time")
         .mayOnlyBeAccessedByLayers("membership", "coordinate", "node")
@@ -168,6 +173,7 @@ class LayersTest {
             "system",
             "inspect",
             "eviction",
+            "restore",
             "node")
         .whereLayer("message")
         .mayOnlyBeAccessedByLayers(

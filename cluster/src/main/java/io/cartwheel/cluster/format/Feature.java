@@ -198,6 +198,9 @@ public enum Feature {
 
   /** The pages of moves and refills carry small collections as their stored records. */
   PACKS_IN_PAGES(7),
+
+  /** A restore sends pages of keys to their owners, so every member must take them. */
+  RESTORE_PAGES(7),
   ;
 
   private final int version;

@@ -89,6 +89,7 @@ final class AdminServices {
         loop,
         control.ports.clock(),
         services.snapshots,
+        services.restores,
         new NodeKeyspaces(control.membership, loop, control.settings.keyspaces(), control.siteView),
         drain,
         upgrade,

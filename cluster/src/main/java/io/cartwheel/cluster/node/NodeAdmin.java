@@ -5,6 +5,7 @@ import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.membership.Membership;
 import io.cartwheel.cluster.membership.MoveProgress;
+import io.cartwheel.cluster.restore.RestoreService;
 import io.cartwheel.cluster.ring.Intake;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.MemberState;
@@ -25,6 +26,7 @@ record NodeAdmin(
     EventLoop control,
     Clock clock,
     SnapshotAdmin snapshots,
+    RestoreService restores,
     KeyspaceAdmin keyspaces,
     DrainAdmin drain,
     UpgradeAdmin upgrade,

@@ -10,6 +10,7 @@ import io.cartwheel.cluster.inspect.ClientUsage;
 import io.cartwheel.cluster.replica.rows.disk.SystemTable;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Update;
+import io.cartwheel.cluster.restore.RestoreService;
 import io.cartwheel.cluster.shard.ShardService;
 import io.cartwheel.cluster.shard.Shards;
 import io.cartwheel.cluster.site.GatewaySite;
@@ -29,6 +30,7 @@ final class NodeServices {
   final SystemReplica system;
   final @Nullable Sites sites;
   final SnapshotAdmin snapshots;
+  final RestoreService restores;
   final GatewayHolds gatewayHolds;
   final TimeHold timeHold;
   final ClientUsage usage;
@@ -67,6 +69,7 @@ final class NodeServices {
     this.snapshots =
         assembly.snapshots(
             ports.io(), requests.hold, gatewayHolds, requests.transactions, data.disk);
+    this.restores = assembly.restores(requests.notices);
     this.evictor =
         assembly.evictor(
             requests.coordinators, maintenance.reapers, maintenance.expiries, data.disk);

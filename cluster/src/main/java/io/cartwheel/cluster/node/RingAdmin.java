@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.node;
 
+import io.cartwheel.cluster.restore.RestoreService;
 import io.cartwheel.cluster.ring.Intake;
 import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
@@ -69,6 +70,9 @@ public interface RingAdmin {
 
   /** This node's part in backups. */
   SnapshotAdmin snapshots();
+
+  /** This node's part in restores. */
+  RestoreService restores();
 
   /**
    * Gives up this node's locks of linearizable keys that only witnesses which are lost for good

@@ -39,6 +39,8 @@ import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.replica.rows.disk.SystemTable;
 import io.cartwheel.cluster.request.Update;
+import io.cartwheel.cluster.restore.RestoreService;
+import io.cartwheel.cluster.restore.RestoreShard;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.Promises;
 import io.cartwheel.cluster.shard.Shard;
@@ -126,6 +128,14 @@ record ShardAssembly(
         first,
         io,
         new NodeSnapshots.Parts(hold, gateways, transactions, handedOff, disk, freshness));
+  }
+
+  RestoreService restores(NodeBus notices) {
+    return new RestoreService(
+        each(
+            shard ->
+                new RestoreShard(
+                    shard, replica.rows(shard.index()), freshness, notices.events(shard.index()))));
   }
 
   private CoordinatorSettings coordination(NodeBudgets budgets) {

@@ -9,6 +9,10 @@ package io.cartwheel.server.backup;
 public record Counts(long written, long kept, long expired) {
   static final Counts NONE = new Counts(0, 0, 0);
 
+  Counts plus(Counts other) {
+    return new Counts(written + other.written, kept + other.kept, expired + other.expired);
+  }
+
   /** With one more key, by the answer of RESTORER LOAD. */
   Counts plus(String outcome) {
     return switch (outcome) {

@@ -2,20 +2,26 @@ package io.cartwheel.server.backup;
 
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.resp.command.backup.KeyPart;
+import io.cartwheel.server.backup.RestoreOptions.Mode;
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.ServerClock;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the keys of a backup from a position on. Writing a record again does no harm, so after any
- * failure a new loader starts at the stored position.
+ * Writes the keys of a backup from a position on, by commands or in {@link PageWindows}. Writing a
+ * record again does no harm, so after any failure a new loader starts at the stored position.
  */
 final class KeyLoader {
-  private final RedisConnection target;
+  private final PositionStore positions;
   private final LoadConnections connections;
+  private final PageWindows pages;
   private final RestoreOptions options;
   private final RestorePosition start;
+  private final Mode mode;
+
+  /** The one that was stored last. */
+  private RestorePosition position;
 
   /** In a merge or an overwrite: whether the key at hand is being written in several parts. */
   private boolean ownsKey;
@@ -23,41 +29,55 @@ final class KeyLoader {
   /** In a merge: whether the target has the key at hand, whose further parts are to be skipped. */
   private boolean skipsKey;
 
+  /** Whether commands have begun the key at hand. A page with its last part would overtake them. */
+  private boolean isWithinKey;
+
   private @Nullable Overwriter overwriter;
 
-  /**
-   * @param target for the position
-   */
   KeyLoader(
-      RedisConnection target,
+      PositionStore positions,
       LoadConnections connections,
+      PageWindows pages,
       RestoreOptions options,
       RestorePosition start) {
-    this.target = target;
+    this.positions = positions;
     this.connections = connections;
+    this.pages = pages;
     this.options = options;
     this.start = start;
+    this.mode = start.run().mode();
+    this.position = start;
     this.ownsKey = start.ownsKey();
   }
 
   Counts load(SegmentReader segments, FlushWatch flushes, Listener listener) throws IOException {
-    if (start.mode() == RestoreOptions.Mode.OVERWRITE) {
+    RedisConnection target = positions.target();
+    if (mode == Mode.OVERWRITE) {
       overwriter =
           new Overwriter(
               connections, KeyspaceLine.keyspacesOf(target), ServerClock.of(target)::nowMillis);
     }
+    SegmentRange range = segments.range();
     segments.forEachFrom(
         start.chunk(),
         (index, records) -> {
-          if (load(index, records) && (overwriter == null || !overwriter.holdsParts())) {
-            store(index + 1, 0);
-          }
+          endSegment(index, load(index, records), range);
           flushes.pollIfDue(target);
-          double fraction = (index + 1.0) / segments.manifest().segments();
-          listener.onProgress("restoring", fraction, connections.counts().written());
+          listener.onProgress(
+              "restoring", range.fractionAfter(index), connections.counts().written());
           return true;
         });
     return connections.counts();
+  }
+
+  private void endSegment(long index, boolean hasAny, SegmentRange range) throws IOException {
+    RestorePosition.Window window = pages.window();
+    if (window != null && index + 1 < Math.min(range.end(), window.segments().end())) {
+      positions.loadOwn();
+    } else if (window != null || (hasAny && (overwriter == null || !overwriter.holdsParts()))) {
+      pages.finish();
+      store(index + 1, 0);
+    }
   }
 
   /** Returns whether any record was selected. */
@@ -67,18 +87,28 @@ final class KeyLoader {
       StoredPart stored = StoredPart.read(records);
       if ((chunk > start.chunk() || record >= start.record())
           && options.selects(stored.database(), stored.key())) {
-        hasAny = true;
         KeyPart part = KeyPart.decode(stored.part());
-        if (start.mode() == RestoreOptions.Mode.MERGE) {
+        if (mode == Mode.MERGE) {
           merge(stored, part, chunk, record);
         } else if (overwriter != null) {
           ownsKey = overwriter.write(stored, part, ownsKey);
         } else {
-          connections.send(stored, part.isLast(), "REPLACE");
+          if (!hasAny && pages.window() == null && pages.tryOpen(chunk)) {
+            positions.store(position.withWindow(pages.window()));
+          }
+          replace(stored, part);
         }
+        hasAny = true;
       }
     }
     return hasAny;
+  }
+
+  private void replace(StoredPart stored, KeyPart part) throws IOException {
+    if (isWithinKey || !pages.trySend(stored, part)) {
+      connections.send(stored, part.isLast(), "REPLACE");
+    }
+    isWithinKey = !part.isLast();
   }
 
   /**
@@ -107,6 +137,7 @@ final class KeyLoader {
 
   private void store(long chunk, int record) throws IOException {
     connections.drain();
-    start.at(chunk, record, ownsKey, connections.counts()).store(target);
+    position = start.at(chunk, record, ownsKey, connections.counts());
+    positions.store(position);
   }
 }

@@ -70,6 +70,11 @@ final class LoadConnections implements Closeable {
     counts = counts.plus("KEPT");
   }
 
+  /** Counts a key that was written without a command. */
+  void countWritten() {
+    counts = counts.plus("OK");
+  }
+
   void countExpired() {
     counts = counts.plus("EXPIRED");
   }

@@ -1,5 +1,8 @@
 package io.cartwheel.server.backup;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.LinkException;
@@ -10,14 +13,18 @@ import io.cartwheel.server.migration.report.FailureText;
 import io.cartwheel.server.support.Address;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A backup's connection to one node. A failure that may pass is a {@link RetryException}. */
+/** A tool's connection to one node. A failure that may pass is a {@link RetryException}. */
 final class NodeLink implements Closeable {
   /** Longer than the longest hold. */
   private static final int REPLY_MILLIS = 15_000;
@@ -117,6 +124,53 @@ final class NodeLink implements Closeable {
       connection.flush();
     } catch (LinkException e) {
       connection.close();
+    }
+  }
+
+  /** Sends a command that ends with a page, unless the node takes no data for too long. */
+  void sendInPieces(List<?> head, ByteWriter page, int maxPieceBytes) throws IOException {
+    List<Object> words = new ArrayList<>(head);
+    for (int at = 0, end; at < page.size(); at = end) {
+      end = at + Math.min(maxPieceBytes, page.size() - at);
+      words.add(Arrays.copyOfRange(page.buffer(), at, end));
+    }
+    // A socket has no timeout for writes.
+    CompletableFuture<Boolean> isSent =
+        new CompletableFuture<Boolean>().completeOnTimeout(false, REPLY_MILLIS, MILLISECONDS);
+    CompletableFuture<Void> unused = isSent.thenAccept(this::abortUnless);
+    try {
+      connection.send(words);
+      connection.flush();
+    } catch (LinkException e) {
+      abort();
+      throw failure(label, e);
+    } finally {
+      isSent.complete(true);
+    }
+  }
+
+  private void abortUnless(boolean isSent) {
+    try {
+      if (!isSent) {
+        abort();
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** As {@link RedisConnection#abort}. */
+  void abort() throws IOException {
+    connection.abort();
+  }
+
+  /** The next answer. Any error is a {@link RetryException}, since commands may still work. */
+  Reply receiveOrRetry() throws IOException {
+    try {
+      return Replies.checked(connection.receive());
+    } catch (IOException e) {
+      abort();
+      throw new RetryException(String.valueOf(failure(label, e).getMessage()));
     }
   }
 

@@ -11,9 +11,15 @@ import java.util.SortedSet;
  * @param databases to restore; empty for all
  * @param skipped the definitions to leave as they are
  * @param resumes whether it continues an interrupted restore
+ * @param part of the ring, if several processes share the restore
  */
 public record RestoreOptions(
-    Mode mode, byte[] prefix, SortedSet<Integer> databases, Set<Kind> skipped, boolean resumes) {
+    Mode mode,
+    byte[] prefix,
+    SortedSet<Integer> databases,
+    Set<Kind> skipped,
+    boolean resumes,
+    RingPart part) {
   /** What becomes of the keys that the target has, as far as they are selected. */
   public enum Mode {
     /** There must be none. */
@@ -34,6 +40,25 @@ public record RestoreOptions(
     USERS
   }
 
+  /** Of an undivided restore. */
+  public RestoreOptions(
+      Mode mode, byte[] prefix, SortedSet<Integer> databases, Set<Kind> skipped, boolean resumes) {
+    this(mode, prefix, databases, skipped, resumes, RingPart.WHOLE);
+  }
+
+  public RestoreOptions forPart(RingPart other) {
+    return new RestoreOptions(mode, prefix, databases, skipped, resumes, other);
+  }
+
+  /**
+   * Definitions belong to the whole cluster. So a restore of some keys leaves them alone, and so do
+   * all parts but the first.
+   */
+  boolean restores(Kind kind, Set<Kind> allSkipped) {
+    return selectsAll() && part.isFirst() && !allSkipped.contains(kind);
+  }
+
+  /** Whether all parts together select every key. */
   boolean selectsAll() {
     return prefix.length == 0 && databases.isEmpty();
   }
@@ -45,6 +70,7 @@ public record RestoreOptions(
   boolean selects(int database, byte[] key) {
     return selects(database)
         && key.length >= prefix.length
-        && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
+        && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length)
+        && part.includes(key);
   }
 }

@@ -3,8 +3,8 @@ package io.cartwheel.server.backup;
 import io.cartwheel.cluster.version.ByteReader;
 import java.io.IOException;
 
-/** Reads the segments of a backup in order, and fetches the next ones meanwhile. */
-record SegmentReader(Manifest manifest, ChunkStore chunks) {
+/** Reads segments of a backup in order, and fetches the next ones meanwhile. */
+record SegmentReader(Manifest manifest, ChunkStore chunks, SegmentRange range) {
   /** The files, the growing buffer that they are inflated into, and the result of a delta. */
   private static final int BYTES_PER_CONTENT_BYTE = 4;
 
@@ -19,6 +19,11 @@ record SegmentReader(Manifest manifest, ChunkStore chunks) {
 
   private record Content(long index, byte[] records) {}
 
+  SegmentReader within(SegmentRange other) {
+    return new SegmentReader(manifest, chunks, other);
+  }
+
+  /** Visits the segments of the range that are not before this index. */
   void forEachFrom(long firstIndex, Visitor visitor) throws IOException {
     boolean[] goesOn = {true};
     Pipeline.Sink<Content> onRead =
@@ -26,10 +31,10 @@ record SegmentReader(Manifest manifest, ChunkStore chunks) {
             goesOn[0] = goesOn[0] && visitor.visit(content.index, new ByteReader(content.records));
     try (Manifest.Segments segments = manifest.openSegments();
         Pipeline<Content> reads = new Pipeline<>(Pipeline.SEGMENTS, onRead)) {
-      for (long next = 0; goesOn[0] && segments.hasNext(); next++) {
+      for (long next = 0; goesOn[0] && next < range.end() && segments.hasNext(); next++) {
         long index = next;
         Segment segment = segments.next();
-        if (index >= firstIndex) {
+        if (index >= Math.max(firstIndex, range.first())) {
           reads.submit(memoryFor(segment), () -> new Content(index, chunks.get(segment.chunks())));
         }
       }

@@ -9,6 +9,10 @@ import io.cartwheel.cluster.version.ByteWriter;
  * @param part an encoded {@link KeyPart}
  */
 record StoredPart(int database, byte[] key, byte[] part) {
+  int sizeBytes() {
+    return key.length + part.length;
+  }
+
   void write(ByteWriter out) {
     out.writeVarint(database).writeBytes(key).writeBytes(part);
   }

@@ -1,7 +1,9 @@
 package io.cartwheel.server.backup;
 
+import io.cartwheel.cluster.ring.Position;
 import io.cartwheel.cluster.site.ReadOnlyKeys;
 import io.cartwheel.cluster.version.ByteWriter;
+import io.cartwheel.resp.command.walk.KeyspaceScan;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.Replies;
@@ -16,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 /** The selected keys that the target of a restore has already. */
 final class TargetKeys {
   private static final int PAGE_KEYS = 1_000;
+
+  /** A cursor is the top bits of a position, so it has so many below the slot. */
+  private static final int CURSOR_SHIFT = KeyspaceScan.CURSOR_BITS - Position.SLOT_BITS;
 
   @FunctionalInterface
   private interface PageVisitor {
@@ -68,18 +73,20 @@ final class TargetKeys {
 
   /** Returns whether it has come to the end. */
   private boolean scan(PageVisitor visitor) throws IOException {
+    RingPart part = options.part();
     for (int database : databases()) {
       target.select(database);
-      String cursor = "0";
+      long cursor = (long) part.firstSlot() << CURSOR_SHIFT;
       do {
         List<Reply> page =
             Replies.items(
                 Retries.call(target, "SCAN", cursor, "MATCH", pattern(), "COUNT", PAGE_KEYS), 2);
-        if (!visitor.visit(database, Replies.strings(page.get(1)))) {
+        List<byte[]> keys = Replies.strings(page.get(1)).stream().filter(part::includes).toList();
+        if (!visitor.visit(database, keys)) {
           return false;
         }
-        cursor = Replies.text(page.get(0));
-      } while (!cursor.equals("0"));
+        cursor = Replies.number(page.get(0));
+      } while (cursor != 0 && cursor >>> CURSOR_SHIFT < part.endSlot());
     }
     return true;
   }

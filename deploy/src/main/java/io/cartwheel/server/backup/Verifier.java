@@ -27,9 +27,16 @@ public final class Verifier {
    * @throws IOException if that cannot be told, see {@link Damage}
    */
   public boolean verify(String id, Consumer<String> problems) throws IOException {
+    return verify(id, RingPart.WHOLE, problems);
+  }
+
+  /** The same for the definitions and the segments of one part. */
+  boolean verify(String id, RingPart part, Consumer<String> problems) throws IOException {
     Manifest manifest;
+    SegmentRange range;
     try {
       manifest = repository.manifest(id);
+      range = SegmentRange.of(part, manifest, repository.chunks());
     } catch (IOException e) {
       problems.accept(Damage.describe(e));
       return false;
@@ -48,8 +55,13 @@ public final class Verifier {
       String stage = "verifying " + id;
       manifest.forEachFile(
           (index, chunk) -> {
-            double fraction = (index + 1.0) / (manifest.segments() + 1);
-            listener.onProgress(stage, fraction, (long) (fraction * manifest.facts().allKeys()));
+            boolean isDefinitions = index == manifest.segments();
+            if (!isDefinitions && !range.includes(index)) {
+              return;
+            }
+            double fraction = isDefinitions ? 1 : range.fractionAfter(index);
+            long keys = manifest.facts().allKeys() / part.count();
+            listener.onProgress(stage, fraction, (long) (fraction * keys));
             if (intact.sizeOf(chunk.name()) != chunk.bytes()) {
               checks.submit(chunk.bytes(), () -> check(chunk));
             }

@@ -6,7 +6,9 @@
  * merges their rows ({@code MergedRows}), turns those into keys without versions ({@code
  * KeyAssembler}), cuts them into segments ({@code Segmenter}), and stores what has changed in each
  * ({@code SegmentEncoder}) in a {@link io.cartwheel.server.backup.Repository}. {@link
- * io.cartwheel.server.backup.RestoreJob} writes them to any cluster.
+ * io.cartwheel.server.backup.RestoreJob} writes them to any cluster, by commands ({@code
+ * LoadConnections}) or straight to their owners ({@code PageWindows}), alone or as one of several
+ * {@code RestoreParts}.
  *
  * <p>May import {@code backup.store}, {@code client}, {@code migration.report} and {@code support}.
  */

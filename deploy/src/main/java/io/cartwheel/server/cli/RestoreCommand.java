@@ -1,5 +1,6 @@
 package io.cartwheel.server.cli;
 
+import static io.cartwheel.resp.command.backup.RestorerCommands.MAX_PARTS;
 import static io.cartwheel.server.cli.MigrationOutput.format;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -10,6 +11,7 @@ import io.cartwheel.server.backup.RestoreJob;
 import io.cartwheel.server.backup.RestoreOptions;
 import io.cartwheel.server.backup.RestoreOptions.Kind;
 import io.cartwheel.server.backup.RestoreOptions.Mode;
+import io.cartwheel.server.backup.RingPart;
 import io.cartwheel.server.backup.store.Store;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.support.NeutralLocale;
@@ -96,6 +98,14 @@ final class RestoreCommand implements Callable<Integer> {
   private boolean resumes;
 
   @Option(
+      names = "--part",
+      paramLabel = "I/N",
+      converter = PartName.class,
+      description =
+          "Restore part I of N. Run all N at once, on any machines; each ends when all are complete.")
+  private RingPart part = RingPart.WHOLE;
+
+  @Option(
       names = "--skip",
       paramLabel = "KIND",
       split = ",",
@@ -117,6 +127,22 @@ final class RestoreCommand implements Callable<Integer> {
           .findFirst()
           .orElseThrow(
               () -> new TypeConversionException("allowed: keyspaces, functions, scripts, users"));
+    }
+  }
+
+  static final class PartName implements ITypeConverter<RingPart> {
+    @Override
+    public RingPart convert(String text) {
+      String[] numbers = text.split("/", -1);
+      try {
+        if (numbers.length == 2) {
+          return new RingPart(Integer.parseInt(numbers[0]), Integer.parseInt(numbers[1]));
+        }
+      } catch (IllegalArgumentException e) {
+        // The message below fits every mistake.
+      }
+      throw new TypeConversionException(
+          "expected a part and the number of parts, such as 2/4; at most " + MAX_PARTS);
     }
   }
 
@@ -146,7 +172,12 @@ final class RestoreCommand implements Callable<Integer> {
     UserError.requireDecoded("option --prefix", prefix);
     RestoreOptions options =
         new RestoreOptions(
-            mode(), prefix.getBytes(UTF_8), new TreeSet<>(databases), Set.copyOf(skipped), resumes);
+            mode(),
+            prefix.getBytes(UTF_8),
+            new TreeSet<>(databases),
+            Set.copyOf(skipped),
+            resumes,
+            part);
     BackupOutput output = new BackupOutput();
     if (prefix.endsWith("*")) {
       output.note("warning: --prefix is no pattern, so its * matches only a *");
@@ -171,6 +202,9 @@ final class RestoreCommand implements Callable<Integer> {
       }
       Counts counts = job.run(found);
       output.print("backup: " + found);
+      if (!part.isWhole()) {
+        output.print("parts restored: all " + part.count());
+      }
       output.print(format("keys restored: %,d", counts.written()));
       if (counts.kept() > 0) {
         output.print(format("keys kept, because the target had them: %,d", counts.kept()));

@@ -51,15 +51,18 @@ public final class RedisConnection implements Closeable {
 
   private final ServerUrl url;
   private final Closeable link;
+  private final Closeable belowTls;
   private final RespInput in;
   private final OutputStream out;
   private final Map<Integer, ErrorReplyException> refusedDatabases = new HashMap<>();
   private int database;
   private volatile @Nullable KeepAlive keepAlive;
 
-  private RedisConnection(ServerUrl url, InputStream in, OutputStream out, Closeable link) {
+  private RedisConnection(
+      ServerUrl url, InputStream in, OutputStream out, Closeable link, Closeable belowTls) {
     this.url = url;
     this.link = link;
+    this.belowTls = belowTls;
     this.in = new RespInput(in);
     this.out = new BufferedOutputStream(out, BUFFER_BYTES);
   }
@@ -106,7 +109,7 @@ public final class RedisConnection implements Closeable {
     }
     try {
       LocalConnection local = url.inProcess().connect(replyMillis);
-      return new RedisConnection(url, local.input(), local.output(), local);
+      return new RedisConnection(url, local.input(), local.output(), local, local);
     } catch (IOException e) {
       throw new LinkException(url, e);
     }
@@ -156,7 +159,8 @@ public final class RedisConnection implements Closeable {
       socket.setSoTimeout(CONNECT_MILLIS);
       Socket ready = url.usesTls() ? withTls(socket, url, tlsName) : socket;
       ready.setSoTimeout(replyMillis);
-      return new RedisConnection(url, ready.getInputStream(), ready.getOutputStream(), ready);
+      return new RedisConnection(
+          url, ready.getInputStream(), ready.getOutputStream(), ready, socket);
     } catch (IOException e) {
       socket.close();
       throw new LinkException(url, e);
@@ -330,6 +334,14 @@ public final class RedisConnection implements Closeable {
       }
     }
     return first;
+  }
+
+  /**
+   * Breaks the connection, and with it a write that waits for a frozen server. Closing TLS would
+   * wait for that write. May be called by any thread.
+   */
+  public void abort() throws IOException {
+    belowTls.close();
   }
 
   /** May be called by any thread, and ends a read that is waiting. */

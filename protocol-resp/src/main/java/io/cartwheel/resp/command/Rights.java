@@ -74,7 +74,11 @@ public final class Rights {
           "importer|advance",
           "importer|prune",
           "importer|close",
+          "restorer|copy",
+          "restorer|create",
+          "restorer|part",
           "restorer|progress",
+          "restorer|settle",
           "importer|release" ->
           needAllKeys(needs, KeyAccess.READ_WRITE, "~*");
       case "ring|import" -> {

@@ -5,6 +5,7 @@ import io.cartwheel.cluster.node.KeyspaceAdmin;
 import io.cartwheel.cluster.node.RingAdmin;
 import io.cartwheel.cluster.node.SnapshotAdmin;
 import io.cartwheel.cluster.node.UpgradeAdmin;
+import io.cartwheel.cluster.restore.RestoreService;
 import io.cartwheel.cluster.ring.Intake;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.MemberState;
@@ -96,6 +97,11 @@ public final class FixedAdmin implements RingAdmin {
   @Override
   public DrainAdmin drain() {
     return drain;
+  }
+
+  @Override
+  public RestoreService restores() {
+    throw new UnsupportedOperationException("a fixed ring has no rows");
   }
 
   @Override
