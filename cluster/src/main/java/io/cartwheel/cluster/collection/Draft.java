@@ -241,6 +241,29 @@ public final class Draft {
     }
   }
 
+  /**
+   * Removes all elements of one kind but those in some ranges, at the cost of the elements that
+   * stay; see {@link Rewrite}.
+   *
+   * @param order of this key
+   * @return false, having changed nothing, if the elements have to be removed one by one
+   */
+  public boolean tryKeepOnly(Ranking order, List<Rewrite.Range> kept) {
+    return keyspace.consistency().isTransactional()
+        && before.row().count() == 1
+        && new Rewrite(edits, floor, head).tryKeepOnly(order, kept);
+  }
+
+  /** The hybrid time of this write. */
+  public long writeTime() {
+    return writer.stamp().time();
+  }
+
+  /** The hybrid time of the latest stored write. Each write that sees it gets a later time. */
+  public long latestWriteTime() {
+    return writer.latestTime();
+  }
+
   /** Deletes some elements of a key that is too large for {@link #delete}; false if it is not. */
   public boolean deletePart() {
     return floor.deletePart();
@@ -306,7 +329,7 @@ public final class Draft {
 
   /** A command has ended: if it has emptied the collection, the next command creates a new one. */
   public void endCommand() {
-    if (edits.type() == NONE && !edits.changed().isEmpty()) {
+    if (edits.type() == NONE && (edits.isCleared() || !edits.changed().isEmpty())) {
       head.onEmptied();
     }
   }

@@ -31,6 +31,9 @@ public final class ExecutionContext {
   /** So many instructions of a script take about as long as an element does. */
   private static final int INSTRUCTIONS_PER_ELEMENT = 32;
 
+  /** The least that a transaction keeps for an element whose row it reads or changes. */
+  static final int LEAST_ROW_BYTES = 512;
+
   /**
    * The node that runs it.
    *
@@ -113,6 +116,8 @@ public final class ExecutionContext {
   private long instructions;
   private long maxRead = MAX_READ;
   private long maxChanged = MAX_CHANGED;
+  private long memoryLimitBytes = Long.MAX_VALUE;
+  private long memoryUsedBytes;
   private long command;
   private long firstNewExpiryMillis = Lifetimes.NEVER;
   private int importMark = Sibling.NOT_IMPORTED;
@@ -138,6 +143,37 @@ public final class ExecutionContext {
   public void limitElements(long toRead, long toChange) {
     maxRead = toRead;
     maxChanged = toChange;
+  }
+
+  /**
+   * The command runs in a transaction.
+   *
+   * @param usedBytes by the transactions that came before this one in its batch
+   */
+  public void limitMemory(long limitBytes, long usedBytes) {
+    memoryLimitBytes = limitBytes;
+    memoryUsedBytes = usedBytes;
+  }
+
+  /** The memory limit of its transaction; {@link Long#MAX_VALUE} for a step at a coordinator. */
+  public long memoryLimitBytes() {
+    return memoryLimitBytes;
+  }
+
+  /** How much of that limit the earlier transactions of its batch have used. */
+  public long memoryUsedBytes() {
+    return memoryUsedBytes;
+  }
+
+  /**
+   * The command is going to need the rows of so many elements.
+   *
+   * @throws StepTooLarge if they cannot fit into its transaction, so that none is fetched in vain
+   */
+  public void expectRows(long count) {
+    if (count > memoryLimitBytes / LEAST_ROW_BYTES) {
+      throw new StepTooLarge();
+    }
   }
 
   /** How many elements it may read. */

@@ -47,6 +47,13 @@ final class FloorDraft {
     deleted = Frontier.EMPTY;
   }
 
+  /** Whether no write is in transit, so that the floor alone can delete all stored elements. */
+  boolean canPassAll() {
+    ExecutionContext execution = edits.execution();
+    return execution.coordinator().completeness().isCurrentIn(keyspace, execution.nowMillis())
+        && removal().needsNoTombstones();
+  }
+
   boolean deletePart() {
     ObservedRemoval removal = removal();
     if (removal.needsNoTombstones() || removal.seen().live() == 0) {

@@ -129,6 +129,12 @@ final class HeadDraft {
     expiredMillis = 0;
   }
 
+  /** As {@link #overwrite}, for a collection that goes on with its metadata and its expiry. */
+  void rewrite() {
+    writes++;
+    isOverwritten = true;
+  }
+
   /** The collection has lost its last element, so the next write creates a new one. */
   void onEmptied() {
     metadata = null;

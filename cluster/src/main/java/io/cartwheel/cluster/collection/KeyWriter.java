@@ -70,16 +70,19 @@ final class KeyWriter {
     return execution;
   }
 
+  /** The time of the latest stored write to the key or one of its elements. */
+  long latestTime() {
+    return Math.max(before.row().latestTime(), known.written().latestBeyond(Frontier.EMPTY));
+  }
+
   Stamp stamp() {
     if (stamp == null) {
-      long latestTime =
-          Math.max(before.row().latestTime(), known.written().latestBeyond(Frontier.EMPTY));
       ExecutionContext.Coordinator at = execution.coordinator();
       stamp =
           new Stamp(
               at.dots()
                   .next(previous == null ? ownMint() : previous.mint(), before.row().context()),
-              at.clock().tickAfter(previous == null ? latestTime : previous.time()),
+              at.clock().tickAfter(previous == null ? latestTime() : previous.time()),
               execution.request());
     }
     return stamp;

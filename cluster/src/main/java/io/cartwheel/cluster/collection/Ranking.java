@@ -7,6 +7,7 @@ import io.cartwheel.cluster.collection.tree.LeafRun;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
@@ -40,6 +41,10 @@ public final class Ranking {
     this.kind = kind;
     this.isByValue = isByValue;
     this.first = kind.code() + (isByValue ? Items.BY_VALUE : 0);
+  }
+
+  ElementKind kind() {
+    return kind;
   }
 
   public long size() {
@@ -186,6 +191,9 @@ public final class Ranking {
    * any.
    */
   public int fitting(long from, long to, boolean fromTheEnd, long maxBytes) {
+    if (maxBytes == Long.MAX_VALUE) {
+      return countOf(from, to);
+    }
     long begin = Math.max(0, from);
     long end = Math.min(size(), to);
     while (end - begin > 1 && keyBytes(begin, end) > maxBytes) {
@@ -202,6 +210,11 @@ public final class Ranking {
       bytes += sizes[fromTheEnd ? sizes.length - 1 - count : count];
     }
     return count;
+  }
+
+  /** About how many bytes a range has; at most twice too many. No row is read. */
+  long bytesOf(long from, long to) {
+    return Arrays.stream(sizes(from, to)).sum();
   }
 
   private long[] sizes(long from, long to) {

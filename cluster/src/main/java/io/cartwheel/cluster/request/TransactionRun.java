@@ -73,6 +73,9 @@ public interface TransactionRun<R> {
   /** About how much memory the keys, rows and changes take that it can see. */
   long sizeBytes();
 
+  /** The transaction is refused once its {@link #sizeBytes} exceed this limit. */
+  long limitBytes();
+
   /**
    * The body is about to hold so many bytes in all, such as results and Lua values. They count
    * until the transaction ends. If the node lacks them, the run is aborted, and repeated once it

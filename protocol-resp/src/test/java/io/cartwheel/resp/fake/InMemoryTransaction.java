@@ -99,6 +99,11 @@ final class InMemoryTransaction<R> implements TransactionRun<R> {
   }
 
   @Override
+  public long limitBytes() {
+    return Long.MAX_VALUE;
+  }
+
+  @Override
   public void reserve(long bytes) {
     // The fake has memory for everything.
   }

@@ -86,6 +86,15 @@ class CommandMutantTest {
     }
   }
 
+  /** Transactional keys promise nothing through partitions, so these runs have kills and pauses. */
+  @Test
+  @Tag("long")
+  void removals_passWithFailures() throws IOException {
+    for (int seed = 0; seed < SEEDS; seed++) {
+      RemovalRun.run(seed, Files.createTempDirectory(directory, "seed"), false);
+    }
+  }
+
   @Test
   @Tag("long")
   void import_passesWithPartitions() throws IOException {

@@ -13,7 +13,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -179,6 +181,27 @@ class CommandSimulationTest {
         seed ->
             GatewayRun.of(seed)
                 .run(Files.createTempDirectory(directory, "seed"), seeds.isSingle()));
+  }
+
+  @Test
+  @Tag("long")
+  @Tag("safety")
+  void removalsInSeveralTransactions_keepWhatTheyShould_andCountExactly() throws IOException {
+    Seeds seeds = Seeds.chosenOr(Tier.size(3, 100, 500));
+    Set<String> reached = new HashSet<>();
+    seeds.run(
+        "CommandSimulationTest#removals*",
+        RemovalRun::setupOf,
+        seed -> {
+          Simulation.Report report =
+              RemovalRun.run(seed, Files.createTempDirectory(directory, "seed"), seeds.isSingle());
+          reached.addAll(report.counts().keySet());
+          return report;
+        });
+    assertTrue(reached.contains(RemovalWorkload.BESIDE_WRITES), "no removal has met a write");
+    assertTrue(
+        seeds.count() < 10 || reached.contains(RemovalWorkload.THROUGH_KILLS),
+        "no removal has met the death of a member");
   }
 
   @Test

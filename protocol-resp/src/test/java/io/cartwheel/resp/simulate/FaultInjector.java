@@ -370,7 +370,10 @@ final class FaultInjector {
   }
 
   private VirtualNetwork.Passage passage(String from, String to, Message message, long drawnNanos) {
-    long delayNanos = drawnNanos + MessageWorkload.lagNanos(message, simulation.random);
+    long delayNanos =
+        drawnNanos
+            + simulation.extraDelayNanos
+            + MessageWorkload.lagNanos(message, simulation.random);
     deafenIfCommitting(from, message);
     if (from.endsWith(SimulatedNode.SITE_PORT)) {
       long distanceNanos = (1 + simulation.setup.seed() % MAX_SITE_DELAY_MILLIS) * 1_000_000;

@@ -60,6 +60,9 @@ final class Simulation {
   /** The flags of {@code notify-keyspace-events} that the workloads need, all together. */
   String keyspaceEvents = "";
 
+  /** What each message between nodes takes beyond the usual, once the faults have begun. */
+  long extraDelayNanos;
+
   /** The victim of {@link Fault#OUTAGE}. */
   @Nullable SimulatedNode failedNode;
 

@@ -55,6 +55,11 @@ public interface Action {
     return false;
   }
 
+  /** Whether it is a {@link Removal}. */
+  default boolean mayTakeParts() {
+    return false;
+  }
+
   /** Whether it {@linkplain Step#readUndeclared reads} keys that are not among its words. */
   default boolean usesUndeclaredKeys() {
     return false;
@@ -95,6 +100,18 @@ public interface Action {
   interface Overwrite extends Action {
     @Override
     default boolean isOverwrite() {
+      return true;
+    }
+  }
+
+  /**
+   * An action that may take several transactions if it is too large for one. Each runs it with
+   * {@link Step#isPart}.
+   */
+  @FunctionalInterface
+  interface Removal extends Action {
+    @Override
+    default boolean mayTakeParts() {
       return true;
     }
   }

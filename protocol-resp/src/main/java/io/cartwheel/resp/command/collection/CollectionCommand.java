@@ -1,6 +1,7 @@
 package io.cartwheel.resp.command.collection;
 
 import io.cartwheel.cluster.request.SingleStep;
+import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
@@ -80,6 +81,10 @@ public record CollectionCommand(Action.Parser parser, boolean isQuery) implement
     CollectionUpdate update = new CollectionUpdate(invocation, action, isQuery);
     if (action.demand() != null) {
       return BlockedCommand.plan(call, keys, update, parser);
+    }
+    if (action.mayTakeParts()
+        && call.keyspaceOf(keys.get(0)).consistency() == Consistency.TRANSACTIONAL) {
+      return RemovalInParts.ifTooLarge(keys, update, parser);
     }
     List<byte[][]> slices =
         Slices.of(call.name(), argv, action, SingleStep.maxValueBytes(call.maxValueSizeBytes()));

@@ -155,6 +155,11 @@ public final class KeyPipelines {
         batches.onLoop(this::end);
       }
 
+      @Override
+      public void onLongWait() {
+        to.onLongWait();
+      }
+
       private void end() {
         if (commands.isEmpty()) {
           byKey.remove(key);

@@ -40,6 +40,9 @@ public final class Step {
 
   private boolean isForOnePage;
 
+  /** Null unless the step is one of a removal's several transactions. */
+  private @Nullable Part part;
+
   /** Null unless the step is the try of a waiter. */
   private @Nullable BlockedAttempt turn;
 
@@ -157,13 +160,43 @@ public final class Step {
     return this;
   }
 
+  /** Makes it one of a removal's several transactions. */
+  Step asPart(Part ofRemoval) {
+    part = ofRemoval;
+    return this;
+  }
+
+  /**
+   * Whether it is one of the several transactions of an {@link Action.Removal}. The words that it
+   * gives to {@link #goOn} then stay at this node, so they may hold any {@link Bookmark}.
+   */
+  public boolean isPart() {
+    return part != null;
+  }
+
+  /** Whether the key has lost its type since an earlier part, which leaves nothing to remove. */
+  public boolean hasLostCollection(ElementKind kind) {
+    return part != null && !part.isFirst() && key(0).type() != kind.type();
+  }
+
+  /** Whether the command has only this step, in a transaction. */
+  public boolean isWhole() {
+    return invocation.isInTransaction();
+  }
+
   /** How many elements to change before {@link #goOn}; a transaction has only this step. */
   public long slice() {
+    if (part != null) {
+      return Math.min(SLICE, part.elements(execution()));
+    }
     return invocation.isInTransaction() ? Long.MAX_VALUE : SLICE;
   }
 
   /** About how many bytes the elements of a {@link #slice} may have. */
   public long sliceBytes() {
+    if (part != null) {
+      return part.bytes(execution());
+    }
     return invocation.isInTransaction() ? Long.MAX_VALUE : execution().coordinator().maxBytes() / 4;
   }
 

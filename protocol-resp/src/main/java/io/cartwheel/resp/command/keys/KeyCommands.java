@@ -82,7 +82,8 @@ public final class KeyCommands {
   private static Plan del(Call call) {
     List<Plan.Write> deletions =
         call.keys().stream().map(key -> new Plan.Write(key, DeleteUpdate.ALL)).toList();
-    return new Plan.Each(Plan.Write.lastOfEachKey(deletions), Join.SUM, "deleted");
+    return new Plan.Each(
+        Plan.Write.lastOfEachKey(deletions), Join.SUM, "deleted", /* isDeletion= */ true);
   }
 
   private static Plan exists(Call call) {

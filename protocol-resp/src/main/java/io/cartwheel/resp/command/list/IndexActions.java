@@ -4,13 +4,16 @@ import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Elements;
 import io.cartwheel.cluster.collection.Ranking;
+import io.cartwheel.cluster.collection.Rewrite;
 import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.collection.Action;
 import io.cartwheel.resp.command.collection.Listing;
+import io.cartwheel.resp.command.collection.Step;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.KeyEvent;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -70,16 +73,28 @@ final class IndexActions {
     };
   }
 
-  /** Also where nothing is kept, items go one by one: DEL might take some that were not counted. */
-  static Action trim(byte[][] argv) throws ReplyException {
+  /**
+   * Without locks, items go one by one even where none is kept: DEL might take some that were not
+   * counted.
+   */
+  static Action.Removal trim(byte[][] argv) throws ReplyException {
     long start = Arguments.integer(argv[2]);
     long stop = Arguments.integer(argv[3]);
     return step -> {
+      if (step.hasLostCollection(ElementKind.ITEM)) {
+        return Reply.OK;
+      }
       Elements items = step.elements(0, ElementKind.ITEM);
       if (items.size() == 0) {
         return Reply.OK;
       }
       Range kept = Range.of(start, stop, items.size());
+      if (step.isPart()) {
+        return Sweep.trim(step, argv, kept.from, kept.to);
+      } else if (step.isWhole()) {
+        keepOnly(step, items, kept);
+        return Reply.OK;
+      }
       Portion portion = Portion.of(step, 0);
       Portion perEnd = new Portion(portion.items(), portion.bytes() / 2);
       List<Element> head = perEnd.at(End.LEFT, items, kept.from);
@@ -100,6 +115,20 @@ final class IndexActions {
       return step.goOn(
           Reply.OK, new byte[][] {argv[0], argv[1], Args.of(nextStart), Args.of(nextStop)});
     };
+  }
+
+  private static void keepOnly(Step step, Elements items, Range kept) {
+    Ranking all = items.byName();
+    if (step.key(0).tryKeepOnly(all, List.of(new Rewrite.Range(kept.from, kept.to)))) {
+      Sweep.onRewritten(step.key(0));
+    } else {
+      step.execution().expectRows(all.size() - (kept.to - kept.from));
+      // Unlike a list of names, a range at an end also fetches the items that the next trim needs.
+      List<Element> going = new ArrayList<>(all.range(0, kept.from));
+      going.addAll(all.range(kept.to, all.size()));
+      going.forEach(item -> items.remove(item.name()));
+    }
+    step.tell(0, KeyEvent.LTRIM);
   }
 
   private static @Nullable Element find(Elements items, byte[] index) throws ReplyException {

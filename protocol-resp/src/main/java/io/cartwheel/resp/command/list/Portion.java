@@ -15,14 +15,11 @@ record Portion(long items, long bytes) {
   /** About what the row of an item takes besides its key and value. */
   static final int ROW_BYTES = 128;
 
-  /** The limit of a step has room for four of the longest values. */
-  private static final int SHARE = 4;
-
   static Portion of(Step step, int key) {
     if (step.slice() == Long.MAX_VALUE) {
       return new Portion(Long.MAX_VALUE, Long.MAX_VALUE);
     }
-    long bytes = step.execution().coordinator().maxBytes() / SHARE;
+    long bytes = step.sliceBytes();
     long tombstones = 1 + 2 * bytes / (ROW_BYTES + step.key(key).key().bytes().length);
     return new Portion(Math.min(step.slice(), tombstones), bytes);
   }

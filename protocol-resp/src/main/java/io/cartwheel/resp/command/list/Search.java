@@ -3,6 +3,7 @@ package io.cartwheel.resp.command.list;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Elements;
+import io.cartwheel.cluster.collection.ExecutionContext;
 import io.cartwheel.resp.command.collection.Step;
 import io.cartwheel.resp.command.plan.ReplyException;
 import java.nio.ByteBuffer;
@@ -25,6 +26,7 @@ final class Search {
   private static final byte BOOKMARK = 0;
 
   private final Elements items;
+  private final ExecutionContext execution;
   private final End end;
   private final Portion portion;
   private final long skipped;
@@ -40,6 +42,7 @@ final class Search {
    */
   Search(Step step, byte[] firstWord, End end, long most) throws ReplyException {
     this.items = step.elements(0, ElementKind.ITEM);
+    this.execution = step.execution();
     this.end = end;
     this.portion = Portion.of(step, 0);
     this.skipped = firstWord[0] == BOOKMARK ? upTo(firstWord) : 0;
@@ -70,6 +73,7 @@ final class Search {
   private boolean readChunk() {
     long count = Math.min(FIRST_CHUNK + seen, Math.min(most, portion.items()) - seen);
     if (count > 0 && seenBytes <= portion.bytes()) {
+      execution.expectRows(seen + count);
       chunk = end.read(items, skipped + seen, count, portion.bytes() - seenBytes).iterator();
     }
     return chunk.hasNext();

@@ -40,11 +40,19 @@ final class ValueActions {
     };
   }
 
-  static Action remove(byte[][] argv) throws ReplyException {
+  static Action.Removal remove(byte[][] argv) throws ReplyException {
     long count = Arguments.negatable(argv[2]);
     long wanted = count == 0 ? ALL : Math.abs(count);
     return step -> {
-      Search search = new Search(step, argv[0], count < 0 ? End.RIGHT : End.LEFT, ALL);
+      End end = count < 0 ? End.RIGHT : End.LEFT;
+      if (step.hasLostCollection(ElementKind.ITEM)) {
+        return Reply.ZERO;
+      } else if (step.isPart()) {
+        return Sweep.remove(step, argv, end, wanted);
+      } else if (step.isWhole() && wanted == ALL) {
+        step.execution().expectRows(step.elements(0, ElementKind.ITEM).size());
+      }
+      Search search = new Search(step, argv[0], end, ALL);
       List<byte[]> names = new ArrayList<>();
       while (names.size() < wanted && search.find(argv[3])) {
         names.add(search.name());

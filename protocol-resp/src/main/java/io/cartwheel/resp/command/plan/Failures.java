@@ -27,6 +27,19 @@ public final class Failures {
     return new Reply.Error(error.text() + "; earlier steps of the command have taken effect");
   }
 
+  /**
+   * The same for a command in several transactions, after its first commit. Libraries repeat a
+   * command by themselves after errors such as {@code -CLUSTERDOWN} and {@code -BUSY}, and a
+   * repeated LTRIM can remove more. So these errors become an {@code -ERR}.
+   */
+  public static Reply.Error afterCommit(Reply.Error error) {
+    String text = error.text().replace("; nothing was written", "");
+    return afterSteps(
+        text.startsWith("ERR ") || text.startsWith("NOQUORUM ")
+            ? new Reply.Error(text)
+            : Reply.err(text));
+  }
+
   /** Whether this is the error of a write that may take effect later. */
   public static boolean isUnsure(Reply reply) {
     return reply instanceof Reply.Error error && error.text().contains(UNSURE);

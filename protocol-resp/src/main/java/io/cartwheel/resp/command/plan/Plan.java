@@ -195,10 +195,16 @@ public sealed interface Plan {
    * out.
    *
    * @param participle what was done to the keys, for that error
+   * @param isDeletion whether it is a DEL, which is not refused for its size
    */
-  record Each(List<? extends Single> parts, Join join, String participle) implements Plan {
+  record Each(List<? extends Single> parts, Join join, String participle, boolean isDeletion)
+      implements Plan {
     /** No more parts are under way at once: they would only wait in the queues of the peers. */
     public static final int AT_ONCE = 64;
+
+    public Each(List<? extends Single> parts, Join join, String participle) {
+      this(parts, join, participle, false);
+    }
 
     boolean isRetry() {
       return parts.get(0) instanceof Write write && write.isRetry();

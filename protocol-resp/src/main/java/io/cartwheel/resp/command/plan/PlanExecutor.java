@@ -131,16 +131,19 @@ public final class PlanExecutor {
     Plan next = steps.sequel().after(result);
     if (next == null) {
       to.accept(result.reply());
-    } else {
-      run(next, to);
+      return;
     }
+    if (result.exceedsTransaction()) {
+      to.onLongWait();
+    }
+    run(next, to);
   }
 
   private void runRefined(Plan.Refined plan, Recipient to) {
     read(
         plan.read(),
         reply -> {
-          to.onAwaitingAllNodes();
+          to.onLongWait();
           run(plan.refine().apply(reply), to);
         });
   }
@@ -151,10 +154,19 @@ public final class PlanExecutor {
     } else if (!each.isWatch()
         && areAtomic(each.parts(), part -> part.keys().get(0))
         && !each.isRetry()) {
-      runAtomically(each.parts(), each::join, to);
+      if (each.isDeletion() && !hasLinearizableKey(each)) {
+        new Deletion(coordinator, this::sendAtomically, each, to).run();
+      } else {
+        runAtomically(each.parts(), each::join, to);
+      }
     } else {
       new JoinedReplies(this::runSingle, each, to).run();
     }
+  }
+
+  private boolean hasLinearizableKey(Plan.Each each) {
+    return each.parts().stream()
+        .anyMatch(part -> coordinator.keyspaceOf(part.keys().get(0)).isLinearizable());
   }
 
   private void runCombined(Plan.Combine combine, Recipient to) {
@@ -189,6 +201,17 @@ public final class PlanExecutor {
 
   private void runAtomically(
       List<? extends Plan.Single> parts, Function<Reply[], Reply> join, Recipient to) {
+    sendAtomically(
+        parts,
+        result ->
+            to.accept(
+                Failures.orReply(
+                    result,
+                    all -> join.apply(repliesTo(parts, ((UpdateResult.Sequence) all).results())))));
+  }
+
+  private void sendAtomically(
+      List<? extends Plan.Single> parts, Consumer<Result<UpdateResult>> done) {
     AtomicParts update = AtomicParts.of(parts);
     update.send(
         coordinator,
@@ -197,10 +220,7 @@ public final class PlanExecutor {
         0,
         result -> {
           ledger.note(update.keys(), result);
-          to.accept(
-              Failures.orReply(
-                  result,
-                  all -> join.apply(repliesTo(parts, ((UpdateResult.Sequence) all).results()))));
+          done.accept(result);
         });
   }
 

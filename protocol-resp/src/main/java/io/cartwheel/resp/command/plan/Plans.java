@@ -55,7 +55,8 @@ public final class Plans {
         yield new Plan.Each(
             each.parts().stream().map(part -> mapSingle(part, change)).toList(),
             each.join(),
-            each.participle());
+            each.participle(),
+            each.isDeletion());
       }
       case STEPS -> {
         Plan.Steps steps = (Plan.Steps) plan;

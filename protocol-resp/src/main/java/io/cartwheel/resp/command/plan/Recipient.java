@@ -21,8 +21,8 @@ public interface Recipient extends Consumer<Reply> {
   void acceptPages(Plan.Pages pages);
 
   /**
-   * The reply may have to wait for a silent gateway or a distant site, which must not hold up other
-   * clients. From any thread.
+   * The reply may have to wait for a silent gateway, a distant site or many transactions, which
+   * must not hold up other clients. From any thread.
    */
-  default void onAwaitingAllNodes() {}
+  default void onLongWait() {}
 }

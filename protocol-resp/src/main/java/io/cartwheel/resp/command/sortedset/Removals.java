@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.cartwheel.cluster.collection.Elements;
 import io.cartwheel.cluster.collection.Ranking;
+import io.cartwheel.cluster.collection.Rewrite;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.collection.Action;
 import io.cartwheel.resp.command.collection.Step;
@@ -26,19 +27,30 @@ final class Removals {
   static Action.Parser ofRange(By by, KeyEvent event) {
     return argv -> {
       Selection selection = Selection.parse(by, argv[2], argv[3], false);
-      return step -> {
-        Ranking byScore = SortedSets.members(step, 0).byValue();
-        Span span = selection.in(byScore);
-        Span slice = slice(step, byScore, span, false);
-        Reply removed =
-            Reply.integer(remove(step, 0, byScore.names(slice.from(), slice.to()), event));
-        if (slice.size() == span.size()) {
-          return removed;
-        }
-        Span rest = new Span(span.from(), span.to() - slice.size());
-        return step.goOn(removed, by == By.RANK ? withRanks(argv, rest, byScore.size()) : argv);
-      };
+      return step -> removeRange(step, argv, by, selection, event);
     };
+  }
+
+  private static Reply removeRange(
+      Step step, byte[][] argv, By by, Selection selection, KeyEvent event) throws ReplyException {
+    Ranking byScore = SortedSets.members(step, 0).byValue();
+    Span span = selection.in(byScore);
+    if (step.isWhole()) {
+      List<Rewrite.Range> kept =
+          List.of(new Rewrite.Range(0, span.from()), new Rewrite.Range(span.to(), byScore.size()));
+      if (step.key(0).tryKeepOnly(byScore, kept)) {
+        step.tell(0, event);
+        return Reply.integer(span.size());
+      }
+      step.execution().expectRows(span.size());
+    }
+    Span slice = slice(step, byScore, span, false);
+    Reply removed = Reply.integer(remove(step, 0, byScore.names(slice.from(), slice.to()), event));
+    if (slice.size() == span.size()) {
+      return removed;
+    }
+    Span rest = new Span(span.from(), span.to() - slice.size());
+    return step.goOn(removed, by == By.RANK ? withRanks(argv, rest, byScore.size()) : argv);
   }
 
   /**

@@ -62,7 +62,7 @@ public final class SortedSetCommands {
         CollectionCommand.of(
             removing("zremrangebyscore", 4, "1.2.0").complexity(EACH).arguments("key min max"),
             "Removes the members between two scores.",
-            Removals.ofRange(By.SCORE, KeyEvent.ZREMRANGEBYSCORE)),
+            ScoreSweep::parse),
         CollectionCommand.of(
             removing("zremrangebylex", 4, "2.8.9").complexity(EACH).arguments("key min max"),
             "Removes the members between two names.",

@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command.stream;
 
+import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.collection.Action;
@@ -26,8 +27,9 @@ final class EntryCommands {
     Replies.require(
         !wanted.hasSequence() || wanted.given().isAfter(StreamId.MIN),
         "The ID specified in XADD must be greater than 0-0");
-    return step ->
-        add(step, options, wanted, Arrays.asList(argv).subList(options.end() + 1, argv.length));
+    List<byte[]> fields = Arrays.asList(argv).subList(options.end() + 1, argv.length);
+    Action.Removal trimming = step -> add(step, options, wanted, fields);
+    return options.trims() ? trimming : step -> add(step, options, wanted, fields);
   }
 
   private static Reply add(Step step, TrimOptions options, NewId wanted, List<byte[]> fields)
@@ -58,16 +60,19 @@ final class EntryCommands {
     return id.reply();
   }
 
-  static Action trim(byte[][] argv) throws ReplyException {
+  static Action.Removal trim(byte[][] argv) throws ReplyException {
     TrimOptions options = new TrimOptions(argv, false);
     if (options.end() < argv.length) {
       throw new ReplyException(Arguments.SYNTAX_ERROR);
     }
     options.check(false);
     return step -> {
+      if (step.hasLostCollection(ElementKind.ENTRY)) {
+        return Reply.ZERO;
+      }
       Trimming trimming =
           new Trimming(step, StreamKey.of(step, 0), options, Portion.toRemove(step));
-      int removed = trimming.apply();
+      long removed = trimming.apply();
       return trimming.isComplete()
           ? Reply.integer(removed)
           : step.goOn(Reply.integer(removed), options.after(removed, step.limits()));

@@ -13,8 +13,7 @@ record Portion(long entries, long bytes) {
 
   /** For a command that goes on in another step, which it cannot in a transaction. */
   static Portion toRemove(Step step) {
-    return new Portion(
-        step.slice(), step.slice() == Long.MAX_VALUE ? Long.MAX_VALUE : bytesOf(step));
+    return new Portion(step.slice(), step.sliceBytes());
   }
 
   private static long bytesOf(Step step) {

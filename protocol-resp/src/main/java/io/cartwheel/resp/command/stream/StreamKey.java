@@ -5,6 +5,7 @@ import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Elements;
 import io.cartwheel.cluster.collection.ExecutionContext;
+import io.cartwheel.cluster.collection.Rewrite;
 import io.cartwheel.cluster.version.Dot;
 import io.cartwheel.resp.command.EncodingLimits;
 import io.cartwheel.resp.command.collection.Step;
@@ -132,11 +133,26 @@ final class StreamKey {
 
   /** Removes the first entries. */
   void trim(long count) {
-    List<Span> removed = remove(Entry.in(all().first(count)), StreamId.MIN);
     Gaps gaps = new Gaps(draft);
+    // Gaps are updated from the spans of the removed entries, which a rewrite does not read.
+    if (gaps.isEmpty() && tryKeepFrom(count)) {
+      return;
+    }
+    draft.execution().expectRows(count);
+    List<Span> removed = remove(Entry.in(all().first(count)), StreamId.MIN);
     if (!gaps.isEmpty()) {
       gaps.onRemoved(removed);
     }
+  }
+
+  private boolean tryKeepFrom(long rank) {
+    StreamId lastId = lastId();
+    long added = added();
+    if (!draft.tryKeepOnly(entries.byName(), List.of(new Rewrite.Range(rank, length())))) {
+      return false;
+    }
+    reset(lastId, maxDeletedId(), added);
+    return true;
   }
 
   /** Removes the entries of these names, which may lie between others. */

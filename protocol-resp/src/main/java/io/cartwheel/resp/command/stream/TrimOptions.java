@@ -75,7 +75,7 @@ final class TrimOptions {
         "syntax error, LIMIT cannot be used without the special ~ option");
   }
 
-  private boolean trims() {
+  boolean trims() {
     return maxLength != NOT_GIVEN || minId != null;
   }
 

@@ -14,7 +14,11 @@ final class Trimming {
   private final Step step;
   private final StreamKey stream;
   private final ReferencePolicy policy;
+
+  /** Only for ACKED; the other policies remove the first entries, which need no names. */
   private final List<byte[]> names = new ArrayList<>();
+
+  private final long size;
   private final boolean isComplete;
 
   /**
@@ -29,13 +33,15 @@ final class Trimming {
     Ranks surplus = options.surplus(stream, step.limits());
     if (surplus.size() == 0) {
       isComplete = true;
+      size = 0;
     } else if (policy == ReferencePolicy.ACKED) {
       // Each removal between living entries also writes a gap.
       isComplete = chooseAcked(options.candidates(stream), surplus.size(), portion.dividedBy(3));
+      size = names.size();
     } else {
       int changesEach = policy == ReferencePolicy.DELREF ? 1 + references().groupCount() : 1;
-      names.addAll(portion.dividedBy(changesEach).of(surplus).names());
-      isComplete = names.size() == surplus.size();
+      size = portion.dividedBy(changesEach).of(surplus).size();
+      isComplete = size == surplus.size();
     }
   }
 
@@ -45,8 +51,8 @@ final class Trimming {
     Interval delivered = new Interval(StreamId.MIN, references.deliveredUpTo());
     Ranks rest = candidates.first(stream.within(delivered).size());
     long bytes = 0;
-    for (long size = FIRST_CHUNK; rest.size() > 0 && names.size() < wanted; size *= 2) {
-      List<byte[]> chunk = rest.first(size).names();
+    for (long most = FIRST_CHUNK; rest.size() > 0 && names.size() < wanted; most *= 2) {
+      List<byte[]> chunk = rest.first(most).names();
       Set<StreamId> pending =
           references.pending(
               new Interval(StreamId.of(chunk.get(0)), StreamId.of(chunk.get(chunk.size() - 1))));
@@ -59,7 +65,7 @@ final class Trimming {
           bytes += rest.order().bytesAt(rest.from() + i);
         }
       }
-      rest = rest.withoutFirst(size);
+      rest = rest.withoutFirst(most);
     }
     return true;
   }
@@ -68,8 +74,8 @@ final class Trimming {
     return new References(stream);
   }
 
-  int size() {
-    return names.size();
+  long size() {
+    return size;
   }
 
   /** False if more must be removed in a later step. */
@@ -78,19 +84,21 @@ final class Trimming {
   }
 
   /** Removes them; returns how many they are. */
-  int apply() {
-    if (names.isEmpty()) {
+  long apply() {
+    if (size == 0) {
       return 0;
     }
-    if (policy == ReferencePolicy.ACKED) {
-      stream.trim(names);
-    } else {
-      stream.trim(names.size());
-    }
-    if (policy == ReferencePolicy.DELREF) {
-      references().remove(names.stream().map(StreamId::of).toList());
+    switch (policy) {
+      case ACKED -> stream.trim(names);
+      case KEEPREF -> stream.trim(size);
+      case DELREF -> {
+        step.execution().expectRows(size);
+        List<StreamId> ids = stream.all().first(size).names().stream().map(StreamId::of).toList();
+        stream.trim(size);
+        references().remove(ids);
+      }
     }
     step.tell(0, KeyEvent.XTRIM);
-    return names.size();
+    return size;
   }
 }

@@ -254,7 +254,7 @@ public final class PendingCall extends ParsedCommand implements Recipient, Clien
   }
 
   @Override
-  public void onAwaitingAllNodes() {
+  public void onLongWait() {
     client().run(this::detach);
   }
 

@@ -66,6 +66,7 @@ final class Run<R> implements TransactionRun<R> {
   private final Host host;
   private final RequestId id;
   private final long changesBefore;
+  private final long bytesBefore;
   private final AtomicBoolean isEnded = new AtomicBoolean();
   private long commands;
   private long bodyBytes;
@@ -90,6 +91,7 @@ final class Run<R> implements TransactionRun<R> {
     this.host = host;
     this.id = member.id(executor.ids());
     this.changesBefore = runner.changes();
+    this.bytesBefore = workspace.usedBytes();
   }
 
   /** On the attempt's loop, or on the thread of a body that blocks. */
@@ -152,6 +154,7 @@ final class Run<R> implements TransactionRun<R> {
     ExecutionContext context = runner.newContext(keys, id, maxBytes);
     context.numberCommand(commands);
     context.importAs(importMark);
+    context.limitMemory(limitBytes, bytesBefore);
     if (!isOnLoop) {
       context.limitElements(
           limitBytes / READ_ELEMENT_BYTES,
@@ -211,6 +214,11 @@ final class Run<R> implements TransactionRun<R> {
   @Override
   public long sizeBytes() {
     return workspace.usedBytes();
+  }
+
+  @Override
+  public long limitBytes() {
+    return executor.memory().limitBytes();
   }
 
   @Override
