@@ -13,12 +13,6 @@ enum GatewayCliff {
       ".*/(H(SET|DEL|EXPIRE)|S(ADD|REM|POP|UNIONSTORE|ORT)|Z(ADD|REM|POPMIN|(UNION|RANGE)STORE)"
           + "|RPUSH|LPOP|X(READGROUP|AUTOCLAIM|CLAIM|ACK|DEL)|EVAL) .*"),
 
-  REMOVALS(
-      "`LTRIM`, `LREM`, `ZREMRANGEBYSCORE` or `XTRIM` of a long backlog; `DEL` of very many keys",
-      Effect.REFUSAL,
-      "Remove some ten thousand elements or keys at a time.",
-      ".*/(LTRIM|LREM|ZREMRANGEBYSCORE|XTRIM|DEL) .*"),
-
   WHOLE_KEY(
       "`RENAME`, `COPY` or `RESTORE` of a very large collection",
       Effect.REFUSAL,

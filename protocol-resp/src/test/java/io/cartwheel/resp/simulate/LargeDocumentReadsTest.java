@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Paths on a large document, at four nodes of which one is no owner. */
+/** Paths on a large document, at four nodes of which one is no owner, and at a gateway. */
 @Tag("slow")
 class LargeDocumentReadsTest {
   /** More than half of the largest value. */
@@ -27,7 +27,7 @@ class LargeDocumentReadsTest {
 
   @AfterEach
   void stop() {
-    simulation.nodes.forEach(SimulatedNode::close);
+    simulation.allNodes().forEach(SimulatedNode::close);
   }
 
   @ParameterizedTest
@@ -56,9 +56,9 @@ class LargeDocumentReadsTest {
   @EnumSource(Consistency.class)
   void shortReply_leavesTheDocumentAtItsOwners(Consistency level) {
     start(level);
-    simulation.nodes.forEach(node -> at(node, List.of(new Call("JSON.GET", "k"))));
+    simulation.allNodes().forEach(node -> at(node, List.of(new Call("JSON.GET", "k"))));
 
-    for (SimulatedNode node : simulation.nodes) {
+    for (SimulatedNode node : simulation.allNodes()) {
       Runnable read =
           () -> assertEquals("[1]", at(node, List.of(new Call("JSON.GET", "k", "$.few[0]"))));
       double bytes = simulation.meter.measure(read).get(Cost.BYTES);
@@ -98,6 +98,10 @@ class LargeDocumentReadsTest {
 
   private void start(Consistency level) {
     simulation = Simulation.startSteady(4, 1, level, directory);
+    if (level == Consistency.TRANSACTIONAL) {
+      simulation.gateways.add();
+      simulation.gateways.startAll();
+    }
     simulation.query("JSON.SET", "k", "$", DOCUMENT);
   }
 
@@ -108,7 +112,7 @@ class LargeDocumentReadsTest {
   }
 
   private void assertEverywhere(String reply, Object... words) {
-    for (SimulatedNode node : simulation.nodes) {
+    for (SimulatedNode node : simulation.allNodes()) {
       assertEquals(reply, at(node, List.of(new Call(words))), words[0] + " at " + node);
       assertEquals(
           reply,
