@@ -219,6 +219,8 @@ public interface Coordinator {
    * @param includesHidden whether keys whose values have all lost to concurrent writes are wanted
    *     too
    * @param prefix keys without it may be left out, and count towards the limit all the same
+   * @param names null, or accepts the keys that are wanted, by their names. Only those then count
+   *     towards the limit, and the page goes on until it has enough or has spent its budget
    */
   @SuppressWarnings("ArrayRecordComponent")
   record ScanRequest(
@@ -232,7 +234,8 @@ public interface Coordinator {
       IntPredicate types,
       Predicate<Reading> filter,
       boolean includesHidden,
-      byte[] prefix) {
+      byte[] prefix,
+      @Nullable Predicate<byte[]> names) {
     /** A prefix travels with the request for each partition, so a longer one is cut. */
     private static final int MAX_PREFIX_BYTES = 256;
 
@@ -256,7 +259,8 @@ public interface Coordinator {
           type -> true,
           key -> true,
           false,
-          new byte[0]);
+          new byte[0],
+          null);
     }
 
     /** A page of all partitions that asks as many owners as a read does. */
@@ -282,7 +286,8 @@ public interface Coordinator {
           types,
           filter,
           includesHidden,
-          prefix);
+          prefix,
+          names);
     }
 
     /** The same request with {@link #includesHidden}. */
@@ -298,7 +303,8 @@ public interface Coordinator {
           types,
           filter,
           true,
-          prefix);
+          prefix,
+          names);
     }
 
     /** The same request for the keys that these {@link #types} and this {@link #filter} accept. */
@@ -314,7 +320,8 @@ public interface Coordinator {
           wantedTypes,
           wanted,
           includesHidden,
-          prefix);
+          prefix,
+          names);
     }
 
     /** The same request with a {@link #prefix}. */
@@ -331,7 +338,25 @@ public interface Coordinator {
           types,
           filter,
           includesHidden,
-          cut);
+          cut,
+          names);
+    }
+
+    /** The same request with other {@link #names}. */
+    public ScanRequest matching(@Nullable Predicate<byte[]> wanted) {
+      return new ScanRequest(
+          database,
+          from,
+          to,
+          limit,
+          granularityBits,
+          misses,
+          partitions,
+          types,
+          filter,
+          includesHidden,
+          prefix,
+          wanted);
     }
   }
 

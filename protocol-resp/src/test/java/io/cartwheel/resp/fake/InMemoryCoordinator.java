@@ -430,6 +430,7 @@ public final class InMemoryCoordinator implements Coordinator {
       }
       if (Database.contains(request.database(), key)
           && request.partitions().contains(key.partition(PARTITIONS))
+          && (request.names() == null || request.names().test(key.bytes()))
           && reading(key).live().stream().anyMatch(value -> request.types().test(value.type()))) {
         keys.add(key);
       }

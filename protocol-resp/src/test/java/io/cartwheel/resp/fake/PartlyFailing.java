@@ -1,5 +1,6 @@
 package io.cartwheel.resp.fake;
 
+import java.util.function.Function;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.ScanPage;
 import io.cartwheel.cluster.request.Failure;
@@ -43,6 +44,9 @@ public final class PartlyFailing implements Coordinator {
 
   /** So many of the next counts find the owners still scanning. */
   public final AtomicInteger unfinishedCounts = new AtomicInteger();
+
+  /** Is given each scan, and may return a failure for it. */
+  public volatile Function<ScanRequest, Failure> onScan = request -> null;
 
   public final AtomicInteger transactions = new AtomicInteger();
 
@@ -106,6 +110,11 @@ public final class PartlyFailing implements Coordinator {
 
   @Override
   public void scan(ScanRequest request, Consumer<Result<ScanPage>> done) {
+    Failure failure = onScan.apply(request);
+    if (failure != null) {
+      done.accept(new Result<>(null, failure));
+      return;
+    }
     healthy.scan(
         new ScanRequest(
             request.database(),
@@ -118,7 +127,8 @@ public final class PartlyFailing implements Coordinator {
             request.types(),
             request.filter(),
             request.includesHidden(),
-            request.prefix()),
+            request.prefix(),
+ request.names()),
         done);
   }
 

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.coordinate.walk;
 
+import java.util.function.Predicate;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.read.QuorumRead;
 import io.cartwheel.cluster.format.Feature;
@@ -44,7 +45,7 @@ public final class ScanOperation {
   /** A page passes over at most about this many rows, plus what it first asked for. */
   static final int MAX_PASSED_ROWS = 8192;
 
-  /** A page ends once its keys have so many bytes. */
+  /** A page ends once the keys that it has received have so many bytes. */
   static final int MAX_KEY_BYTES = 1 << 20;
 
   /** The most rows asked for at once, from all partitions after the first. */
@@ -83,7 +84,7 @@ public final class ScanOperation {
   private long keyBytes;
   private int awaited;
 
-  /** How many keys the owners have left out because they lack the prefix. */
+  /** How many keys count towards the limit that the owners have left out for their prefix. */
   private long mismatches;
 
   /** How much of the ring has been read, in partitions. */
@@ -245,11 +246,16 @@ public final class ScanOperation {
     disputed = page.disputed();
     // The keys after a dispute are read again, and count then.
     int leftOut = disputed == 0 ? scan.mismatches() : 0;
-    mismatches += leftOut;
+    Predicate<byte[]> names = request.names();
+    mismatches += names == null ? leftOut : 0;
     passedRows += (long) page.rows() + leftOut;
     covered += partitionsBetween(range.from(), page.until());
-    page.live().forEach(key -> keyBytes += key.bytes().length);
-    keys.addAll(page.live());
+    for (Key key : page.live()) {
+      keyBytes += key.bytes().length;
+      if (names == null || names.test(key.bytes())) {
+        keys.add(key);
+      }
+    }
     boolean whole = page.until().equals(range.to());
     at = whole ? after(range.to()) : page.until();
     atEnd = whole && at.equals(to);

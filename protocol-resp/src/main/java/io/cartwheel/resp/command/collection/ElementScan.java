@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command.collection;
 
+import java.util.stream.LongStream;
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
@@ -33,6 +34,12 @@ public final class ElementScan {
 
   private static final int MAX_PAGE_BYTES = 1 << 20;
 
+  /** A page with few matches examines up to so many names, whatever its COUNT. */
+  private static final int MAX_SEARCHED = 1_024;
+
+  /** Each step of that search may wait for the disk, and then repeats the steps before it. */
+  private static final int SEARCH_GROWTH = 4;
+
   /** Of MATCH on one page: it can take the length of the pattern times that of the names. */
   private static final int MAX_MOVES = 1 << 26;
 
@@ -61,6 +68,7 @@ public final class ElementScan {
   private final Type type;
   private long count = DEFAULT_COUNT;
   private Predicate<byte[]> matches = name -> true;
+  private boolean hasPattern;
   private boolean showsValues = true;
   private int moves;
 
@@ -77,6 +85,7 @@ public final class ElementScan {
       } else if (Args.is(option, "MATCH") && at < argv.length) {
         byte[] pattern = argv[at++];
         GlobPattern glob = new GlobPattern(pattern);
+        hasPattern = true;
         // As a pattern, it would not match the empty name.
         matches = Args.is(pattern, "*") ? name -> true : name -> glob.matches(name, this::onMove);
       } else if (Args.is(option, "NOVALUES")) {
@@ -141,17 +150,49 @@ public final class ElementScan {
   private Reply page(Draft key, long cursor) throws ReplyException {
     List<Element> all = type.compact.elementsOf(key);
     if (all != null) {
-      return reply(0, shown(all));
+      return reply(0, shown(matching(all)));
     }
     Ranking ranking = key.elements(type.kind).byName();
     long from = rank(ranking, cursor);
     if (from == ranking.size()) {
       return reply(0, List.of());
     }
-    long last = from + ranking.fitting(from, from + count, false, MAX_PAGE_BYTES) - 1;
-    long next = ElementKind.cursorOf(ranking.names(last, last + 1).get(0)) + 1;
-    long to = rank(ranking, next);
-    return reply(to == ranking.size() ? 0 : next, shown(ranking.range(from, to)));
+    PageEnd end = PageEnd.after(ranking, from, count);
+    List<Element> found = matching(ranking.range(from, end.rank));
+    // As with SCAN, a first call may be only a probe.
+    while (hasPattern && cursor != 0 && 2L * found.size() < count && end.rank < ranking.size()) {
+      long searched = Math.min(SEARCH_GROWTH * (end.rank - from), MAX_SEARCHED);
+      PageEnd further = searched > end.rank - from ? PageEnd.after(ranking, from, searched) : end;
+      long[] ranks = further.rank > end.rank ? search(ranking, end.rank, further.rank) : null;
+      if (ranks == null) {
+        break;
+      }
+      found.addAll(ranking.atEach(ranks));
+      end = further;
+    }
+    return reply(end.rank == ranking.size() ? 0 : end.cursor, shown(found));
+  }
+
+  /** Where the next page begins. */
+  private record PageEnd(long rank, long cursor) {
+    /** The end of a page with about so many elements, or fewer if they are long. */
+    static PageEnd after(Ranking ranking, long from, long count) {
+      long last = from + ranking.fitting(from, from + count, false, MAX_PAGE_BYTES) - 1;
+      long cursor = ElementKind.cursorOf(ranking.names(last, last + 1).get(0)) + 1;
+      return new PageEnd(ElementScan.rank(ranking, cursor), cursor);
+    }
+  }
+
+  /** The ranks whose names match; no row is read. Null if the pattern takes too long for them. */
+  private long @Nullable [] search(Ranking ranking, long from, long to) {
+    List<byte[]> names = ranking.names(from, to);
+    try {
+      return LongStream.range(from, to)
+          .filter(rank -> matches.test(names.get((int) (rank - from))))
+          .toArray();
+    } catch (StepTooLarge tooSlow) {
+      return null;
+    }
   }
 
   private static long rank(Ranking ranking, long cursor) {
@@ -175,12 +216,19 @@ public final class ElementScan {
     }
   }
 
-  private List<Reply> shown(List<Element> elements) throws ReplyException {
+  private List<Element> matching(List<Element> elements) throws ReplyException {
+    List<Element> found = new ArrayList<>();
+    for (Element element : elements) {
+      if (isMatch(element.name())) {
+        found.add(element);
+      }
+    }
+    return found;
+  }
+
+  private List<Reply> shown(List<Element> elements) {
     List<Reply> items = new ArrayList<>();
     for (Element element : elements) {
-      if (!isMatch(element.name())) {
-        continue;
-      }
       if (showsValues) {
         type.show.accept(element, items);
       } else {

@@ -131,7 +131,9 @@ final class WalkCommands {
                 true,
                 call.services().scope())
             .accepting(types, key -> true)
-            .withPrefix(pattern == null ? new byte[0] : pattern.literalPrefix());
+            .withPrefix(pattern == null ? new byte[0] : pattern.literalPrefix())
+            // A first call may be only a probe. A client that goes on wants all the matches.
+            .matching(pattern == null || cursor == 0 ? null : wanted);
     return new Plan.Task(done -> new ScanCall(call, request, count, wanted, done).start());
   }
 

@@ -90,7 +90,8 @@ final class ScanCache {
     }
     clear();
     nextPosition = request.from();
-    stretch = request.withPrefix(prefix);
+    // The stretch must also serve other patterns.
+    stretch = request.withPrefix(prefix).matching(null);
     return stretch;
   }
 
