@@ -41,8 +41,9 @@ final class FlushProgress {
     ports.metrics().flushedKeys.inc(count);
   }
 
-  void onPartitionEnded() {
-    partitionsDone++;
+  /** So many partitions are flushed, or have failed for good. */
+  void onPartitionsEnded(int count) {
+    partitionsDone += count;
   }
 
   void setPartitionsLeft(int count) {

@@ -11,7 +11,7 @@ import java.util.Queue;
 final class PageQueue {
   static final int AT_ONCE = 4;
 
-  /** At most one for each partition that is being flushed. */
+  /** At most one for each walk. */
   private final Queue<Runnable> waiting = new ArrayDeque<>();
 
   private int running;
