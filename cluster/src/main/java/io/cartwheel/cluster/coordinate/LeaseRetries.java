@@ -1,9 +1,11 @@
 package io.cartwheel.cluster.coordinate;
 
 import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.request.Caller;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.ScanPage;
 import io.cartwheel.cluster.request.Failure;
+import io.cartwheel.cluster.request.Reservation;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.TransactionRequest;
 import io.cartwheel.cluster.ring.Key;
@@ -80,6 +82,11 @@ public record LeaseRetries(Coordinator behind, LeaseStatus lease, EventLoop cont
     } else {
       retry.run();
     }
+  }
+
+  @Override
+  public Reservation reserve(Caller caller, long holdMillis) {
+    return behind.reserve(caller, holdMillis);
   }
 
   @Override

@@ -3,9 +3,11 @@ package io.cartwheel.cluster.coordinate;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.transaction.Transactions;
 import io.cartwheel.cluster.request.CacheTraffic;
+import io.cartwheel.cluster.request.Caller;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.ScanPage;
 import io.cartwheel.cluster.request.Failure;
+import io.cartwheel.cluster.request.Reservation;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.SingleStep;
 import io.cartwheel.cluster.request.Trait;
@@ -300,6 +302,13 @@ public final class ServingCoordinator implements Coordinator {
     } else {
       hold.defer(() -> beginTransaction(request, done));
     }
+  }
+
+  @Override
+  public Reservation reserve(Caller caller, long holdMillis) {
+    return closed() == null && time.isOpen()
+        ? transactions.reserve(caller, holdMillis)
+        : Reservation.NONE;
   }
 
   @Override

@@ -201,6 +201,9 @@ public enum Feature {
 
   /** A restore sends pages of keys to their owners, so every member must take them. */
   RESTORE_PAGES(7),
+
+  /** Owners hold writers off a key for a client whose WATCH keeps failing. */
+  KEY_RESERVATIONS(7),
   ;
 
   private final int version;

@@ -182,6 +182,8 @@ public sealed interface Message
           TransactionMessages.Open,
           TransactionMessages.LockWithoutValue,
           TransactionMessages.Fetch,
+          ReservationMessages.ReserveKey,
+          ReservationMessages.HoldKey,
           TransactionMessages.Apply {}
 
   /** A request from another site; see {@link SiteMessages}. */

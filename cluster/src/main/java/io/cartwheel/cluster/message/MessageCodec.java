@@ -57,6 +57,7 @@ public final class MessageCodec {
               BulkFormats.ALL,
               BulkReadFormats.ALL,
               FetchFormats.ALL,
+              ReservationFormats.ALL,
               TransactionFormats.ALL)
           .flatMap(List::stream)
           .toList();

@@ -48,6 +48,15 @@ public interface Coordinator {
     throw new UnsupportedOperationException("transactions");
   }
 
+  /**
+   * Begins a reservation, which lets only this caller's transactions pass.
+   *
+   * @param holdMillis how long it should last at most; the cluster has a limit of its own
+   */
+  default Reservation reserve(Caller caller, long holdMillis) {
+    return Reservation.NONE;
+  }
+
   /** One page of live keys, in order of position. */
   void scan(ScanRequest request, Consumer<Result<ScanPage>> done);
 

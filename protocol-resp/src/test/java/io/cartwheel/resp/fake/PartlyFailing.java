@@ -1,6 +1,5 @@
 package io.cartwheel.resp.fake;
 
-import java.util.function.Function;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.ScanPage;
 import io.cartwheel.cluster.request.Failure;
@@ -19,6 +18,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** A coordinator that fails requests for some keys, always or a few times. */
 public final class PartlyFailing implements Coordinator {
@@ -128,7 +128,7 @@ public final class PartlyFailing implements Coordinator {
             request.filter(),
             request.includesHidden(),
             request.prefix(),
- request.names()),
+            request.names()),
         done);
   }
 

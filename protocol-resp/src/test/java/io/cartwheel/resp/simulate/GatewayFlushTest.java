@@ -44,7 +44,6 @@ class GatewayFlushTest extends GatewayFixture {
     Map<Cost, Double> costs =
         simulation.meter.measure(() -> assertEquals(List.of("OK"), ask("FLUSHDB")));
 
-    System.out.println("FIG flush " + costs);
     assertTrue(costs.get(Cost.ROUNDS) < 12, costs::toString);
     assertEquals(List.of(), ask("KEYS", "*"));
   }

@@ -28,6 +28,7 @@ import io.cartwheel.cluster.request.Caller;
 import io.cartwheel.cluster.request.Coordinator.QueryRequest;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Failure;
+import io.cartwheel.cluster.request.Reservation;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.TransactionRequest;
 import io.cartwheel.cluster.request.TransactionRoute;
@@ -239,6 +240,10 @@ public final class Transactions implements TransactionRoute {
 
   public <R> void transact(TransactionRequest<R> request, Consumer<Result<R>> done) {
     scheduler.submit(request, done);
+  }
+
+  public Reservation reserve(Caller caller, long holdMillis) {
+    return scheduler.reserve(caller, holdMillis);
   }
 
   @Override

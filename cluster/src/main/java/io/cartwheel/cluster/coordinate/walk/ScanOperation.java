@@ -1,6 +1,5 @@
 package io.cartwheel.cluster.coordinate.walk;
 
-import java.util.function.Predicate;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.read.QuorumRead;
 import io.cartwheel.cluster.format.Feature;
@@ -18,6 +17,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * One page of a walk over the ring. Takes one wanted partition after the other until there are

@@ -69,8 +69,9 @@ public final class Transaction {
   }
 
   private final long maxBytes;
+  private final WatchRetries retries = new WatchRetries();
   private List<Command> commands = new ArrayList<>();
-  private WatchedKeys watched = new WatchedKeys();
+  private WatchedKeys watched = new WatchedKeys(retries);
   private boolean isRefused;
 
   /** -1 without MULTI. */
@@ -125,8 +126,13 @@ public final class Transaction {
 
   /** DISCARD, RESET: forgets the commands, and watches no key any more. */
   public void end() {
+    watched.release();
+    clear();
+  }
+
+  private void clear() {
     commands = new ArrayList<>();
-    watched = new WatchedKeys();
+    watched = new WatchedKeys(retries);
     isRefused = false;
     count = -1;
     sizeBytes = 0;
@@ -135,17 +141,17 @@ public final class Transaction {
   /** EXEC: ends the transaction; without one, keys stay watched. */
   public Block take() {
     if (!isOpen()) {
-      return new Block(false, false, List.of(), new WatchedKeys(), 0);
+      return new Block(false, false, List.of(), new WatchedKeys(retries), 0);
     }
     Block taken = new Block(true, isRefused, commands, watched, sizeBytes);
-    end();
+    clear();
     return taken;
   }
 
   /** WATCH; adds nothing in a transaction. */
   public Block watch(List<Key> keys) {
     if (isOpen()) {
-      return new Block(true, false, List.of(), new WatchedKeys(), 0);
+      return new Block(true, false, List.of(), new WatchedKeys(retries), 0);
     }
     return new Block(false, !watched.expect(keys, maxBytes), List.of(), watched, 0);
   }
@@ -173,7 +179,8 @@ public final class Transaction {
 
   /** UNWATCH. */
   public void unwatch() {
-    watched = new WatchedKeys();
+    watched.release();
+    watched = new WatchedKeys(retries);
   }
 
   /** How many commands wait for EXEC, -1 without MULTI; from any thread. */

@@ -1,5 +1,8 @@
 package io.cartwheel.resp.command.session;
 
+import io.cartwheel.cluster.request.Caller;
+import io.cartwheel.cluster.request.Coordinator;
+import io.cartwheel.cluster.request.Reservation;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.Reading;
 import java.util.LinkedHashSet;
@@ -9,6 +12,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /** The keys that a connection watches, and what was there when it began to. */
 public final class WatchedKeys {
@@ -25,6 +30,21 @@ public final class WatchedKeys {
 
   /** Whether there was no room for some key, or a read has shown another version of one. */
   private volatile boolean isSpoilt;
+
+  private final WatchRetries retries;
+
+  /** When the first WATCH began to read. */
+  private final AtomicLong begunNanos = new AtomicLong(Long.MAX_VALUE);
+
+  private @Nullable Reservation reservation;
+  private boolean isReleased;
+
+  /**
+   * @param retries of the connection
+   */
+  WatchedKeys(WatchRetries retries) {
+    this.retries = retries;
+  }
 
   /**
    * These are about to be read. On the connection's loop.
@@ -48,6 +68,56 @@ public final class WatchedKeys {
   /** About how many bytes they take. On the connection's loop. */
   public long sizeBytes() {
     return sizeBytes;
+  }
+
+  /**
+   * Whether WATCH should {@link #reserve} its keys before it reads them. On the connection's loop.
+   */
+  public boolean wantsReservation() {
+    return !isReleased && (reservation != null || retries.isStarving(first()));
+  }
+
+  /**
+   * Holds other clients' writes of these keys off until EXEC, if that comes soon. On the
+   * connection's loop.
+   *
+   * @param then run on any thread
+   */
+  public void reserve(Coordinator cluster, Caller caller, List<Key> more, Runnable then) {
+    if (reservation == null) {
+      reservation = cluster.reserve(caller, retries.takeHoldMillis());
+    }
+    reservation.add(more, then);
+  }
+
+  /** The keys are no longer watched. On the connection's loop. */
+  public void release() {
+    isReleased = true;
+    if (reservation != null) {
+      reservation.release();
+    }
+  }
+
+  /** A WATCH begins to read. From any thread. */
+  public void onReading(long nowNanos) {
+    begunNanos.accumulateAndGet(nowNanos, Math::min);
+  }
+
+  /** EXEC has compared the keys; only the first call counts. On the connection's loop. */
+  public void onCompared(boolean areUnchanged, long nowNanos) {
+    if (isReleased || begunNanos.get() > nowNanos) {
+      return;
+    }
+    release();
+    if (!areUnchanged) {
+      retries.onFailed(first(), nowNanos - begunNanos.get());
+    } else if (reservation == null) {
+      retries.onSucceeded(first());
+    }
+  }
+
+  private Key first() {
+    return keys.iterator().next();
   }
 
   /** WATCH has read a key; only the first time counts. From any thread. */

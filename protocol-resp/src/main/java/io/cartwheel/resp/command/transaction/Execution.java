@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Execution {
   private final Call exec;
+  private final WatchedKeys watched;
   private final long sizeBytes;
   private final Queue<Transaction.Command> remaining;
   private final Consumer<Reply> done;
@@ -37,6 +38,7 @@ final class Execution {
 
   private Execution(Call exec, Transaction.Block block, Consumer<Reply> done) {
     this.exec = exec;
+    this.watched = block.watched();
     this.sizeBytes = block.sizeBytes() + block.watched().sizeBytes();
     this.remaining = new ArrayDeque<>(block.commands());
     this.done = done;
@@ -45,7 +47,11 @@ final class Execution {
   static Plan plan(Call exec, Transaction.Block block) {
     WatchedKeys watched = block.watched();
     if (!watched.mayBeUnchanged()) {
-      return Plan.answering(Reply.NULL_ARRAY);
+      return new Plan.Local(
+          () -> {
+            watched.onCompared(false, exec.services().clock().monotonicNanos());
+            return Reply.NULL_ARRAY;
+          });
     }
     return new Plan.Task(
         done -> {
@@ -143,6 +149,8 @@ final class Execution {
   }
 
   private void onCommitted(TransactionBuilder transaction, List<Plan.Task> endings) {
+    watched.onCompared(
+        transaction.failedCondition() == 0, exec.services().clock().monotonicNanos());
     if (transaction.failedCondition() > 0) {
       done.accept(Reply.NULL_ARRAY);
     } else if (isSequential) {
@@ -171,6 +179,7 @@ final class Execution {
   }
 
   private void onFailed(Reply reply) {
+    watched.release();
     done.accept(
         !replies.isEmpty() && reply instanceof Reply.Error error
             ? Failures.afterSteps(error)

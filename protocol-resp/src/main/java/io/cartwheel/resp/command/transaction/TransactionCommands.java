@@ -10,6 +10,7 @@ import io.cartwheel.resp.command.Handler;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.Plan.Join;
 import io.cartwheel.resp.command.session.Transaction;
+import io.cartwheel.resp.command.session.WatchedKeys;
 import io.cartwheel.resp.command.update.MessageStep;
 import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.command.update.SliceQuery;
@@ -109,6 +110,21 @@ public final class TransactionCommands {
     if (block.isRefused()) {
       return new Plan.Local(() -> Reply.err("too many keys are watched"));
     }
+    WatchedKeys watched = block.watched();
+    if (!watched.wantsReservation()) {
+      return readVersions(call, watched);
+    }
+    return new Plan.Deferred(
+        next ->
+            watched.reserve(
+                call.services().coordinator(),
+                call.client().caller(),
+                call.keys(),
+                () -> call.client().run(() -> next.accept(readVersions(call, watched)))));
+  }
+
+  private static Plan readVersions(Call call, WatchedKeys watched) {
+    watched.onReading(call.services().clock().monotonicNanos());
     List<Plan.Read> reads =
         call.keys().stream()
             .map(
@@ -117,7 +133,7 @@ public final class TransactionCommands {
                         key,
                         (Plan.MetadataView)
                             (read, reading) -> {
-                              block.watched().onWatched(read, reading);
+                              watched.onWatched(read, reading);
                               return Reply.OK;
                             }))
             .toList();

@@ -4,13 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.SimulatedTime;
-import io.cartwheel.resp.fake.Console;
 import io.cartwheel.cluster.request.Coordinator.ScanRequest;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.cluster.site.ReadOnlyKeys;
 import io.cartwheel.resp.command.plan.WriteLedger;
+import io.cartwheel.resp.fake.Console;
 import io.cartwheel.resp.fake.InMemoryCoordinator;
 import io.cartwheel.resp.protocol.Reply;
 import java.nio.charset.StandardCharsets;
@@ -58,7 +58,8 @@ class CommonWalkTest {
   private List<Reply> start(PartitionSet scope) {
     List<Reply> reply = new ArrayList<>();
     flushes.start(
-        new Flushes.Request(0, PARTITIONS, scope, ReadOnlyKeys.NONE, new WriteLedger(console.faults)),
+        new Flushes.Request(
+            0, PARTITIONS, scope, ReadOnlyKeys.NONE, new WriteLedger(console.faults)),
         reply::add);
     return reply;
   }
@@ -78,7 +79,12 @@ class CommonWalkTest {
   }
 
   private List<Integer> walkedAlone() {
-    return pages.stream().filter(page -> page.size() == 1).map(page -> page.get(0)).distinct().sorted().toList();
+    return pages.stream()
+        .filter(page -> page.size() == 1)
+        .map(page -> page.get(0))
+        .distinct()
+        .sorted()
+        .toList();
   }
 
   @Test

@@ -75,13 +75,25 @@ final class Batch extends Operation implements BatchAttempt.Listener {
    * @param faultNanos as the batch before it has ended, for which its members have waited
    */
   Batch(ExecutorShard executor, List<Member<?>> members, long faultNanos, Listener listener) {
+    this(executor, members, faultNanos, listener, executor.shard().hybrid().tick());
+  }
+
+  /**
+   * @param age which no other batch of this node has while this one is under way
+   */
+  Batch(
+      ExecutorShard executor,
+      List<Member<?>> members,
+      long faultNanos,
+      Listener listener,
+      long age) {
     super(executor.shard());
     this.executor = executor;
     this.members = members;
     this.faultNanos = faultNanos;
     this.listener = listener;
     this.optimisticAttempts = faultNanos == NO_FAULT ? OPTIMISTIC_ATTEMPTS : 0;
-    this.age = shard.hybrid().tick();
+    this.age = age;
   }
 
   /** Makes the next attempt, without the members whose clients have given up. */

@@ -2,12 +2,15 @@ package io.cartwheel.cluster.coordinate.transaction.execute;
 
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.request.Caller;
 import io.cartwheel.cluster.request.Failure;
+import io.cartwheel.cluster.request.Reservation;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.TransactionRequest;
 import io.cartwheel.cluster.ring.Key;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +42,9 @@ public final class BatchScheduler {
     /** Whether the present batch is the rest of one that was split. */
     private boolean isClosed;
 
+    /** Set if its only batch runs with the age of this reservation. */
+    private @Nullable ClientReservation reservation;
+
     Lane(ExecutorShard executor, List<Key> keys) {
       this.executor = executor;
       this.keys = keys;
@@ -51,6 +57,9 @@ public final class BatchScheduler {
 
     @Override
     public void onEnded(List<Member<?>> deferred, long faultNanos) {
+      if (reservation != null) {
+        reservation.returnAge();
+      }
       startNext(this, deferred, faultNanos);
     }
 
@@ -76,6 +85,10 @@ public final class BatchScheduler {
 
   /** The same. */
   private final Map<RequestShard, UnlockedReads> readers = new HashMap<>();
+
+  /** The latest reservation of each client, until it ends. Never iterated over. */
+  private final Map<Caller, ClientReservation> reservations =
+      Collections.synchronizedMap(new HashMap<>());
 
   private int waiting;
   private int nextShard;
@@ -103,6 +116,34 @@ public final class BatchScheduler {
       any.metrics().busy.inc();
       done.accept(new Result<>(null, TOO_MANY));
     }
+  }
+
+  /**
+   * As {@link io.cartwheel.cluster.request.Coordinator#reserve}; the node has a partition table.
+   */
+  public Reservation reserve(Caller caller, long holdMillis) {
+    ClientReservation made =
+        new ClientReservation(
+            nearestShard().shard(), holdMillis, ended -> reservations.remove(caller, ended));
+    reservations.put(caller, made);
+    return made;
+  }
+
+  /** The batch under way on a reserved key may be waiting for this very transaction. */
+  private boolean tryRunReserved(Member<?> member) {
+    ClientReservation reservation = reservations.get(member.request().caller());
+    if (reservation == null || !reservation.tryBorrowAge(member.request().keys())) {
+      return false;
+    }
+    Lane own = new Lane(nearestShard(), List.of());
+    own.reservation = reservation;
+    List<Member<?>> alone = new ArrayList<>(List.of(member));
+    own.executor
+        .shard()
+        .loop()
+        .execute(
+            () -> new Batch(own.executor, alone, Batch.NO_FAULT, own, reservation.age()).start());
+    return true;
   }
 
   /** Such a reader joins no lane, so it waits for no other transaction of this node. */
@@ -133,7 +174,7 @@ public final class BatchScheduler {
 
   /** Returns false if the member is new, and too many are waiting. */
   private boolean tryEnqueue(Member<?> member, boolean isNew) {
-    if (parked.tryJoin(member)) {
+    if (parked.tryJoin(member) || tryRunReserved(member)) {
       return true;
     }
     List<Key> keys = member.request().keys();

@@ -16,6 +16,8 @@ import io.cartwheel.cluster.message.FetchMessages.FetchClaim;
 import io.cartwheel.cluster.message.FetchMessages.FetchResult;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.ReadMessages;
+import io.cartwheel.cluster.message.ReservationMessages.HoldKey;
+import io.cartwheel.cluster.message.ReservationMessages.ReserveKey;
 import io.cartwheel.cluster.message.TransactionMessages;
 import io.cartwheel.cluster.message.TransactionMessages.Apply;
 import io.cartwheel.cluster.message.TransactionMessages.Fetch;
@@ -51,6 +53,7 @@ public final class LockManager {
   private final OverdraftBudget<Attempt> budget;
   private final SliceMerger merger;
   private final ClaimRequest.Ports claims;
+  private final ReservedKeys reserved;
 
   /**
    * @param replica answers reads
@@ -71,6 +74,7 @@ public final class LockManager {
     this.holders = new Holders(shard, budget, promises);
     this.merger = new SliceMerger(shard, storage, holders);
     this.claims = new ClaimRequest.Ports(shard, holders, storage.reads());
+    this.reserved = new ReservedKeys(shard);
   }
 
   public void onRequest(NodeName from, Message.TransactionRequest request) {
@@ -96,6 +100,10 @@ public final class LockManager {
       } else {
         grant.onFetch(from, asked);
       }
+    } else if (request instanceof ReserveKey asked) {
+      reserved.onReserve(from, asked);
+    } else if (request instanceof HoldKey told) {
+      reserved.onHold(from, told);
     } else {
       merger.onApply(from, (Apply) request, reply -> shard.send(from, reply));
     }
@@ -186,6 +194,8 @@ public final class LockManager {
       request.refuse(refusal);
     } else if (lock != null && !lock.holder().id().equals(attempt.id())) {
       await(request, lock.holder());
+    } else if (lock == null && reserved.holdsOff(asked)) {
+      reserved.defer(request, () -> contend(request));
     } else if (lock == null
         && !holders.tryLock(
             attempt, asked.partition(), asked.key(), asked.copies(), request.pinsKey())) {
@@ -281,13 +291,12 @@ public final class LockManager {
       request.refuse(blocked.toRefusal(asked.id()));
       return;
     }
-    long leftMillis = request.waitMillis - shard.time().waitedMillis(request.arrivalNanos);
     shard
         .locks()
         .await(
             asked.key(),
             asked.attempt().age(),
-            Math.max(1, leftMillis),
+            request.leftMillis(shard),
             () -> contend(request),
             () -> request.refuse(new Message.Locked(asked.id())));
   }

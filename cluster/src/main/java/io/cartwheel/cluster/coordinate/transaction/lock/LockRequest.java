@@ -23,6 +23,11 @@ abstract class LockRequest {
     this.arrivalNanos = shard.time().machineNanos();
   }
 
+  /** How much longer it may wait. */
+  final long leftMillis(RequestShard shard) {
+    return Math.max(1, waitMillis - shard.time().waitedMillis(arrivalNanos));
+  }
+
   /** The attempt holds the lock, from now on or since an earlier request. */
   abstract void onLocked();
 

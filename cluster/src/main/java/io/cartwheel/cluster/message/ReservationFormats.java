@@ -1,0 +1,48 @@
+package io.cartwheel.cluster.message;
+
+import io.cartwheel.cluster.format.Feature;
+import io.cartwheel.cluster.message.ReservationMessages.HoldKey;
+import io.cartwheel.cluster.message.ReservationMessages.ReserveKey;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** The binary forms of {@link ReservationMessages}. */
+@NullMarked
+final class ReservationFormats {
+  static final List<Format<?>> ALL =
+      List.of(
+          new Format<>(
+                  197,
+                  ReserveKey.class,
+                  (out, m) -> {
+                    Fields.request(out, m);
+                    Fields.entry(out, m.key()).writeLong(m.age()).writeVarint(m.holdMillis());
+                  },
+                  in ->
+                      new ReserveKey(
+                          in.readLong(),
+                          Fields.partition(in),
+                          in.readVarint(),
+                          Fields.key(in),
+                          in.readLong(),
+                          TransactionFormats.count(in)))
+              .since(Feature.KEY_RESERVATIONS),
+          new Format<>(
+                  198,
+                  HoldKey.class,
+                  (out, m) -> {
+                    Fields.request(out, m);
+                    Fields.entry(out, m.key()).writeLong(m.age()).writeVarint(m.holdMillis());
+                  },
+                  in ->
+                      new HoldKey(
+                          in.readLong(),
+                          Fields.partition(in),
+                          in.readVarint(),
+                          Fields.key(in),
+                          in.readLong(),
+                          TransactionFormats.count(in)))
+              .since(Feature.KEY_RESERVATIONS));
+
+  private ReservationFormats() {}
+}
