@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.node.NodeSettings;
+import io.cartwheel.cluster.ring.Consistency;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -20,10 +22,18 @@ import org.junit.jupiter.params.provider.CsvSource;
 class LatecomersTest extends GatewayFixture {
   private static final int WITNESSES = 2;
 
+  /** An attempt then outlasts a broken lock, as it can behind a slow holder. */
+  private static final NodeSettings.Timeouts PATIENT =
+      new NodeSettings.Timeouts(30_000, 12_000, 14_000, 200, 1_000);
+
+  /** A reply that is nested too deeply undoes its script; across slots, by a rollback. */
+  private static final String ROLL_BACK = "local t = {} t[1] = t return t";
+
   /** The deliveries of the locks that the network holds back. */
   private final List<Runnable> held = new ArrayList<>();
 
   private boolean isHolding = true;
+  private boolean dropsInquiries;
   private int storedRecords;
 
   /** A blind write of an eventual key can pass a lock, and a latecomer would have to see it. */
@@ -69,16 +79,83 @@ class LatecomersTest extends GatewayFixture {
     assertEquals("$3 new", late.reply());
   }
 
-  private void holdLocks(SimulatedNode gateway) {
+  @Test
+  void latecomer_getsNoValueFromUnderABrokenLock() {
+    assertEquals("$3 new", replyAfterABrokenLock("SET k other NX GET"));
+  }
+
+  @Test
+  void latecomer_getsNoErrorFromUnderABrokenLock() {
+    String script = "if redis.call('GET', KEYS[1]) == 'old' then " + ROLL_BACK + " end return 1";
+
+    assertEquals(":1", replyAfterABrokenLock("EVAL \"" + script + "\" 2 k other"));
+  }
+
+  @Test
+  void latecomersThatRollBack_doNotStarveTheFirstMember() {
+    SimulatedNode gateway = startSteadyWithGateway(3);
+    String failing = "EVAL \"redis.call('INCR', KEYS[1]) " + ROLL_BACK + "\" 2 n other";
+    holdLocks(gateway);
+    InlineClient first = at(gateway).send("MSET n 7 other 7");
+    pass(3);
+    InlineClient looping = at(gateway).send(failing);
+    pass(50);
+    release();
+
+    for (int errors = 0; !first.hasReply(); errors++) {
+      assertTrue(errors < 10, "the first member is still waiting");
+      assertTrue(looping.reply().contains("nothing was written"));
+      looping.send(failing);
+    }
+
+    assertEquals("+OK", first.reply());
+    at(gateway).expect("GET n", "$1 7");
+  }
+
+  /** The command joins a batch whose copy of k is "old", although k has since been set to "new". */
+  private String replyAfterABrokenLock(String command) {
+    SimulatedNode gateway = startWithPatientGateway();
+    InlineClient first = at(gateway).expect("SET k old", "+OK");
+    pass(100);
+    holdLocks(gateway);
+    first.send("MSETNX k first other first");
+    pass(3);
+    dropsInquiries = true;
+    at(member(0)).expect("SET k new", "+OK");
+    dropsInquiries = false;
+    InlineClient late = at(gateway).send(command);
+    pass(50);
+    assertFalse(first.hasReply());
+
+    release();
+    return late.reply();
+  }
+
+  private SimulatedNode startWithPatientGateway() {
+    prepare(3);
+    simulation.startSteadyAt(Consistency.TRANSACTIONAL);
+    SimulatedNode gateway = newGateway();
+    gateway.timeouts = PATIENT;
+    gateway.start();
+    awaitLease(gateway);
+    pass(1_000);
+    return gateway;
+  }
+
+  private void holdLocks(SimulatedNode executor) {
     simulation.network.setWeather(
         (from, to, message, nanos) -> {
           storedRecords += FaultInjector.isOfStep(message, "StoreRecord") ? 1 : 0;
-          boolean isHeld = isHolding && to.equals(gateway.address) && isLock(message);
+          boolean isHeld = isHolding && to.equals(executor.address) && isLock(message);
           if (isHeld) {
             held.add(() -> simulation.network.inject(from, to, message));
           }
+          boolean isDropped =
+              dropsInquiries
+                  && to.equals(executor.address)
+                  && FaultInjector.isOfStep(message, "Inquire|Wound");
           return new VirtualNetwork.Passage(
-              isHeld ? List.of() : List.of(CostMeter.DELAY_NANOS), false);
+              isHeld || isDropped ? List.of() : List.of(CostMeter.DELAY_NANOS), false);
         });
   }
 

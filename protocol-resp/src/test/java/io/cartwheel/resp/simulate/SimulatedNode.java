@@ -73,6 +73,9 @@ final class SimulatedNode implements LastingFault.Host {
   /** For its next start. */
   NodeSettings.Limits nodeLimits = NodeSettings.Limits.DEFAULTS;
 
+  /** For its next start. */
+  NodeSettings.Timeouts timeouts = NodeSettings.Timeouts.DEFAULTS;
+
   /** Empty for none; for its next start. */
   String rack = "";
 
@@ -421,7 +424,7 @@ final class SimulatedNode implements LastingFault.Host {
         new NodeSettings.Self(new NodeName(name), rack, 1, address, address + "0", address + "1")
             .on(MachineIdentity.of(machine)),
         new NodeSettings.Peering(List.of(), 0, seeds, ""),
-        NodeSettings.Timeouts.DEFAULTS,
+        timeouts,
         nodeLimits,
         repair);
   }

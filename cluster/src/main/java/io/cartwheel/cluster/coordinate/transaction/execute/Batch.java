@@ -71,6 +71,9 @@ final class Batch extends Operation implements BatchAttempt.Listener {
   private int optimisticAttempts;
   private int lateAttempts;
 
+  /** How many members it has had, those included that have left. */
+  private int admitted;
+
   /**
    * @param faultNanos as the batch before it has ended, for which its members have waited
    */
@@ -90,6 +93,7 @@ final class Batch extends Operation implements BatchAttempt.Listener {
     super(executor.shard());
     this.executor = executor;
     this.members = members;
+    this.admitted = members.size();
     this.faultNanos = faultNanos;
     this.listener = listener;
     this.optimisticAttempts = faultNanos == NO_FAULT ? OPTIMISTIC_ATTEMPTS : 0;
@@ -146,14 +150,18 @@ final class Batch extends Operation implements BatchAttempt.Listener {
     }
   }
 
-  /** A batch that has met a fault or has been split takes on no further work. */
+  /**
+   * A batch that has met a fault or lost a member takes on no further work. A member that leaves
+   * can cost the others an attempt, so a stream of such members would starve them.
+   */
   @Override
   public List<Member<?>> admitLatecomers(Set<Key> loaded) {
-    if (optimisticAttempts <= 0 || !deferred.isEmpty()) {
+    if (optimisticAttempts <= 0 || members.size() < admitted) {
       return List.of();
     }
     List<Member<?>> latecomers = listener.takeWaiting(members.size(), loaded);
     members.addAll(latecomers);
+    admitted += latecomers.size();
     return latecomers;
   }
 

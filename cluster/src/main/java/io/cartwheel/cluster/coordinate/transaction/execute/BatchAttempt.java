@@ -134,7 +134,7 @@ final class BatchAttempt implements Run.Host {
 
   /**
    * A latecomer sees copies from before its arrival. They are still current only if every write of
-   * their keys meets this attempt's locks.
+   * their keys meets this attempt's locks. It also gets the settings with which they were loaded.
    */
   private boolean mayAdmit(Set<Key> declared) {
     if (workspace.aborted() != null
@@ -143,7 +143,9 @@ final class BatchAttempt implements Run.Host {
       return false;
     }
     for (Key key : declared) {
-      if (!workspace.entryOf(key).replicas().isAnyQuorumEnough(shard.ring())) {
+      KeyReplicas loaded = workspace.entryOf(key).replicas();
+      if (!loaded.isAnyQuorumEnough(shard.ring())
+          || !loaded.keyspace().equals(shard.ring().keyspaces().of(key))) {
         return false;
       }
     }
