@@ -136,6 +136,8 @@ final class DryRun {
     List<Key> keys = step.command.keys();
     if (context == null) {
       context = runner.newContext(keys, request, MAX_BYTES);
+      // A removal chooses by the limit which elements it reads.
+      context.limitMemory(workspace.limitBytes(), workspace.usedBytes());
       context.limitElements(MAX_ELEMENTS, MAX_ELEMENTS);
     }
     // Stays negative if not even the drafts can be made, which says nothing about the step.

@@ -102,6 +102,10 @@ final class Workspace {
     return memory.isAmple();
   }
 
+  long limitBytes() {
+    return sources.executor().memory().limitBytes();
+  }
+
   long usedBytes() {
     return memory.usedBytes();
   }
