@@ -65,6 +65,15 @@ class LargeRemovalsTest extends GatewayFixture {
   }
 
   @Test
+  void trimToAFewItemsInTheMiddle_fitsAMulti_whateverIsFetchedAhead() {
+    start();
+    fillList("log");
+    List<Call> calls =
+        List.of(new Call("LTRIM", "log", 500, 502), new Call("LRANGE", "log", 0, -1));
+    assertEquals(List.of("OK", "e500", "e501", "e502"), send(Call.transaction(calls)));
+  }
+
+  @Test
   void trimToNothing_endsTheList_withItsExpiry() {
     start();
     fillList("log");
@@ -268,6 +277,15 @@ class LargeRemovalsTest extends GatewayFixture {
     ask("LTRIM", "log", -20, -1);
     await(removal);
     assertEquals(Collections.nCopies(10, "1"), ask("LRANGE", "log", 0, -1));
+  }
+
+  @Test
+  void cappedAdd_whoseIdIsPassedMeanwhile_saysThatItHasTrimmed() {
+    start();
+    fillStream("events");
+    Call add = begin("XADD", "events", "MAXLEN", 300, "2000-0", "f", "v").orError("ERR The ID");
+    ask("XADD", "events", "3000-0", "f", "v");
+    assertTrue(await(add).get(0).endsWith(PARTLY), add.toString());
   }
 
   @Test

@@ -302,9 +302,16 @@ final class BatchAttempt implements Run.Host {
     if (why == null) {
       return;
     }
-    if (why.cause() == Abort.Cause.TOO_LARGE && members.size() == 1 && !workspace.isValidated()) {
-      // No error may rest on reads that were never valid together.
-      why = workspace.time().isLate() ? workspace.lateness() : Abort.of(Abort.Cause.UNCONFIRMED);
+    if (why.cause() == Abort.Cause.TOO_LARGE && members.size() == 1) {
+      if (lookahead != null && lookahead.hasGuessed()) {
+        // The memory may have gone to rows that no command needs.
+        members.get(0).stopReadingAhead();
+        why = Abort.of(Abort.Cause.RERUN);
+      }
+      if (!workspace.isValidated()) {
+        // No error may rest on reads that were never valid together.
+        why = workspace.time().isLate() ? workspace.lateness() : Abort.of(Abort.Cause.UNCONFIRMED);
+      }
     }
     unlock();
     close();

@@ -37,6 +37,7 @@ final class Lookahead {
   private final ArrayDeque<DryRun.Step> upcoming = new ArrayDeque<>(0);
 
   private long next;
+  private boolean hasGuessed;
 
   Lookahead(
       ExecutorShard executor,
@@ -70,12 +71,21 @@ final class Lookahead {
   void fetch(int member, long command, Runnable then) {
     long running = position(member, command);
     if (workspace.missesElements()
+        && members.get(member).readsAhead()
         && members.get(member).request().fixedBody() != null
         && tryOpenWindow(running)) {
       dryRun(running, 0, then);
     } else {
       loader.fetch(then);
     }
+  }
+
+  /**
+   * Whether it may have fetched what no command needs. A dry run does not see the changes of a step
+   * that has missed something, and rewrites no collection.
+   */
+  boolean hasGuessed() {
+    return hasGuessed;
   }
 
   /** Returns false if the running command has been in a window, or would be alone in one. */
@@ -120,6 +130,7 @@ final class Lookahead {
       loader.fetch(then);
       return;
     }
+    hasGuessed = true;
     DryRun run = new DryRun(workspace, runner, members.get(memberAt(running)).id(ids));
     int covered = run.execute(upcoming, WINDOW_STEPS);
     if (run.isFutile()) {

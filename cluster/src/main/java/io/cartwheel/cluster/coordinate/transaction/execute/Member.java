@@ -81,7 +81,7 @@ final class Member<R> {
     return new Publication.Messages(receipt, messages);
   }
 
-  /** Whether keys may be loaded that its body only expects to use. */
+  /** Whether keys and elements may be loaded that its body is only expected to use. */
   boolean readsAhead() {
     return readsAhead;
   }
