@@ -49,7 +49,7 @@ class BenchOptionsTest {
             .results()
             .map(option -> option.group(1) + (option.group(2) == null ? "" : " 1"))
             .toList();
-    assertEquals(24, options.size());
+    assertEquals(26, options.size());
     for (String option : options) {
       // A number is wrong for some, but none is unknown.
       try {

@@ -31,6 +31,12 @@ class LargeStringWritesTest {
     simulation.nodes.forEach(node -> node.config.maxValueSizeBytes = 4 << 20);
     simulation.nodes.forEach(SimulatedNode::start);
     simulation.awaitConvergence();
+    // The founders copy each other's partitions at first, which would count as an edit's cost.
+    simulation.await(
+        "all replicas in sync",
+        () ->
+            simulation.nodes.stream()
+                .allMatch(node -> node.gauge("ring.partitions.not-current") == 0));
     simulation.query("SET", "k", "x".repeat(LENGTH));
     simulation.query("SETRANGE", "k", 0, "first");
     simulation.awaitConvergence();
