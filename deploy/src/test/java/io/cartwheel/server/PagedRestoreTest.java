@@ -61,6 +61,36 @@ class PagedRestoreTest extends BackupFixture {
     assertEquals(0, sum(members, "antientropy_bytes"));
   }
 
+  @Test
+  @Timeout(90)
+  void keysThatALostToolHasLeftAtTheirFirstOwners_areRepairedAtOnce_soAFlushFindsThem()
+      throws Exception {
+    int keys = 100;
+    ByteWriter page = new ByteWriter();
+    for (int i = 0; i < keys; i++) {
+      add(page, 0, "k" + i, Sibling.STRING, true, "v");
+    }
+    List<RedisConnection> members = threeMembers();
+
+    for (RedisConnection member : members) {
+      try (RedisConnection tool = RedisConnection.open(member.url())) {
+        String fingerprint = Replies.text(Replies.items(tool.call("RESTORER", "PLACEMENT")).get(0));
+        long now = System.currentTimeMillis();
+        tool.call("RESTORER", "CREATE", fingerprint, 1, now, page.toByteArray());
+      }
+    }
+
+    // No read may ask for the keys, since it would repair them.
+    while (!Replies.pairs(ask(members.get(0), "RING NODES")).stream()
+        .allMatch(node -> Integer.toString(keys).equals(node.get("keys")))) {
+      Thread.sleep(50);
+    }
+    run(members.get(0), "FLUSHALL");
+    for (RedisConnection member : members) {
+      assertEquals("[]", ask(member, "KEYS *"));
+    }
+  }
+
   private static void awaitKeyspaces(RedisConnection node) throws IOException {
     while (!ask(node, "RING KEYSPACE STATUS").contains("step=done")) {
       Retries.sleep(10);

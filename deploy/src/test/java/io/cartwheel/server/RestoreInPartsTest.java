@@ -243,6 +243,20 @@ class RestoreInPartsTest extends BackupFixture {
   }
 
   @Test
+  void partThatBeginsAgain_settlesItsWindow_afterTheFirstPartHasReplacedTheSession()
+      throws Exception {
+    List<Part> earlier = startAndLose(2);
+    assertTrue(ask(target, "RESTORER PART 2").contains(" window="));
+    Part first = start(1, Mode.REPLACE).awaitNote("waiting for parts 2-3 to be verified");
+    earlier.forEach(part -> assertTrue(part.failure().contains("taken over")));
+
+    Part again = start(2, Mode.REPLACE);
+
+    assertComplete(ALL, start(3, Mode.REPLACE), again, first);
+    assertTrue(again.said.toString().contains("only some owners"), again.said::toString);
+  }
+
+  @Test
   void flushAfterAPartHasFinished_failsAllParts() throws Exception {
     List<Part> all = startAndLose(1);
     run(target, "FLUSHALL");

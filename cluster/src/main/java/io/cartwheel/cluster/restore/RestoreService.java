@@ -120,7 +120,6 @@ public final class RestoreService {
       done.accept(new Outcome(refusal, new BitSet()));
       return;
     }
-    int partitions = ring.requireTable().partitions();
     List<List<RestoredKey>> byShard = new ArrayList<>();
     shards.forEach(shard -> byShard.add(new ArrayList<>()));
     BitSet unfit = new BitSet();
@@ -128,7 +127,7 @@ public final class RestoreService {
       if (needsCommand(one.key())) {
         unfit.set(one.index());
       } else {
-        byShard.get(Share.shardOf(one.key().partition(partitions), shards.size())).add(one);
+        byShard.get(Share.shardOf(partitionOf(one.key()), shards.size())).add(one);
       }
     }
     onEach(
@@ -145,6 +144,16 @@ public final class RestoreService {
           left.or(unfit);
           done.accept(new Outcome(null, left));
         });
+  }
+
+  int partitionOf(Key key) {
+    return key.partition(ring.requireTable().partitions());
+  }
+
+  /** Begins to exchange a partition with its other owners. */
+  void repair(int partition) {
+    RestoreShard owner = shards.get(Share.shardOf(partition, shards.size()));
+    owner.shard.loop().execute(() -> owner.repair(partition));
   }
 
   /** Only commands are throttled by a cache, and lock a majority of owners. */

@@ -143,6 +143,11 @@ public final class RestoreShard {
     merge(write, own, (one, head) -> true, () -> rows.whenOnDisk(() -> done.accept(new BitSet())));
   }
 
+  /** A replica that is not current exchanges its rows with all owners that it can reach. */
+  void repair(int partition) {
+    inSync.onMissed(partition);
+  }
+
   private void merge(
       FirstWrite write,
       List<RestoredKey> keys,

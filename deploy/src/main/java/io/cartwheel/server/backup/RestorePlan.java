@@ -12,7 +12,6 @@ import io.cartwheel.server.client.TargetSite;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
-import org.jspecify.annotations.Nullable;
 
 /** Checks that a backup fits its target, and finds where its restore starts. It writes nothing. */
 final class RestorePlan {
@@ -122,7 +121,8 @@ final class RestorePlan {
 
   private RestorePosition start(String job, FlushWatch flushes) throws IOException {
     long beganMillis = flushes.requireNone(target);
-    RestorePosition stored = storedPosition();
+    RestorePosition own = positions.load(options.part().number());
+    RestorePosition stored = own != null && counts(own) ? own : null;
     boolean isSameJob = stored != null && stored.run().job().equals(job);
     boolean hasKeys = new TargetKeys(target, options).exist();
     if (options.resumes() && stored != null) {
@@ -149,9 +149,11 @@ final class RestorePlan {
         RestorePosition.beginning(
             new Run(job, positions.run(), options.mode(), options.skipped(), beganMillis, session));
     // A restore that is begun again overwrites the keys of the interrupted window, so it settles
-    // it.
+    // it. That holds for a further part too, whose session the first part may have replaced.
     boolean overwrites = options.mode() == Mode.EMPTY || options.mode() == Mode.REPLACE;
-    return stored != null && isSameJob && overwrites ? fresh.withWindow(stored.window()) : fresh;
+    return own != null && own.run().job().equals(job) && overwrites
+        ? fresh.withWindow(own.window())
+        : fresh;
   }
 
   private RestorePosition resumed(RestorePosition stored, boolean hasKeys, FlushWatch flushes)
@@ -176,13 +178,12 @@ final class RestorePlan {
    * A further part's position counts while its session lasts, and until the part has learned that
    * the restore is complete.
    */
-  private @Nullable RestorePosition storedPosition() throws IOException {
-    RestorePosition own = positions.load(options.part().number());
-    if (own == null || options.part().isFirst()) {
-      return own;
+  private boolean counts(RestorePosition own) throws IOException {
+    if (options.part().isFirst()) {
+      return true;
     }
     RestorePosition first = positions.load(1);
     RestorePosition lead = first != null ? first : positions.loadReceipt();
-    return lead != null && lead.run().sharesSessionWith(own.run()) ? own : null;
+    return lead != null && lead.run().sharesSessionWith(own.run());
   }
 }

@@ -463,8 +463,7 @@ final class Session implements SessionTurn.Host {
     if (hasClosed) {
       // Not just once: commands may still be carried out after the connection has closed.
       monitor.end();
-      client.subscriptions().end();
-      client.tracker().end();
+      client.onClosed();
       if (closing) {
         memory.onEnded();
       }

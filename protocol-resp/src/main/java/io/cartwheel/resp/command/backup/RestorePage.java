@@ -6,6 +6,7 @@ import io.cartwheel.cluster.restore.RestoreService;
 import io.cartwheel.cluster.restore.RestoreService.Outcome;
 import io.cartwheel.cluster.restore.RestoreService.Step;
 import io.cartwheel.cluster.restore.RestoredKey;
+import io.cartwheel.cluster.restore.UnsyncedPages;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.MalformedException;
@@ -60,8 +61,12 @@ public final class RestorePage {
   static Plan sync(Call call) throws ReplyException {
     RestoreService service = service(call);
     long fingerprint = Arguments.integer(call.arg(2));
+    UnsyncedPages unsynced = call.client().unsyncedPages();
     return new Plan.Task(
-        done -> service.sync(fingerprint, outcome -> done.accept(replyOr(outcome, Reply.OK))));
+        done -> {
+          unsynced.onSync();
+          service.sync(fingerprint, outcome -> done.accept(replyOr(outcome, Reply.OK)));
+        });
   }
 
   /** Answers with a bit for each record, which is set if the key must be written by command. */
@@ -80,6 +85,7 @@ public final class RestorePage {
     } catch (MalformedException e) {
       throw new ReplyException(Reply.err("this is no page of a backup: " + e.getMessage()));
     }
+    UnsyncedPages unsynced = call.client().unsyncedPages();
     return new Plan.Task(
         done ->
             service.store(
@@ -88,6 +94,9 @@ public final class RestorePage {
                 write,
                 keys,
                 outcome -> {
+                  if (step == Step.CREATE) {
+                    unsynced.onCreated(keys);
+                  }
                   left.or(outcome.left());
                   done.accept(replyOr(outcome, Reply.bulk(left.toByteArray())));
                 }));

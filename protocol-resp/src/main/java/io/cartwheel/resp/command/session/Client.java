@@ -1,6 +1,7 @@
 package io.cartwheel.resp.command.session;
 
 import io.cartwheel.cluster.request.Caller;
+import io.cartwheel.cluster.restore.UnsyncedPages;
 import io.cartwheel.resp.acl.Login;
 import io.cartwheel.resp.acl.Origin;
 import io.cartwheel.resp.command.plan.WriteLedger;
@@ -39,6 +40,9 @@ public interface Client extends Origin {
   Subscriptions subscriptions();
 
   Tracker tracker();
+
+  /** What it has created as the tool of a restore. Only at a member. */
+  UnsyncedPages unsyncedPages();
 
   /** Whether it has subscribed in RESP2, where replies cannot be told from messages. */
   boolean isOnlyListening();

@@ -1,6 +1,7 @@
 package io.cartwheel.resp.server.dispatch;
 
 import io.cartwheel.cluster.request.Caller;
+import io.cartwheel.cluster.restore.UnsyncedPages;
 import io.cartwheel.resp.acl.Login;
 import io.cartwheel.resp.acl.Permissions;
 import io.cartwheel.resp.command.CommandSpec;
@@ -51,6 +52,7 @@ public final class ClientState implements Client, Receiver {
   private String lastCommand = "NULL";
   private volatile boolean noTouch;
   private boolean wantsSnapshotOnly;
+  private @Nullable UnsyncedPages unsyncedPages;
   private volatile boolean noEvict;
   private volatile boolean blocked;
   private volatile boolean monitoring;
@@ -160,6 +162,23 @@ public final class ClientState implements Client, Receiver {
   @Override
   public Tracker tracker() {
     return tracker;
+  }
+
+  @Override
+  public UnsyncedPages unsyncedPages() {
+    if (unsyncedPages == null) {
+      unsyncedPages = new UnsyncedPages(services.ring().admin().restores());
+    }
+    return unsyncedPages;
+  }
+
+  /** The connection has closed. May be called again. */
+  public void onClosed() {
+    subscriptions.end();
+    tracker.end();
+    if (unsyncedPages != null) {
+      unsyncedPages.onClosed();
+    }
   }
 
   @Override
