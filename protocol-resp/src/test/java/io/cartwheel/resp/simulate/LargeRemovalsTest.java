@@ -210,6 +210,21 @@ class LargeRemovalsTest extends GatewayFixture {
   }
 
   @Test
+  void longDelWithinAHashTag_isOneTransactionIfItFits_whicheverKeysExist() {
+    start(Consistency.TRANSACTIONAL, 8 << 20);
+    List<String> keys = IntStream.range(0, 8_192).mapToObj(i -> "{user}" + i).toList();
+    ask(
+        "MSET",
+        IntStream.range(0, 1_024)
+            .mapToObj(i -> keys.get(8 * i))
+            .flatMap(key -> Stream.of(key, "v"))
+            .toList());
+    long before = commits();
+    assertEquals(List.of("1024"), ask("DEL", keys));
+    assertEquals(1, commits() - before);
+  }
+
+  @Test
   void searchThatFindsNothing_disturbsNoWatch_butEachRemovingPartIsAnnounced() {
     start();
     fillList("log");

@@ -11,10 +11,10 @@ import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -73,12 +73,7 @@ final class Deletion {
       return;
     }
     List<Plan.Single> sorted = sortedByPosition();
-    // Positions are hashes, so evenly spaced keys are a random sample.
-    AtomicParts sample =
-        AtomicParts.of(
-            IntStream.range(0, SAMPLE_KEYS)
-                .mapToObj(i -> sorted.get((int) ((long) i * sorted.size() / SAMPLE_KEYS)))
-                .toList());
+    AtomicParts sample = AtomicParts.of(sampleOf(sorted));
     coordinator.transact(
         new TransactionRequest<Boolean>(
             List.of(), 0, run -> measure(sample, run), ValueNeed.of(sample)),
@@ -89,6 +84,21 @@ final class Deletion {
             deleteAtOnce();
           }
         });
+  }
+
+  /**
+   * One key from each of equal stretches. Keys of one hash tag keep the client's order, whose
+   * pattern evenly spaced keys could follow.
+   */
+  private static List<Plan.Single> sampleOf(List<Plan.Single> sorted) {
+    SplittableRandom random = new SplittableRandom(sorted.size());
+    List<Plan.Single> sample = new ArrayList<>(SAMPLE_KEYS);
+    for (long i = 0; i < SAMPLE_KEYS; i++) {
+      int from = (int) (i * sorted.size() / SAMPLE_KEYS);
+      int to = (int) ((i + 1) * sorted.size() / SAMPLE_KEYS);
+      sample.add(sorted.get(random.nextInt(from, to)));
+    }
+    return sample;
   }
 
   /** The transaction's result is whether all keys together are clearly too large. */
