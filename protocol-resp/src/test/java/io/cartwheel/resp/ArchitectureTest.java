@@ -137,7 +137,7 @@ class ArchitectureTest {
         .doNotBelongToAnyOf(CommandSpec.class, Call.class)
         .and()
         .haveNameNotMatching(
-            ".*\\.(ImportState|RestorerCommands|RestorePage|MoveCommands|KeyPattern|ScriptCall|ScriptHistory\\$Derivation|KeyReadAhead\\$KeyPattern)")
+            ".*\\.(ImportState|RestorerCommands|RestorePage|MoveCommands|KeyPattern|ScriptCall|ScriptHistory\\$Derivation|KeyFamily|KeyReadAhead\\$KeyPattern)")
         .should()
         .accessTargetWhere(
             DescribedPredicate.describe(
