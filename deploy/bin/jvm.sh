@@ -133,6 +133,12 @@ set_java_flags() {
   # What is interpreted takes ten times as long; so code is compiled, in a hurry, after half as many calls as usual.
   java_flags+=(-XX:Tier0InvokeNotifyFreqLog=6 -XX:Tier3InvocationThreshold=100 -XX:Tier3MinInvocationThreshold=50
     -XX:Tier3CompileThreshold=1000)
+  # TLS gets the processor's AES instructions only from the optimizing compiler, which would wait for some 30 MB of traffic.
+  local cipher_class
+  java_flags+=(-XX:CompileCommand=quiet)
+  for cipher_class in AESCrypt CounterMode GCTR GHASH; do
+    java_flags+=("-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.$cipher_class::*,0.01")
+  done
   if [ "$(major_in "$java_version")" -ge 24 ]; then
     java_flags+=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dio.netty.noUnsafe=false)
   fi
