@@ -30,7 +30,7 @@ final class PathChoice {
     this.patienceMillis = mayChangeKeyspaces ? FIRST_TRY_MILLIS : 0;
   }
 
-  /** For how long the try that begins may be repeated. Only the first has any time. */
+  /** The time for retries in the attempt that begins. Only the first attempt gets any. */
   long takePatienceMillis() {
     long millis = patienceMillis;
     patienceMillis = 0;

@@ -40,7 +40,7 @@ public record RestoreOptions(
     USERS
   }
 
-  /** Of an undivided restore. */
+  /** The options of an undivided restore. */
   public RestoreOptions(
       Mode mode, byte[] prefix, SortedSet<Integer> databases, Set<Kind> skipped, boolean resumes) {
     this(mode, prefix, databases, skipped, resumes, RingPart.WHOLE);

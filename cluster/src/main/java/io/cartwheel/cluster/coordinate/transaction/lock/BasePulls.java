@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class BasePulls {
-  /** Of the slices that wait behind a pull. The sender of any further one tries again. */
+  /** The bytes of slices that may wait behind a pull. The sender of a further one retries. */
   private static final long MAX_WAITING_BYTES = 1 << 20;
 
   private record Waiting(
