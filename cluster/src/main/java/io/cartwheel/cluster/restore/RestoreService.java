@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.restore;
 
 import io.cartwheel.cluster.collection.FirstWrite;
+import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.NodeName;
@@ -154,6 +155,12 @@ public final class RestoreService {
   void repair(int partition) {
     RestoreShard owner = shards.get(Share.shardOf(partition, shards.size()));
     owner.shard.loop().execute(() -> owner.repair(partition));
+  }
+
+  /** Runs a task later, on the first shard's loop. */
+  void schedule(int delayMillis, Runnable task) {
+    EventLoop loop = shards.get(0).shard.loop();
+    loop.execute(() -> loop.schedule(delayMillis, task));
   }
 
   /** Only commands are throttled by a cache, and lock a majority of owners. */

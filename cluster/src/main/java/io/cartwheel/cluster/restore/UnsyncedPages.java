@@ -9,9 +9,15 @@ import java.util.List;
  * return after a flush. Safe for use by all threads.
  */
 public final class UnsyncedPages {
+  /**
+   * A machine that vanishes closes no connection, so this much silence counts as the tool's death.
+   */
+  private static final int SILENCE_MILLIS = 3_000;
+
   private final RestoreService service;
   private final BitSet partitions = new BitSet();
   private boolean isClosed;
+  private long pages;
 
   public UnsyncedPages(RestoreService service) {
     this.service = service;
@@ -21,7 +27,16 @@ public final class UnsyncedPages {
   public synchronized void onCreated(List<RestoredKey> page) {
     page.forEach(one -> partitions.set(service.partitionOf(one.key())));
     if (isClosed) {
-      onClosed();
+      repair();
+    } else {
+      long number = ++pages;
+      service.schedule(SILENCE_MILLIS, () -> repairIfLast(number));
+    }
+  }
+
+  private synchronized void repairIfLast(long page) {
+    if (page == pages) {
+      repair();
     }
   }
 
@@ -33,6 +48,10 @@ public final class UnsyncedPages {
   /** Leaves the keys to repair, which begins at once. May be called again. */
   public synchronized void onClosed() {
     isClosed = true;
+    repair();
+  }
+
+  private void repair() {
     partitions.stream().forEach(service::repair);
     partitions.clear();
   }

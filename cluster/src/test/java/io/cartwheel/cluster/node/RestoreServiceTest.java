@@ -20,6 +20,7 @@ import io.cartwheel.cluster.restore.RestoreService;
 import io.cartwheel.cluster.restore.RestoreService.Outcome;
 import io.cartwheel.cluster.restore.RestoreService.Step;
 import io.cartwheel.cluster.restore.RestoredKey;
+import io.cartwheel.cluster.restore.UnsyncedPages;
 import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.cluster.version.Sibling;
@@ -196,6 +197,18 @@ class RestoreServiceTest extends TransactionCluster {
     cluster.awaitLasting(() -> survivor.row("{k}unsettled").count() == 2, "repair");
     cluster.awaitLasting(() -> lost.row("{k}settled").equals(survivor.row("{k}settled")), "hint");
     assertEquals(List.of("command"), cluster.values(lost.index, "{k}settled"));
+  }
+
+  @Test
+  void keyOfAToolThatFallsSilent_reachesTheOtherOwners_beforeTheRoutineExchange() {
+    cluster.time.advanceMillis(5_000);
+    assertFalse(needsCommand(owner("a", 0), Step.CREATE, string("a")));
+    new UnsyncedPages(service(owner("a", 0))).onCreated(List.of(string("a")));
+
+    cluster.time.advanceMillis(2_500);
+    assertTrue(owner("a", 1).row("a").isEmpty());
+    cluster.time.advanceMillis(1_500);
+    running().forEach(member -> assertFalse(member.row("a").isEmpty()));
   }
 
   @Test
