@@ -10,13 +10,18 @@ import io.cartwheel.conformance.kit.TestNode;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** What the manual promises for large and long scripts, on three nodes with 512 MB of heap. */
+@ParameterizedClass
+@EnumSource(Topology.class)
 @Tag("long")
 @Tag("load")
 @Timeout(600)
@@ -24,15 +29,17 @@ class LongScriptsTest {
   private static final int TIMEOUT_MILLIS = 300_000;
 
   private static TestCluster cluster;
+  private static List<TestNode> servers;
 
-  @BeforeAll
-  static void start() {
+  @Parameter Topology topology;
+
+  @BeforeParameterizedClassInvocation
+  static void start(Topology topology) {
     cluster = TestCluster.prepare(3);
-    cluster.nodes().forEach(node -> node.withJvmOption("-Xmx512m").start());
-    cluster.nodes().forEach(TestNode::awaitServing);
+    servers = topology.start(cluster, 512);
   }
 
-  @AfterAll
+  @AfterParameterizedClassInvocation(injectArguments = false)
   static void stop() {
     cluster.close();
   }
@@ -48,17 +55,11 @@ class LongScriptsTest {
     }
   }
 
-  /** On a single node, which then holds all the locks too. */
+  /** On a single member, which then holds all the locks too. */
   @Test
   void twentyThousandSmallHashesAndHundredThousandAbsentKeys_canBeDeleted() throws IOException {
     try (TestCluster alone = TestCluster.prepare(1);
-        RawClient client =
-            alone
-                .node(0)
-                .withJvmOption("-Xmx512m")
-                .start()
-                .awaitServing()
-                .connect(TIMEOUT_MILLIS)) {
+        RawClient client = topology.start(alone, 512).get(0).connect(TIMEOUT_MILLIS)) {
       int jobs = 20_000;
       for (int i = 1; i <= jobs; i++) {
         client.send(("HSET job:" + i + " name mail data 1 opts {} at 1 delay 0 rank 0").split(" "));
@@ -150,6 +151,6 @@ class LongScriptsTest {
   }
 
   private static RawClient connect(int node) throws IOException {
-    return new RawClient(cluster.node(node).port(), TIMEOUT_MILLIS);
+    return new RawClient(servers.get(node).port(), TIMEOUT_MILLIS);
   }
 }

@@ -19,38 +19,48 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Whatever clients send or do not read, nodes with small heaps live, serve the others, and bring
  * what is within the limits to its end.
  */
+@ParameterizedClass
+@EnumSource(Topology.class)
 @Tag("long")
 @Tag("load")
 class SmallHeapTest {
   private static final int MIB = 1 << 20;
 
   private static TestCluster cluster;
-  private static final ExecutorService THREADS = Executors.newCachedThreadPool();
+  private static List<TestNode> servers;
+  private static ExecutorService threads;
 
   private final List<AutoCloseable> open = new ArrayList<>();
 
-  @BeforeAll
-  static void start() throws IOException {
+  @Parameter Topology topology;
+
+  @BeforeParameterizedClassInvocation
+  static void start(Topology topology) throws IOException {
+    threads = Executors.newCachedThreadPool();
     cluster =
-        TestCluster.prepare(
-            3,
-            "cartwheel.keyspaces.\"one:\".n=1",
-            "cartwheel.keyspaces.\"one:\".r=1",
-            "cartwheel.keyspaces.\"one:\".w=1");
-    cluster.nodes().forEach(node -> node.withJvmOption("-Xmx320m").start());
-    cluster.nodes().forEach(TestNode::awaitServing);
-    try (RawClient client = new RawClient(cluster.node(0).port())) {
+        topology == Topology.GATEWAYS
+            ? TestCluster.prepare(3)
+            : TestCluster.prepare(
+                3,
+                "cartwheel.keyspaces.\"one:\".n=1",
+                "cartwheel.keyspaces.\"one:\".r=1",
+                "cartwheel.keyspaces.\"one:\".w=1");
+    servers = topology.start(cluster, 320);
+    try (RawClient client = new RawClient(servers.get(0).port())) {
       for (int i = 0; i < 8; i++) {
         assertEquals("+OK", client.ask("SET", "large:" + i, "v".repeat(MIB)));
       }
@@ -60,9 +70,9 @@ class SmallHeapTest {
     }
   }
 
-  @AfterAll
+  @AfterParameterizedClassInvocation(injectArguments = false)
   static void stop() {
-    THREADS.shutdownNow();
+    threads.shutdownNow();
     cluster.close();
   }
 
@@ -85,7 +95,7 @@ class SmallHeapTest {
   }
 
   private RawClient client(int node) throws IOException {
-    RawClient client = new RawClient(cluster.node(node).port(), 40_000);
+    RawClient client = new RawClient(servers.get(node).port(), 40_000);
     open.add(client);
     return client;
   }
@@ -101,7 +111,7 @@ class SmallHeapTest {
 
   private static <T> List<T> together(List<Callable<T>> tasks) throws Exception {
     List<T> results = new ArrayList<>();
-    for (Future<T> future : THREADS.invokeAll(tasks, 50, TimeUnit.SECONDS)) {
+    for (Future<T> future : threads.invokeAll(tasks, 50, TimeUnit.SECONDS)) {
       results.add(future.get());
     }
     return results;
@@ -139,7 +149,7 @@ class SmallHeapTest {
       deaf.get(i).sendRaw(repeated(100, "GET", "large:" + i % 8));
     }
     for (int i = 0; i < 20; i++) {
-      assertOthersAreServed(cluster.node(0));
+      assertOthersAreServed(servers.get(0));
     }
     deaf.get(7).skip(100L * ("$1048576\r\n".length() + MIB + 2));
     assertEquals("+PONG", deaf.get(7).ask("PING"));
@@ -177,13 +187,13 @@ class SmallHeapTest {
             .getBytes(ISO_8859_1);
     for (int i = 0; i < 30; i++) {
       RawClient client = client(0);
-      THREADS.submit(
+      threads.submit(
           () -> {
             client.sendRaw(most);
             return null;
           });
     }
-    assertOthersAreServed(cluster.node(0));
+    assertOthersAreServed(servers.get(0));
     assertEquals("+OK", client(0).ask("SET", "upload", "v".repeat(8 * MIB)));
     String evicted = RawClient.text(client(0).call("INFO", "stats"));
     assertTrue(evicted.matches("(?s).*evicted_clients:[1-9].*"), evicted);
@@ -251,7 +261,7 @@ class SmallHeapTest {
           });
     }
     assertEquals(":1", writer.ask("DEL", "hash"));
-    for (Future<Integer> seen : THREADS.invokeAll(readers)) {
+    for (Future<Integer> seen : threads.invokeAll(readers)) {
       assertEquals(fields, seen.get());
     }
   }

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * Commands on keys of one slot that are too large for one step. With short values a step holds few
  * bytes, so a few long elements exceed it. One of the four nodes owns none of the keys.
+ * Transactional keys also have two gateways.
  */
 @Tag("slow")
 class LargeCommandsTest {
@@ -51,6 +52,9 @@ class LargeCommandsTest {
               transactionBytes);
     }
     simulation.startAt(level);
+    if (level == Consistency.TRANSACTIONAL) {
+      simulation.gateways.startTwo();
+    }
   }
 
   private void start(Consistency level) {
@@ -59,7 +63,7 @@ class LargeCommandsTest {
 
   @AfterEach
   void stop() {
-    simulation.nodes.forEach(SimulatedNode::close);
+    simulation.allNodes().forEach(SimulatedNode::close);
   }
 
   @Test
@@ -79,7 +83,7 @@ class LargeCommandsTest {
 
   private void checkStores() {
     fillList("{t}list");
-    for (SimulatedNode node : simulation.nodes) {
+    for (SimulatedNode node : simulation.allNodes()) {
       String copy = "{t}" + node;
       assertTransaction(List.of(ALL), node, new Call("SORT", "{t}list", "BY", "no", "STORE", copy));
       assertEquals(List.of(element(COUNT - 1)), simulation.query("LINDEX", copy, -1).texts());
@@ -91,15 +95,16 @@ class LargeCommandsTest {
   void queries_runAsTransactions(Consistency level) {
     start(level);
     simulation.query("SADD", "{t}set", PADDING);
-    for (SimulatedNode node : simulation.nodes) {
+    for (SimulatedNode node : simulation.allNodes()) {
       Call draw = new Call("SRANDMEMBER", "{t}set", -COUNT);
       assertTransaction(Collections.nCopies(COUNT, PADDING), node, draw);
     }
   }
 
-  @Test
-  void largeCommand_keepsItsPlaceInAPipeline_inMulti_andInAScript() {
-    start(Consistency.EVENTUAL);
+  @ParameterizedTest
+  @EnumSource(names = {"EVENTUAL", "TRANSACTIONAL"})
+  void largeCommand_keepsItsPlaceInAPipeline_inMulti_andInAScript(Consistency level) {
+    start(level);
     fillList("{t}list");
     List<Call> pipeline = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
@@ -116,12 +121,13 @@ class LargeCommandsTest {
     assertEquals(List.of(ALL), simulation.query("EVAL", script, 2, "{t}list", "{t}eval").texts());
   }
 
-  @Test
-  void commandsOnManyLongStrings_runAsTransactions() {
-    start(Consistency.EVENTUAL);
+  @ParameterizedTest
+  @EnumSource(names = {"EVENTUAL", "TRANSACTIONAL"})
+  void commandsOnManyLongStrings_runAsTransactions(Consistency level) {
+    start(level);
     List<String> keys = IntStream.range(0, COUNT).mapToObj(i -> "{t}" + i).toList();
     List<String> pairs = keys.stream().flatMap(key -> Stream.of(key, PADDING)).toList();
-    for (SimulatedNode node : simulation.nodes) {
+    for (SimulatedNode node : simulation.allNodes()) {
       simulation.query("DEL", keys);
       assertTransaction(List.of("1"), node, new Call("MSETNX", pairs));
       assertTransaction(List.of("60000"), node, new Call("BITOP", "AND", "{t}all", keys));
@@ -192,9 +198,10 @@ class LargeCommandsTest {
     assertEquals(List.of(ALL), simulation.query("LLEN", "{t}c").texts());
   }
 
-  @Test
-  void largeBloomFilter_isRenamedAndCopied_withItsExpiry() {
-    start(Consistency.EVENTUAL);
+  @ParameterizedTest
+  @EnumSource(names = {"EVENTUAL", "TRANSACTIONAL"})
+  void largeBloomFilter_isRenamedAndCopied_withItsExpiry(Consistency level) {
+    start(level);
     List<Integer> items = IntStream.range(0, 1_000).boxed().toList();
     simulation.query("BF.RESERVE", "{t}a", "0.001", 1_000_000);
     simulation.query("BF.MADD", "{t}a", items);
@@ -236,9 +243,10 @@ class LargeCommandsTest {
 
   @Tag("long")
   @Tag("simulation")
-  @Test
-  void moreElementsThanAStepChanges_areStoredAndPopped() {
-    start(Consistency.EVENTUAL);
+  @ParameterizedTest
+  @EnumSource(names = {"EVENTUAL", "TRANSACTIONAL"})
+  void moreElementsThanAStepChanges_areStoredAndPopped(Consistency level) {
+    start(level);
     for (int from = 0; from < 34_000; from += 1_000) {
       List<Integer> words = IntStream.range(2 * from, 2 * from + 2_000).boxed().toList();
       simulation.query("ZADD", "{t}" + from % 2_000, words);
@@ -262,7 +270,7 @@ class LargeCommandsTest {
   }
 
   private long transactions() {
-    return simulation.nodes.stream().mapToLong(node -> node.samples("transaction.time")).sum();
+    return simulation.allNodes().stream().mapToLong(node -> node.samples("transaction.time")).sum();
   }
 
   private void assertTransaction(List<String> reply, SimulatedNode node, Call command) {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Commands on a part of a large string, at four nodes of which one is no owner. */
+/** Commands on a part of a large string, at four nodes of which one is no owner, and a gateway. */
 @Tag("slow")
 class PartialReadsTest {
   private static final int LENGTH = 1 << 20;
@@ -55,19 +55,23 @@ class PartialReadsTest {
 
   @AfterEach
   void stop() {
-    simulation.nodes.forEach(SimulatedNode::close);
+    simulation.allNodes().forEach(SimulatedNode::close);
   }
 
   @ParameterizedTest
   @EnumSource(Consistency.class)
   void readOfAPart_costsAboutABlock_atEveryNode(Consistency level) {
     simulation = Simulation.startSteady(4, 2, level, directory);
+    if (level == Consistency.TRANSACTIONAL) {
+      simulation.gateways.addMetered();
+      simulation.gateways.startAll();
+    }
     simulation.query("SET", KEY, "a".repeat(LENGTH - 1) + "z");
     // Above eventual, a script that may write is a transaction at the client's node.
     String eval = level == Consistency.EVENTUAL ? "EVAL" : "EVAL_RO";
     List<String> costly = new ArrayList<>();
     for (String state : List.of("set", "edited")) {
-      for (SimulatedNode node : simulation.nodes) {
+      for (SimulatedNode node : simulation.allNodes()) {
         for (Read read : READS) {
           List<String> words = read.call.words;
           Map<String, Supplier<List<Call>>> forms =
