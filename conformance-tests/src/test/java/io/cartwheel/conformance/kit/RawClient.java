@@ -21,7 +21,7 @@ import javax.net.ssl.SSLSocket;
  * ISO-8859-1.
  */
 public final class RawClient implements AutoCloseable {
-  private static final int TIMEOUT_MILLIS = 20_000;
+  static final int TIMEOUT_MILLIS = 20_000;
 
   private final Socket socket;
   private final InputStream in;

@@ -38,6 +38,7 @@ public final class TestNode {
   private Path jdk = Path.of(System.getProperty("java.home"));
   private SocketFactory sockets = SocketFactory.getDefault();
   private int clientPort;
+  private String loginPassword = "";
   private Process process;
   private List<String> wrapper = List.of();
   private boolean endWasSeen;
@@ -130,9 +131,25 @@ public final class TestNode {
         "tls-ca-cert-file=" + authority.authority());
   }
 
+  /** For a node whose settings file asks for a password, and perhaps for TLS at its only port. */
+  public TestNode withLogin(SocketFactory factory, String password) {
+    sockets = factory;
+    loginPassword = password;
+    return this;
+  }
+
   /** Connects as an application would: with TLS if the node has it. */
   public RawClient connect(int timeoutMillis) throws IOException {
-    return new RawClient(sockets.createSocket(), clientPort, timeoutMillis);
+    RawClient client = new RawClient(sockets.createSocket(), clientPort, timeoutMillis);
+    if (!loginPassword.isEmpty()) {
+      client.call("AUTH", "default", loginPassword);
+    }
+    return client;
+  }
+
+  /** Connects to {@link #port}, which has no TLS unless {@link #withLogin} says so. */
+  public RawClient connectToPort(int timeoutMillis) throws IOException {
+    return clientPort == port ? connect(timeoutMillis) : new RawClient(port, timeoutMillis);
   }
 
   public int port() {
@@ -204,7 +221,7 @@ public final class TestNode {
           if (!process.isAlive()) {
             fail("node " + port + " ended with " + process.exitValue() + "\n" + log());
           }
-          try (RawClient client = new RawClient(port)) {
+          try (RawClient client = connectToPort(RawClient.TIMEOUT_MILLIS)) {
             String password = setting("cartwheel.requirepass=");
             if (!password.isEmpty()) {
               client.call("AUTH", password);
@@ -249,7 +266,7 @@ public final class TestNode {
 
   /** Sends one command on a connection of its own; the reply is as of {@link RawClient#ask}. */
   public String ask(String... words) {
-    try (RawClient client = new RawClient(port)) {
+    try (RawClient client = connectToPort(RawClient.TIMEOUT_MILLIS)) {
       return client.ask(words);
     } catch (IOException e) {
       throw new UncheckedIOException(e);

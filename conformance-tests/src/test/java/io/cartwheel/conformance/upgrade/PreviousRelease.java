@@ -38,6 +38,11 @@ enum PreviousRelease {
     return assertDoesNotThrow(this::build);
   }
 
+  /** The release's {@code deploy/bin/cartwheel}. */
+  Path launcher() {
+    return jars().resolve("../../bin/cartwheel").normalize();
+  }
+
   private Path build() throws IOException, InterruptedException {
     Process process =
         new ProcessBuilder(

@@ -97,7 +97,7 @@ public final class StrictLoad implements AutoCloseable {
     isOver = true;
     awaitUnlessFailed("the clients end", () -> clients.stream().noneMatch(Thread::isAlive));
     awaitUnlessFailed("all jobs are taken", queuedJobs::isEmpty);
-    try (RawClient client = new RawClient(nodes.get(0).port(), TIMEOUT_MILLIS)) {
+    try (RawClient client = nodes.get(0).connectToPort(TIMEOUT_MILLIS)) {
       for (int i = 0; i < QUEUES * nodes.size(); i++) {
         call(client, "RPUSH", key("queue", i % QUEUES), LAST_JOB);
       }
@@ -109,7 +109,7 @@ public final class StrictLoad implements AutoCloseable {
   /** Checks the counts of a load that has been stopped. */
   public void verify(List<TestNode> readers) throws IOException {
     for (TestNode reader : readers) {
-      try (RawClient client = new RawClient(reader.port(), TIMEOUT_MILLIS)) {
+      try (RawClient client = reader.connectToPort(TIMEOUT_MILLIS)) {
         for (Map.Entry<String, Integer> count : counts.entrySet()) {
           String reply = call(client, count.getKey().split(" "));
           assertEquals(count.getValue().toString(), RawClient.text(reply), count.getKey());

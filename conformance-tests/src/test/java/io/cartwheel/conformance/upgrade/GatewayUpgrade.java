@@ -1,0 +1,167 @@
+package io.cartwheel.conformance.upgrade;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cartwheel.cluster.format.DataFormat;
+import io.cartwheel.conformance.kit.Await;
+import io.cartwheel.conformance.kit.RawClient;
+import io.cartwheel.conformance.kit.TestNode;
+import io.cartwheel.conformance.workload.StrictLoad;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The rolling upgrade of a site with two gateways and transactional keys. Clients that accept no
+ * error work at a gateway throughout, on keys that begin with the site's name.
+ */
+final class GatewayUpgrade implements AutoCloseable {
+  private static final int WAIT_MILLIS = 120_000;
+
+  private final String name;
+  private final List<TestNode> members;
+  private final List<TestNode> gateways;
+  private final List<StrictLoad> loads = new ArrayList<>();
+
+  /** All nodes have the jars of a release. The members run, and the gateways do not yet. */
+  GatewayUpgrade(String name, List<TestNode> members, List<TestNode> gateways) {
+    this.name = name;
+    this.members = members;
+    this.gateways = gateways;
+  }
+
+  /** Upgrades and finalizes a cluster that has no link. */
+  void run() throws IOException {
+    start();
+    upgrade();
+    finalizeUpgrade();
+    finish();
+  }
+
+  /** Upgrades this site and then a linked one, and finalizes both. */
+  void runWith(GatewayUpgrade other) throws IOException {
+    List<GatewayUpgrade> sites = List.of(this, other);
+    assertEquals("+OK", members.get(0).ask("RING", "SITE", "HOME", other.name + ":", other.name));
+    sites.forEach(GatewayUpgrade::start);
+
+    upgrade();
+    String refusal = members.get(0).ask("RING", "UPGRADE", "FINALIZE");
+    assertTrue(refusal.matches("-ERR cannot finalize .*" + other.name + ".*"), refusal);
+    other.upgrade();
+    for (GatewayUpgrade site : sites) {
+      site.finalizeUpgrade();
+      sites.forEach(each -> each.load().awaitProgress());
+    }
+
+    for (GatewayUpgrade site : sites) {
+      site.awaitAtMembers("RING SITE STATUS", "shared-version=" + DataFormat.SUPPORTED.newest());
+      site.finish();
+    }
+    assertReplicatedTo(other);
+    other.assertReplicatedTo(this);
+  }
+
+  private void start() {
+    gateways.forEach(TestNode::start);
+    gateways.forEach(this::awaitWritable);
+    startClientsAt(0);
+  }
+
+  private void finish() throws IOException {
+    load().awaitProgress();
+    load().stopAndVerify(gateways);
+    for (StrictLoad load : loads) {
+      load.verify(gateways);
+    }
+    for (TestNode node : Stream.concat(members.stream(), gateways.stream()).toList()) {
+      assertFalse(node.log().contains("it sent a message of type"), node::log);
+    }
+  }
+
+  private void startClientsAt(int gateway) {
+    loads.add(new StrictLoad(name + ":" + gateway + ":", List.of(gateways.get(gateway))));
+    load().awaitProgress();
+  }
+
+  private StrictLoad load() {
+    return loads.get(loads.size() - 1);
+  }
+
+  /** The clients move from the old gateway to the new one, and use both for a while. */
+  private void upgrade() throws IOException {
+    for (TestNode member : members) {
+      member.awaitSafeToStop();
+      member.stop();
+      load().awaitProgress();
+      member.withOwnClasses().start().awaitServing();
+      members.forEach(TestNode::awaitSafeToStop);
+      assertGatewaysExchangeMessages();
+    }
+    upgradeGateway(gateways.get(1));
+    StrictLoad atOldGateway = load();
+    startClientsAt(1);
+    atOldGateway.stopAndVerify(gateways);
+    upgradeGateway(gateways.get(0));
+  }
+
+  private void upgradeGateway(TestNode gateway) throws IOException {
+    gateway.stop();
+    awaitWritable(gateway.withOwnClasses().start());
+    assertGatewaysExchangeMessages();
+  }
+
+  private void finalizeUpgrade() throws IOException {
+    awaitAtMembers("RING UPGRADE STATUS", "state=ready");
+    assertEquals("+OK", members.get(0).ask("RING", "UPGRADE", "FINALIZE"));
+    awaitAtMembers(
+        "RING UPGRADE STATUS", "version=" + DataFormat.SUPPORTED.newest() + " state=finalized");
+    assertGatewaysExchangeMessages();
+  }
+
+  private void assertGatewaysExchangeMessages() throws IOException {
+    for (int i = 0; i < gateways.size(); i++) {
+      try (RawClient subscriber = gateways.get(i).connect(WAIT_MILLIS)) {
+        StrictLoad.call(subscriber, "SUBSCRIBE", "news");
+        assertEquals(":1", gateways.get(1 - i).ask("PUBLISH", "news", "hello"));
+        assertEquals("*3 $7 message $4 news $5 hello", RawClient.shown(subscriber.read()));
+        StrictLoad.call(subscriber, "UNSUBSCRIBE");
+      }
+    }
+  }
+
+  private void assertReplicatedTo(GatewayUpgrade other) throws IOException {
+    Await.until(
+        "the writes of " + name + " have crossed",
+        WAIT_MILLIS,
+        () -> members.get(0).ask("RING", "SITE", "WAIT", "1", "10000").equals(":1"));
+    for (StrictLoad load : loads) {
+      load.verify(other.gateways);
+    }
+    String refusal = other.gateways.get(0).ask("INCR", name + ":probe");
+    assertTrue(refusal.startsWith("-READONLY"), refusal);
+  }
+
+  private void awaitWritable(TestNode gateway) {
+    awaitReply(gateway, "SET " + name + ":probe 0", "+OK");
+    awaitReply(gateway, "INFO ring", "members_reachable:3");
+  }
+
+  void awaitAtMembers(String command, String text) {
+    members.forEach(member -> awaitReply(member, command, text));
+  }
+
+  private void awaitReply(TestNode node, String command, String text) {
+    Await.quietly(
+        command + " shows " + text + " at " + name,
+        WAIT_MILLIS,
+        () -> node.ask(command.split(" ", -1)).contains(text));
+  }
+
+  @Override
+  public void close() {
+    loads.forEach(StrictLoad::close);
+  }
+}
