@@ -97,20 +97,24 @@ record Failover(BenchOptions options, Sandbox sandbox, Path home, Consumer<Strin
               prefix + "Cartwheel, Sentinel",
               fault,
               (ports, spare) ->
-                  new CartwheelGroup(sandbox, ports, launcher(), List.of(), "eventual")));
+                  new CartwheelGroup(
+                      sandbox, ports, launcher(), List.of(), CartwheelGroup.Setup.DEFAULTS)));
       scenarios.add(
           new Scenario(
               "gateway",
               prefix + "Cartwheel, gateway",
               fault,
-              (ports, spare) -> new CartwheelGroup(sandbox, ports, launcher(), spare, "eventual")));
+              (ports, spare) ->
+                  new CartwheelGroup(
+                      sandbox, ports, launcher(), spare, CartwheelGroup.Setup.DEFAULTS)));
       scenarios.add(
           new Scenario(
               "recommended",
               prefix + "Cartwheel, recommended setup",
               fault,
               (ports, spare) ->
-                  new CartwheelGroup(sandbox, ports, launcher(), spare, "transactional")));
+                  new CartwheelGroup(
+                      sandbox, ports, launcher(), spare, CartwheelGroup.Setup.RECOMMENDED)));
     }
     scenarios.removeIf(scenario -> !options.stores().contains(scenario.store()));
     return scenarios;

@@ -1,5 +1,7 @@
 package io.cartwheel.conformance.bench.failover;
 
+import static java.util.stream.Collectors.joining;
+
 import io.cartwheel.conformance.bench.server.Console;
 import io.cartwheel.conformance.bench.server.Sandbox;
 import io.cartwheel.conformance.injection.FaultyLinks;
@@ -8,14 +10,28 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
-/** Three nodes with the default settings, their Sentinel ports, and 512 MB of heap each. */
+/** Three members with their Sentinel ports, and 512 MB of heap each. */
 public final class CartwheelGroup extends ReplicaGroup {
   private static final int PEER_PORT_OFFSET = 10_000;
+  private static final long INIT_MILLIS = TimeUnit.MINUTES.toMillis(2);
+
+  /** The settings of the nodes. */
+  public enum Setup {
+    /** The built-in defaults, with one event loop. */
+    DEFAULTS,
+    /**
+     * The files of {@code cartwheel init}. The password is off, and members serve the benchmark's
+     * own questions without TLS.
+     */
+    RECOMMENDED
+  }
 
   private final Path launcher;
-  private final String consistency;
+  private final Setup setup;
   private final List<Integer> gatewayPorts;
   private final List<Process> gateways = new ArrayList<>();
 
@@ -25,18 +41,13 @@ public final class CartwheelGroup extends ReplicaGroup {
   /**
    * @param launcher {@code deploy/bin/cartwheel}
    * @param gatewayPorts one for each machine; empty if the clients ask the Sentinels instead
-   * @param consistency the level of all keys
    */
   public CartwheelGroup(
-      Sandbox sandbox,
-      List<Integer> ports,
-      Path launcher,
-      List<Integer> gatewayPorts,
-      String consistency)
+      Sandbox sandbox, List<Integer> ports, Path launcher, List<Integer> gatewayPorts, Setup setup)
       throws IOException {
     super(sandbox, ports);
     this.launcher = launcher;
-    this.consistency = consistency;
+    this.setup = setup;
     this.gatewayPorts = gatewayPorts;
     List<Integer> peerPorts = ports.stream().map(port -> port + PEER_PORT_OFFSET).toList();
     peerLinks = new FaultyLinks(peerPorts, directory);
@@ -49,14 +60,20 @@ public final class CartwheelGroup extends ReplicaGroup {
             launcher.toString(),
             "server",
             "-Dnode.data-dir=" + directory.resolve("data-" + machine),
-            "-Dnode.loops=1",
-            "-Dkeyspaces.default.consistency=" + consistency,
             "-Dresp.port=" + network.serverPort(machine),
             "-Dresp.announce=127.0.0.1:" + network.publicServerPort(machine),
             "-Dsentinel.port=" + network.sentinelPort(machine),
             "-Dsentinel.announce=127.0.0.1:" + network.publicSentinelPort(machine),
             "-Dpeer.announce=" + peerLinks.announced().get(machine),
             "-Dcluster.seeds=" + String.join(",", peerLinks.announced()));
+    if (setup == Setup.DEFAULTS) {
+      node.command().add("-Dnode.loops=1");
+    } else {
+      useInitFile(node, peerLinks.hosts().get(machine) + "/cartwheel.conf");
+      node.command().add("-Dtls-port=0");
+      Stream.of("peer", "resp", "http")
+          .forEach(name -> node.command().add("-D" + name + ".bind=127.0.0.1"));
+    }
     return List.of(on(machine, node));
   }
 
@@ -66,6 +83,9 @@ public final class CartwheelGroup extends ReplicaGroup {
    */
   @Override
   public void start() throws IOException {
+    if (setup == Setup.RECOMMENDED) {
+      writeInitFiles();
+    }
     super.start();
     for (int machine = 0; machine < gatewayPorts.size(); machine++) {
       ProcessBuilder gateway =
@@ -76,11 +96,35 @@ public final class CartwheelGroup extends ReplicaGroup {
               gatewayPorts.get(machine).toString(),
               "--seeds",
               String.join(",", peerLinks.announced()));
+      if (setup == Setup.RECOMMENDED) {
+        useInitFile(gateway, "127.0.0.1-" + gatewayPorts.get(machine) + "/gateway.conf");
+      }
       gateway
           .redirectErrorStream(true)
           .redirectOutput(directory.resolve("gateway-" + machine).toFile());
       gateways.add(sandbox.start(on(machine, gateway)));
     }
+  }
+
+  private void writeInitFiles() throws IOException {
+    String members =
+        IntStream.range(0, MACHINES)
+            .mapToObj(machine -> peerLinks.hosts().get(machine) + ":" + network.serverPort(machine))
+            .collect(joining(","));
+    sandbox.run(
+        List.of(
+            launcher.toString(),
+            "init",
+            "--members=" + members,
+            "--gateways="
+                + gatewayPorts.stream().map(port -> "127.0.0.1:" + port).collect(joining(",")),
+            "--out=" + directory.resolve("init")),
+        INIT_MILLIS);
+  }
+
+  private void useInitFile(ProcessBuilder node, String file) {
+    Path config = directory.resolve("init").resolve(file);
+    node.command().addAll(List.of("--config", config.toString(), "-Drequirepass="));
   }
 
   private ProcessBuilder on(int machine, ProcessBuilder node) {
