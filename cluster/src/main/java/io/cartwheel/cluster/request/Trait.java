@@ -19,7 +19,8 @@ public enum Trait {
 
   /**
    * The update reads and edits a stored value only through its blocks, and neither its result nor
-   * another key keeps them. So a transaction may fetch only the blocks that it touches.
+   * another key keeps them. So a transaction may fetch only the blocks that it touches. An
+   * {@linkplain WorkingSet#execute inner command} without this trait still gets whole values.
    */
   READS_PARTS(Inherited.FROM_ALL),
 

@@ -49,6 +49,9 @@ public final class WorkingSet {
   /** Null outside a transaction. */
   private @Nullable BiConsumer<List<Key>, Consumer<Draft>> undeclared;
 
+  /** Null unless long values may be present only in part. */
+  private @Nullable Consumer<List<Draft>> requireWholeValues;
+
   private WorkingSet(
       Value @Nullable [] values, @Nullable List<Draft> drafts, long nowMillis, boolean hasEvents) {
     this.values = values;
@@ -80,6 +83,16 @@ public final class WorkingSet {
     WorkingSet keys = ofDrafts(drafts, nowMillis, hasEvents);
     keys.undeclared = undeclared;
     return keys;
+  }
+
+  /**
+   * Declares that long values may be present only in part.
+   *
+   * @param requireWhole gets the keys of each {@linkplain #execute inner command} that needs whole
+   *     values, before it runs; it may throw as a {@link Draft} does
+   */
+  public void guardPartialValues(Consumer<List<Draft>> requireWhole) {
+    requireWholeValues = requireWhole;
   }
 
   public int size() {
@@ -245,6 +258,10 @@ public final class WorkingSet {
             nowMillis,
             events != null);
     subset.undeclared = undeclared;
+    subset.requireWholeValues = requireWholeValues;
+    if (requireWholeValues != null && ValueNeed.of(command) == ValueNeed.ALL) {
+      requireWholeValues.accept(subset.drafts());
+    }
     R result = command.execute(subset);
     if (events != null && subset.events != null) {
       subset.events.forEach(event -> events.add(new Event(keys[event.key()], event.number())));

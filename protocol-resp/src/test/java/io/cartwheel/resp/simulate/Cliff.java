@@ -95,7 +95,6 @@ enum Cliff {
   /** Whether the transaction fetches only the blocks that it touches, and commits a patch. */
   static boolean usesSingleBlocks(GrowthCase subject, Route route) {
     return route.level() == Consistency.TRANSACTIONAL
-        && route.mode() != Mode.SCRIPT
         && subject
             .toString()
             .matches("string/([GS]ET(BIT|RANGE)|SUBSTR|BIT\\w+|APPEND|P?EXPIRE(AT)?|PERSIST) .*");

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -143,6 +144,34 @@ class LargeValuesTest {
     assertEquals("wyv", replies.get(4));
     assertEquals(List.of(edited), simulation.query("GET", "t2").texts());
     assertEquals(List.of("wy" + edited.substring(2)), simulation.query("GET", "t1").texts());
+  }
+
+  @Test
+  void shortScript_fetchesOnlyTheBlocksThatItTouches() {
+    String call = "return redis.call(ARGV[1], KEYS[1], unpack(ARGV, 2))";
+    int length = 3 * VALUE.length();
+    simulation.query("SET", "t", "v".repeat(length));
+
+    assertCheap("" + length, "EVAL", call, 1, "t", "STRLEN");
+    assertCheap("0", "EVAL", call, 1, "t", "SETBIT", 7, 1);
+    assertCheap("wv", "EVAL", call, 1, "t", "GETRANGE", 0, 1);
+    assertCheap("1", "EVAL", call, 1, "t", "DEL");
+  }
+
+  @Test
+  void shortScript_thatTurnsOutToNeedTheWholeValue_editsItOnce() {
+    String script =
+        "redis.call('APPEND', KEYS[1], 'x') redis.pcall('COPY', KEYS[1], KEYS[2], 'REPLACE')"
+            + " return redis.call('GET', KEYS[2])";
+    Supplier<Call> call = () -> new Call("EVAL", script, 2, "t{k}1", "t{k}2");
+    simulation.query("SET", "t{k}1", VALUE + "v");
+
+    assertEquals(List.of(VALUE + "vx"), simulation.query(List.of(call.get())).texts());
+    assertEquals(
+        List.of(VALUE + "vxx"), simulation.query(Call.transaction(List.of(call.get()))).texts());
+    assertEquals(
+        List.of(VALUE + "vxxxx"), simulation.query(List.of(call.get(), call.get())).texts());
+    assertEquals(List.of(VALUE + "vxxxx"), simulation.query("GET", "t{k}2").texts());
   }
 
   private List<String> fill(String prefix) {

@@ -72,6 +72,7 @@ record ScriptUpdate(Engine engine, ScriptCall call, boolean isNew, @Nullable Rep
   public Traits traits() {
     return Traits.of(call.isReadOnly() ? Access.QUERY : Access.READ_MODIFY_WRITE)
         .with(Trait.USES_ELEMENTS)
+        .with(Trait.READS_PARTS)
         .with(Trait.USES_UNDECLARED_KEYS, call.caller().trace() != null)
         .with(Trait.MAY_ONLY_READ)
         .with(Trait.LIKELY_READ_ONLY, engine.writes().isLikelyReadOnly(call.source()));

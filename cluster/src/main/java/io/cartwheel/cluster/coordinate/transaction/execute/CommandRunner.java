@@ -129,6 +129,9 @@ final class CommandRunner {
               // A client may have subscribed while the attempt waited for its locks.
               shard.events().areWanted(),
               (more, reader) -> readUndeclared(more, need, context, maxKeys, reader));
+      if (need == ValueNeed.PARTS && isAnyValuePartial()) {
+        set.guardPartialValues(this::requireWholeValues);
+      }
       set.addExpiryEvents();
       T result = update.execute(set);
       keep(drafts, context);
@@ -150,6 +153,25 @@ final class CommandRunner {
       work += context.work() + (long) KEY_WORK * used.size();
       shared.limitMemory(used);
       used.forEach(workspace::recount);
+    }
+  }
+
+  private boolean isAnyValuePartial() {
+    for (WorkspaceKey key : used) {
+      if (key.lacksValue()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private void requireWholeValues(List<Draft> drafts) {
+    boolean areWhole = true;
+    for (Draft draft : drafts) {
+      areWhole &= workspace.provideValue(workspace.entryOf(draft.key()), ValueNeed.ALL, isWrite);
+    }
+    if (!areWhole) {
+      throw new CacheMiss();
     }
   }
 
