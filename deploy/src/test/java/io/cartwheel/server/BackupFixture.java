@@ -56,6 +56,8 @@ abstract class BackupFixture {
   DoubleConsumer onRestoring = fraction -> {};
   DoubleConsumer onCopying = fraction -> {};
 
+  Runnable onDeleting = () -> {};
+
   final Listener listener =
       new Listener() {
         @Override
@@ -64,6 +66,8 @@ abstract class BackupFixture {
             onRestoring.accept(fraction);
           } else if (stage.equals("copying")) {
             onCopying.accept(fraction);
+          } else if (stage.equals("deleting")) {
+            onDeleting.run();
           }
         }
 

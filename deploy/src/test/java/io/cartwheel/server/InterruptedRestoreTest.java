@@ -1,5 +1,6 @@
 package io.cartwheel.server;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -76,6 +77,27 @@ class InterruptedRestoreTest extends BackupFixture {
 
     restore(node, RESUME);
     assertEquals("[1, 2, 3, 4]", ask(node, "MGET a b c d"));
+  }
+
+  @Test
+  void restore_thatIsTakenOverWhileItDeletes_sparesTheKeysOfItsSuccessor() throws IOException {
+    run(node, "SELECT 1", "SET later 5");
+    create(node);
+    RestoreOptions replacing = new RestoreOptions(Mode.REPLACE, bytes(""), only(), Set.of(), false);
+    try (Repository repository = open(Store.Use.READ)) {
+      String id = repository.find(null);
+      Executable restore =
+          () -> new RestoreJob(repository, node.url(), replacing, listener).run(id);
+      onDeleting =
+          () -> {
+            onDeleting = () -> {};
+            assertDoesNotThrow(restore);
+          };
+
+      assertFails("another restore has taken over", restore);
+    }
+
+    assertEquals("5", ask(node, "GET later"));
   }
 
   @Test

@@ -232,6 +232,17 @@ class RestoreInPartsTest extends BackupFixture {
   }
 
   @Test
+  void waitingPart_stops_whenAnotherRunReplacesIt() throws Exception {
+    Part first = start(1, Mode.EMPTY);
+    Part replaced = start(2, Mode.EMPTY).awaitNote("waiting until all parts are verified");
+
+    Part second = start(2, Mode.EMPTY);
+
+    assertTrue(replaced.failure().contains("taken over"));
+    assertComplete(ALL, start(3, Mode.EMPTY), second, first);
+  }
+
+  @Test
   void positionsOfAnEarlierAttempt_doNotCount() throws Exception {
     List<Part> earlier = startAndLose(1);
 

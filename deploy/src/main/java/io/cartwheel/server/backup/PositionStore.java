@@ -16,7 +16,11 @@ record PositionStore(RedisConnection target, RingPart part, String run) {
   /** Another command has begun or resumed a restore into the same target. */
   static final class TakenOverException extends IOException {
     TakenOverException() {
-      super("stopped, because another restore has taken over the target");
+      this("");
+    }
+
+    TakenOverException(String detail) {
+      super("stopped, because another restore has taken over the target" + detail);
     }
   }
 

@@ -151,8 +151,7 @@ public final class RestoreJob {
       }
       if (position.chunk() == RestorePosition.PREPARING) {
         if (position.run().mode() == Mode.REPLACE) {
-          positions.loadOwn();
-          new TargetKeys(target, options).delete(listener);
+          new TargetKeys(target, options).delete(positions, listener);
         }
         position = position.at(0, 0, false, Counts.NONE);
         positions.store(position);

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Where the parts of a divided restore wait for each other. Each part writes only its own position
@@ -36,19 +37,22 @@ final class RestoreParts {
    */
   void join(RestorePosition verified) throws IOException {
     Run own = verified.run();
+    boolean hasStored = false;
     while (true) {
+      if (hasStored && storedRun() == null) {
+        throw new TakenOverException();
+      }
       RestorePosition first = positions.load(1);
       Run lead = first == null ? null : first.run();
       if (lead == null) {
         await("waiting for part 1 to be verified");
       } else if (!lead.job().equals(own.job()) || lead.mode() != own.mode()) {
-        await(
-            "waiting for part 1; the target's unfinished restore is of another backup, or has other options: it is of "
-                + lead.backup());
+        await("waiting for part 1; " + lead.mismatch());
       } else if (!lead.isStarted()) {
         if (!lead.sharesSessionWith(own)) {
           own = own.in(Objects.requireNonNull(lead.session()));
           positions.takeOver(RestorePosition.beginning(own).withWindow(verified.window()));
+          hasStored = true;
         }
         await("waiting until all parts are verified");
       } else if (lead.sharesSessionWith(own) || hasJoined(lead)) {
@@ -61,10 +65,14 @@ final class RestoreParts {
 
   /** Whether this run has joined before its connection broke. */
   private boolean hasJoined(Run lead) throws IOException {
+    Run stored = storedRun();
+    return stored != null && stored.sharesSessionWith(lead);
+  }
+
+  /** This run as its part's position has it; null if the position is gone or another run's. */
+  private @Nullable Run storedRun() throws IOException {
     RestorePosition stored = positions.load(positions.part().number());
-    return stored != null
-        && stored.run().id().equals(positions.run())
-        && stored.run().sharesSessionWith(lead);
+    return stored != null && stored.run().id().equals(positions.run()) ? stored.run() : null;
   }
 
   /** The first part waits until all others have joined; returns its run with their skips. */

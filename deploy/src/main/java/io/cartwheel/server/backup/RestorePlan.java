@@ -130,9 +130,7 @@ final class RestorePlan {
         return resumed(stored, hasKeys, flushes)
             .with(stored.run().resumedBy(positions.run(), options.skipped(), beganMillis));
       } else if (hasKeys) {
-        throw new IOException(
-            "the target's unfinished restore is of another backup, or has other options: it is of "
-                + stored.run().backup());
+        throw new IOException(stored.run().mismatch());
       }
     }
     if (hasKeys && options.mode() == Mode.EMPTY) {

@@ -72,8 +72,11 @@ record RestorePosition(
       return session != null && session.isStarted;
     }
 
-    String backup() {
-      return job.substring(0, Math.max(0, job.indexOf('/')));
+    /** The message for a command that does not match this unfinished run. */
+    String mismatch() {
+      return "the target's unfinished restore is of another backup, or has other options: it is of "
+          + job.substring(0, Math.max(0, job.indexOf('/')))
+          + "; compare --prefix, --db, the number of parts, and --merge, --replace or --overwrite";
     }
   }
 

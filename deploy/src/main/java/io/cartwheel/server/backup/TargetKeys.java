@@ -5,6 +5,7 @@ import io.cartwheel.cluster.site.ReadOnlyKeys;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.resp.command.walk.KeyspaceScan;
 import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.server.backup.PositionStore.TakenOverException;
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.Replies;
 import io.cartwheel.server.client.Retries;
@@ -56,19 +57,34 @@ final class TargetKeys {
   }
 
   /** Leaves tombstones, as any delete does; the restore's writes supersede them. */
-  void delete(Listener listener) throws IOException {
+  void delete(PositionStore positions, Listener listener) throws IOException {
     long[] deleted = {0};
     scan(
         (database, keys) -> {
           if (!keys.isEmpty()) {
-            List<Object> command = new ArrayList<>(List.of("UNLINK"));
-            command.addAll(keys);
-            Retries.call(target, command.toArray());
+            unlink(keys, positions);
             deleted[0] += keys.size();
             listener.onProgress("deleting", Double.NaN, deleted[0]);
           }
           return true;
         });
+  }
+
+  /**
+   * After a takeover, the keys that a scan finds may be those that the other restore has written.
+   */
+  private void unlink(List<byte[]> keys, PositionStore positions) throws IOException {
+    List<Object> command = new ArrayList<>(List.of("UNLINK"));
+    command.addAll(keys);
+    positions.loadOwn();
+    Retries.call(target, command.toArray());
+    try {
+      positions.loadOwn();
+    } catch (TakenOverException e) {
+      throw new TakenOverException(
+          " while this one deleted %d keys; if that restore had begun to write, repeat it with --overwrite"
+              .formatted(keys.size()));
+    }
   }
 
   /** Returns whether it has come to the end. */
