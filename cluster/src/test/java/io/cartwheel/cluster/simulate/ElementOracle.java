@@ -8,6 +8,7 @@ import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.Sibling;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * Judges what clients are told of collections, as {@link Oracle} does for strings: an acknowledged
@@ -85,7 +86,10 @@ final class ElementOracle {
           && isByOwners(visit)) {
         throw new Violation(visit + " does not see " + value + ", though R + W > N");
       }
-      if (visit.deletes && visit.writes && isSurelyDeleted(value, visit)) {
+      if (visit.deletes
+          && visit.writes
+          && isSurelyDeleted(value, visit)
+          && !isStillAtFallbacks(value, visit, owners)) {
         visit.ended.add(value);
       }
     }
@@ -107,6 +111,19 @@ final class ElementOracle {
         && value.endedBy == null
         && by.head.context().covers(value.stored)
         && HybridClock.millisOf(value.stored.time()) < by.request.begun.hybridMillis();
+  }
+
+  /**
+   * A delete removes only the elements that it has seen. The head of a later write can reach its
+   * coordinator while fallbacks still hold those of an earlier one.
+   */
+  private boolean isStillAtFallbacks(ElementValue value, Visit by, List<Integer> owners) {
+    ElementCopies.Spread written = copies.of(value, Fact.WRITTEN);
+    return !written.isAt(by.place.node())
+        && !meets(by, written, owners)
+        && IntStream.range(0, run.nodes())
+            .anyMatch(node -> !owners.contains(node) && written.isAt(node))
+        && run.oracle().excuses().excuse(Excuse.FALLBACKS);
   }
 
   private void checkMayBeShown(Visit visit, ElementValue value, List<Integer> owners) {
