@@ -174,6 +174,25 @@ class LargeValuesTest {
     assertEquals(List.of(VALUE + "vxxxx"), simulation.query("GET", "t{k}2").texts());
   }
 
+  @Test
+  void shortScript_fetchesItsWholeValuesTogether() {
+    List<String> keys = List.of("t{k}1", "t{k}2", "t{k}3");
+    keys.forEach(key -> simulation.query("SET", key, VALUE + "v"));
+
+    for (SimulatedNode node : simulation.allNodes()) {
+      assertEquals(roundsToRead(keys.subList(0, 1), node), roundsToRead(keys, node));
+    }
+  }
+
+  private long roundsToRead(List<String> keys, SimulatedNode node) {
+    String script = "for _, key in ipairs(KEYS) do redis.call('GET', key) end return 1";
+    Call call = new Call("EVAL", script, keys.size(), keys);
+    long before = node.count("transaction.rounds");
+    assertEquals(
+        List.of("1"), simulation.query(new Connection(simulation, node), List.of(call)).texts());
+    return node.count("transaction.rounds") - before;
+  }
+
   private List<String> fill(String prefix) {
     List<String> keys = IntStream.range(0, 12).mapToObj(i -> prefix + i).toList();
     keys.forEach(key -> simulation.query("SET", key, VALUE));

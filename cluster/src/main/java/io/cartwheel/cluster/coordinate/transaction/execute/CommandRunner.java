@@ -165,12 +165,13 @@ final class CommandRunner {
     return false;
   }
 
+  /**
+   * A script starts again after each miss, so the first inner command that lacks a whole value
+   * fetches those of all the script's keys.
+   */
   private void requireWholeValues(List<Draft> drafts) {
-    boolean areWhole = true;
-    for (Draft draft : drafts) {
-      areWhole &= workspace.provideValue(workspace.entryOf(draft.key()), ValueNeed.ALL, isWrite);
-    }
-    if (!areWhole) {
+    if (drafts.stream().anyMatch(draft -> workspace.entryOf(draft.key()).lacksValue())) {
+      used.stream().filter(WorkspaceKey::lacksValue).forEach(WorkspaceKey::wantWholeValue);
       throw new CacheMiss();
     }
   }
