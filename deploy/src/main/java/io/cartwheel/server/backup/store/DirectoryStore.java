@@ -2,7 +2,7 @@ package io.cartwheel.server.backup.store;
 
 import java.io.DataInputStream;
 import java.io.IOException;
-import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
@@ -25,6 +25,12 @@ import org.jspecify.annotations.Nullable;
 public final class DirectoryStore implements Store {
 
   private static final String TEMPORARY = "chunks/writing";
+
+  /**
+   * The most bytes in one read or write. The JDK copies them through a direct buffer that it keeps
+   * for the thread, so whole files on dozens of threads would exhaust the direct memory.
+   */
+  private static final int SLICE_BYTES = 64 << 10;
 
   // The bytes of the lock file; a prune takes both.
   private static final int WRITER_BYTE = 0;
@@ -97,10 +103,12 @@ public final class DirectoryStore implements Store {
   @Override
   public byte[] read(String name, int maxBytes) throws IOException {
     Path file = directory.resolve(name);
-    try (InputStream in = Files.newInputStream(file)) {
+    try (DataInputStream in = new DataInputStream(Files.newInputStream(file))) {
       usedFolders.add(parentOf(file));
       byte[] content = new byte[(int) Math.min(maxBytes, Files.size(file))];
-      new DataInputStream(in).readFully(content);
+      for (int at = 0; at < content.length; at += SLICE_BYTES) {
+        in.readFully(content, at, Math.min(SLICE_BYTES, content.length - at));
+      }
       return content;
     }
   }
@@ -121,7 +129,10 @@ public final class DirectoryStore implements Store {
     Path temporary = directory.resolve(TEMPORARY);
     files.createDirectories(parentOf(file));
     try (FileChannel out = files.overwrite(temporary)) {
-      Channels.newOutputStream(out).write(content);
+      OutputStream stream = Channels.newOutputStream(out);
+      for (int at = 0; at < content.length; at += SLICE_BYTES) {
+        stream.write(content, at, Math.min(SLICE_BYTES, content.length - at));
+      }
       out.force(true);
     }
     Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
