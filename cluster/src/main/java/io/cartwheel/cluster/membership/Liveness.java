@@ -100,9 +100,9 @@ public final class Liveness {
     leases.own().askBy(() -> sendHeartbeats(reachability.connected()));
   }
 
-  void onConnected(NodeName peer) {
+  void onConnected(NodeName peer, boolean hasLostData) {
     if (reachability.losses(peer) > 0) {
-      returned.onReturned(peer, clock.monotonicNanos());
+      returned.onReturned(peer, hasLostData, clock.monotonicNanos());
     }
     heartbeats.clocks().onConnected(peer);
     // At once: the peer may be waiting for the time, or sending writes to a drained node.
@@ -273,6 +273,11 @@ public final class Liveness {
   /** As {@link ReturnedPeers}; from any thread. */
   boolean hasJustReturned(NodeName peer) {
     return !returned.isEmpty() && returned.includes(peer, clock.monotonicNanos());
+  }
+
+  /** As {@link ReturnedPeers#hasLostData}; from any thread. */
+  boolean hasReturnedWithoutData(NodeName peer) {
+    return returned.hasLostData(peer);
   }
 
   /** As {@link io.cartwheel.cluster.shard.PeerHealth#isOverdue}; from any thread. */

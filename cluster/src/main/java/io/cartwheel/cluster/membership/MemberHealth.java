@@ -91,6 +91,11 @@ final class MemberHealth implements PeerHealth {
   }
 
   @Override
+  public boolean hasReturnedWithoutData(NodeName member) {
+    return membership.liveness().hasReturnedWithoutData(member);
+  }
+
+  @Override
   public boolean isHintedBesides(NodeName owner, int partition) {
     Predicate<NodeName> holdsHints =
         node -> !node.equals(owner) && membership.liveness().holdsHints(node, partition);

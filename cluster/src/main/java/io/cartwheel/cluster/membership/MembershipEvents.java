@@ -9,6 +9,7 @@ import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.transport.Network;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedSet;
 import org.jspecify.annotations.NullMarked;
 
@@ -73,8 +74,10 @@ public final class MembershipEvents {
     if (before != null) {
       parts.restore.onMemberConnected();
     }
-    if (before != null && before.hasAddresses() && before.dataId() != peer.dataId()) {
-      parts.log.onDiskLost(before, peer);
+    boolean hasLostData =
+        before != null && before.hasAddresses() && before.dataId() != peer.dataId();
+    if (hasLostData) {
+      parts.log.onDiskLost(Objects.requireNonNull(before), peer);
       parts.heartbeats.reports().forget(peer.name());
     }
     parts.heartbeats.reports().onConnected(peer.name());
@@ -89,7 +92,7 @@ public final class MembershipEvents {
     parts.profiles.onLinkChanged(peer.name());
     parts.configured.onConnected(peer.name());
     parts.keyspaces.onConnected(peer.name());
-    parts.liveness.onConnected(peer.name());
+    parts.liveness.onConnected(peer.name(), hasLostData);
     formIfPossible();
   }
 

@@ -192,13 +192,18 @@ public final class OwnerChoice {
 
   /**
    * A new process is often slow, and would never get in sync while it is passed over. But where it
-   * waits for hints, it cannot get in sync anyway.
+   * waits for hints or for a refill, it cannot get in sync anyway.
    */
   private boolean mayBeBypassed(Owners owners, NodeName usual) {
     return health.isLagging(usual)
         && (!health.isRecovering(usual)
             || health.isOverdue(usual)
-            || (health.isCold(usual) && health.isHintedBesides(usual, owners.partition())));
+            || (health.isCold(usual) && awaitsRows(usual, owners)));
+  }
+
+  private boolean awaitsRows(NodeName owner, Owners owners) {
+    return health.hasReturnedWithoutData(owner)
+        || health.isHintedBesides(owner, owners.partition());
   }
 
   private NodeName bypass(

@@ -59,6 +59,11 @@ public interface PeerHealth {
    */
   boolean isCold(NodeName member);
 
+  /** Whether a {@linkplain #isCold cold} member has come with another data directory. */
+  default boolean hasReturnedWithoutData(NodeName member) {
+    return false;
+  }
+
   /** Whether a reachable member, other than this owner, holds hints of the partition. */
   boolean isHintedBesides(NodeName owner, int partition);
 

@@ -13,6 +13,7 @@ import io.cartwheel.cluster.ring.Key;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -115,6 +116,33 @@ class ReturningMemberTest extends GatewayFixture {
     pass(500);
     assertEquals(returning.address, coordinatorOfIncrement("missed"));
     at(gateway).expect("GET missed", "$1 3");
+  }
+
+  @Test
+  void memberThatHasLostItsDisk_isPassedOverWithoutHints_forTheFirstFiveSecondsOfItsRefill() {
+    SimulatedNode returning = ownersOf("kept").get(0);
+    at(gateway).expect("INCR kept", ":1");
+    at(gateway).expect("SET filler " + "v".repeat(1_000), "+OK");
+    pass(500);
+    returning.kill();
+    returning.makeDiskFallible();
+    returning.disk().erase();
+    pass(300);
+    AtomicLong bytesPerSecond = new AtomicLong(1);
+    returning.start();
+    returning.process().node().limitTransfers(bytesPerSecond::get);
+    startAndLink();
+
+    pass(4_000);
+    assertEquals(ownersOf("kept").get(1).address, coordinatorOfIncrement("kept"));
+    pass(1_000);
+    assertEquals(returning.address, coordinatorOfIncrement("kept"));
+
+    List<SteadyClient> writers = startWriters();
+    bytesPerSecond.set(0);
+    awaitSafeStop(ownersOf("kept").get(1));
+    finish(writers);
+    at(gateway).expect("GET kept", "$1 3");
   }
 
   private int partitionOf(String key) {

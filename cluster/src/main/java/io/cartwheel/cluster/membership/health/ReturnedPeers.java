@@ -19,30 +19,48 @@ public final class ReturnedPeers {
    */
   private static final long COLD_NANOS = 500_000_000;
 
-  /** Replaced, never changed. */
-  private volatile Map<NodeName, Long> returnedNanos = Collections.emptySortedMap();
+  /**
+   * A peer without its data cannot get in sync before its refill, whose start competes with the
+   * compilation of its code.
+   */
+  private static final long COLD_WITHOUT_DATA_NANOS = 5_000_000_000L;
 
-  public void onReturned(NodeName peer, long nowNanos) {
-    Map<NodeName, Long> next = new TreeMap<>(returnedNanos);
-    next.put(peer, nowNanos);
-    returnedNanos = next;
+  private record Return(long nanos, boolean hasLostData) {
+    boolean isRecentAt(long nowNanos) {
+      return nowNanos - nanos < (hasLostData ? COLD_WITHOUT_DATA_NANOS : COLD_NANOS);
+    }
+  }
+
+  /** Replaced, never changed. */
+  private volatile Map<NodeName, Return> returns = Collections.emptySortedMap();
+
+  public void onReturned(NodeName peer, boolean hasLostData, long nowNanos) {
+    Map<NodeName, Return> next = new TreeMap<>(returns);
+    next.put(peer, new Return(nowNanos, hasLostData));
+    returns = next;
   }
 
   public void onTick(long nowNanos) {
     if (!isEmpty()) {
-      Map<NodeName, Long> next = new TreeMap<>(returnedNanos);
-      next.keySet().removeIf(peer -> !includes(peer, nowNanos));
-      returnedNanos = next;
+      Map<NodeName, Return> next = new TreeMap<>(returns);
+      next.values().removeIf(one -> !one.isRecentAt(nowNanos));
+      returns = next;
     }
   }
 
   /** Nearly always true, which spares requests a look at the clock. */
   public boolean isEmpty() {
-    return returnedNanos.isEmpty();
+    return returns.isEmpty();
   }
 
   public boolean includes(NodeName peer, long nowNanos) {
-    Long since = returnedNanos.get(peer);
-    return since != null && nowNanos - since < COLD_NANOS;
+    Return last = returns.get(peer);
+    return last != null && last.isRecentAt(nowNanos);
+  }
+
+  /** Whether a peer that this {@link #includes} has come with another data directory. */
+  public boolean hasLostData(NodeName peer) {
+    Return last = returns.get(peer);
+    return last != null && last.hasLostData;
   }
 }
