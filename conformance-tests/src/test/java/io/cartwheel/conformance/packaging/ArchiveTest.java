@@ -48,6 +48,22 @@ class ArchiveTest {
   }
 
   @Test
+  void manual_hasEveryPageThatItLinksTo() throws Exception {
+    Pattern link = Pattern.compile("]\\(([^):#]+\\.md)[#)]");
+    List<Path> targets = new ArrayList<>();
+    try (Stream<Path> files = Files.walk(unpacked.resolve("docs"))) {
+      for (Path page : files.filter(file -> file.toString().endsWith(".md")).toList()) {
+        link.matcher(Files.readString(page))
+            .results()
+            .forEach(found -> targets.add(page.resolveSibling(found.group(1)).normalize()));
+      }
+    }
+
+    assertTrue(targets.stream().anyMatch(page -> page.startsWith(unpacked.resolve("cluster"))));
+    assertEquals(List.of(), targets.stream().filter(Files::notExists).toList());
+  }
+
+  @Test
   void localAndServer_runAsAUserWhoCannotWriteToIt() throws Exception {
     assumeTrue(Job.run("id", "-u").equals("0"), "needs root to become another user");
     Path home = Files.createDirectory(directory.resolve("user's home"));
