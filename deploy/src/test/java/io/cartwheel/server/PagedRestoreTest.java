@@ -10,6 +10,7 @@ import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.backup.KeyPart;
 import io.cartwheel.server.backup.Counts;
+import io.cartwheel.server.backup.RestoreOptions;
 import io.cartwheel.server.backup.RestoreOptions.Mode;
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.Replies;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -44,9 +46,11 @@ class PagedRestoreTest extends BackupFixture {
       create(source);
     }
     List<RedisConnection> members = threeMembers();
+    // The check for existing keys sends some 20 KB for each database, however small the backup is.
+    RestoreOptions options = new RestoreOptions(Mode.EMPTY, bytes(""), only(0), Set.of(), false);
     long before = sum(members, "transport_bytes_sent");
 
-    assertEquals(new Counts(keys, 0, 0), restore(members.get(0), Mode.EMPTY));
+    assertEquals(new Counts(keys, 0, 0), restore(members.get(0), options));
 
     long sent = sum(members, "transport_bytes_sent") - before;
     assertTrue(
