@@ -20,8 +20,8 @@ public final class ReturnedPeers {
   private static final long COLD_NANOS = 500_000_000;
 
   /**
-   * A peer without its data cannot get in sync before its refill, whose start competes with the
-   * compilation of its code.
+   * A peer that has lost its data is slowest while its refill begins and the JIT compilers run. It
+   * cannot get in sync before the refill ends, so it can be avoided for longer.
    */
   private static final long COLD_WITHOUT_DATA_NANOS = 5_000_000_000L;
 
