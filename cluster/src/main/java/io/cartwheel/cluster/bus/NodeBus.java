@@ -410,12 +410,16 @@ public final class NodeBus implements ClusterBus {
       }
     }
 
+    /**
+     * Another site's message comes from this node's own site port. Any other sender is outside the
+     * ring, even if this member has yet to hear of that, and has served this site's subscribers.
+     */
     private void onSitePublish(NodeName from, ClusterEvent.Published published) {
-      if (shard.health().hasLease(from)) {
-        tellSites(published);
-      } else {
+      if (from.equals(shard.self())) {
         streams.tell(shard.self(), published);
         routes.knownPeers().forEach(peer -> streams.tell(peer, published));
+      } else if (!shard.ring().isOutside()) {
+        tellSites(published);
       }
     }
 

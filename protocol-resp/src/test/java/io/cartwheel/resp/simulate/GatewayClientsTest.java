@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.format.VersionRange;
 import io.cartwheel.cluster.membership.stored.Build;
+import io.cartwheel.cluster.node.NodeProbe;
 import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
+import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.resp.push.EventFilter;
 import java.util.List;
 import java.util.Map;
@@ -278,15 +280,7 @@ class GatewayClientsTest extends GatewayFixture {
   @Test
   void gateway_reachesSubscribersOfAnotherSite_andFollowsTheMoveOfAHome() {
     prepare(3);
-    Simulation second =
-        new Simulation(new Setup(1, 3, 1, Set.of(), true, 1), directory, false, simulation);
-    for (Simulation site : simulation.sites) {
-      site.nodes.forEach(node -> node.hasSitePort = true);
-      site.startAt(Consistency.EVENTUAL);
-      site.setKeyspace("h:", "CONFLICTS", "newest");
-    }
-    new LinkedSites(simulation, second).link();
-    pass(2_000);
+    Simulation second = linkSecondSite();
     SimulatedNode gateway = startGateway();
     InlineClient client = at(gateway);
     InlineClient remote = at(second.nodes.get(1));
@@ -304,5 +298,45 @@ class GatewayClientsTest extends GatewayFixture {
 
     client.expect("SET h:k 2", "-READONLY");
     remote.expect("GET h:k", "$1 1");
+  }
+
+  /** A node that has left asks the first member to pass its messages on, as a gateway does. */
+  @Test
+  void memberThatLeavesALinkedSite_publishesEachMessageOnce() {
+    prepare(4);
+    linkSecondSite();
+    InlineClient subscriber = at(member(1)).expect("SUBSCRIBE c", "*3");
+    InlineClient publisher = at(member(3));
+    at(member(3)).expect("RING LEAVE n3", "+").expect("RING COMMIT", "+");
+    Ring leaver = NodeProbe.ring(member(3).process().node());
+
+    // The first member stalls, so that it hears of the leave after the message.
+    for (int stalls = 0; !leaver.isOutside(); stalls++) {
+      assertTrue(stalls < 1_000, "the member does not leave");
+      member(0).setPaused(false);
+      pass(5);
+      member(0).setPaused(true);
+      pass(100);
+    }
+    publisher.send("PUBLISH c m");
+    pass(5);
+    member(0).setPaused(false);
+    pass(500);
+
+    assertEquals("*3 $7 message $1 c $1 m", subscriber.reply());
+    assertFalse(subscriber.hasReply());
+  }
+
+  private Simulation linkSecondSite() {
+    Simulation second =
+        new Simulation(new Setup(1, 3, 1, Set.of(), true, 1), directory, false, simulation);
+    for (Simulation site : simulation.sites) {
+      site.nodes.forEach(node -> node.hasSitePort = true);
+      site.startAt(Consistency.EVENTUAL);
+      site.setKeyspace("h:", "CONFLICTS", "newest");
+    }
+    new LinkedSites(simulation, second).link();
+    pass(2_000);
+    return second;
   }
 }
