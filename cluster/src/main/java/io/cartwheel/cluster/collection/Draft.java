@@ -15,6 +15,7 @@ import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -246,12 +247,13 @@ public final class Draft {
    * stay; see {@link Rewrite}.
    *
    * @param order of this key
-   * @return false, having changed nothing, if the elements have to be removed one by one
+   * @return the time of the latest earlier write to an element that stays; empty, having changed
+   *     nothing, if the elements have to be removed one by one
    */
-  public boolean tryKeepOnly(Ranking order, List<Rewrite.Range> kept) {
-    return keyspace.consistency().isTransactional()
-        && before.row().count() == 1
-        && new Rewrite(edits, floor, head).tryKeepOnly(order, kept);
+  public OptionalLong tryKeepOnly(Ranking order, List<Rewrite.Range> kept) {
+    return keyspace.consistency().isTransactional() && before.row().count() == 1
+        ? new Rewrite(edits, floor, head).tryKeepOnly(order, kept)
+        : OptionalLong.empty();
   }
 
   /** The hybrid time of this write. */

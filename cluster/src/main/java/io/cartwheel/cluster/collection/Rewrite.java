@@ -3,6 +3,7 @@ package io.cartwheel.cluster.collection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -45,14 +46,14 @@ public final class Rewrite {
   }
 
   /** See {@link Draft#tryKeepOnly}. */
-  boolean tryKeepOnly(Ranking order, List<Range> ranges) {
+  OptionalLong tryKeepOnly(Ranking order, List<Range> ranges) {
     ExecutionContext execution = edits.execution();
     long removed = order.size() - ranges.stream().mapToLong(range -> range.to - range.from).sum();
     if (removed <= execution.memoryLimitBytes() / SMALL_SHARE / RemoteKey.ROW_OVERHEAD_BYTES
         || execution.coordinator().isLinked()
         || edits.isCleared()
         || !floor.canPassAll()) {
-      return false;
+      return OptionalLong.empty();
     }
     List<Kept> kept = new ArrayList<>();
     ranges.forEach(range -> kept.add(new Kept(order, range)));
@@ -61,7 +62,7 @@ public final class Rewrite {
         kept.add(new Kept(new Ranking(edits, other, false), new Range(0, edits.count(other))));
       }
     }
-    return pays(kept, removed) && tryRewrite(kept);
+    return pays(kept, removed) ? tryRewrite(kept) : OptionalLong.empty();
   }
 
   /** The bounds are such that a rewrite fits into memory wherever the single removals would. */
@@ -74,7 +75,7 @@ public final class Rewrite {
             <= Math.min(removed * KEPT_BYTES_PER_REMOVED, spareBytes / 2);
   }
 
-  private boolean tryRewrite(List<Kept> kept) {
+  private OptionalLong tryRewrite(List<Kept> kept) {
     List<byte[]> stored = new ArrayList<>();
     for (Kept some : kept) {
       for (byte[] name : some.order.names(some.range.from, some.range.to)) {
@@ -84,13 +85,14 @@ public final class Rewrite {
     List<KnownElement> rows = edits.getAll(stored, StoredKey.Use.READ);
     // Commands merge some concurrent values when they read them, so one value cannot stand for all.
     if (rows.stream().anyMatch(known -> known.row().liveCount(0) > 1)) {
-      return false;
+      return OptionalLong.empty();
     }
+    long latestTime = rows.stream().mapToLong(known -> known.row().latestTime()).max().orElse(0);
     edits.clear();
     head.rewrite();
     for (KnownElement known : rows) {
       new Elements(edits, known.kind()).put(Objects.requireNonNull(known.element()));
     }
-    return true;
+    return OptionalLong.of(latestTime);
   }
 }

@@ -278,13 +278,13 @@ class LargeRemovalsTest extends GatewayFixture {
   }
 
   @Test
-  void rewriteMeanwhile_failsATrim_butNotTheRemovalOfAllMatches() {
+  void rewriteOfOldItemsMeanwhile_letsARemovalFinish() {
     start();
     fillList("log");
     Call trim = begin("LTRIM", "log", 700, -1);
     ask("LTRIM", "log", -310, -291);
-    assertTrue(await(trim).get(0).endsWith(PARTLY), trim.toString());
-    assertEquals(List.of("20"), ask("LLEN", "log"));
+    assertEquals(List.of("OK"), await(trim));
+    assertEquals(List.of("10"), ask("LLEN", "log"));
 
     ask("DEL", "log");
     fill("RPUSH", "log", i -> List.of(i % 2));
@@ -292,6 +292,40 @@ class LargeRemovalsTest extends GatewayFixture {
     ask("LTRIM", "log", -20, -1);
     await(removal);
     assertEquals(Collections.nCopies(10, "1"), ask("LRANGE", "log", 0, -1));
+  }
+
+  @Test
+  void rewriteOfANewItemMeanwhile_failsATrim() {
+    start();
+    fillList("log");
+    Call trim = begin("LTRIM", "log", 700, -1);
+    ask("LSET", "log", -305, "new");
+    ask("LTRIM", "log", -310, -291);
+    assertTrue(await(trim).get(0).endsWith(PARTLY), trim.toString());
+    assertEquals(List.of("20"), ask("LLEN", "log"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "LSET log -2 x; LTRIM log -20 -1",
+        "LTRIM log -20 -1; LSET log -2 x",
+        "LTRIM log -20 -1; LINSERT log BEFORE other x"
+      })
+  void itemWrittenBesideARewrite_outlivesTheRemovalOfAllMatches(String commands) {
+    start();
+    String script =
+        "for line in string.gmatch(ARGV[1], '[^;]+') do local words = {}"
+            + " for word in string.gmatch(line, '%S+') do words[#words + 1] = word end"
+            + " redis.call(unpack(words)) end";
+    for (List<String> scripts : List.of(List.of(commands), List.of(commands.split(";", -1)))) {
+      ask("DEL", "log");
+      fill("RPUSH", "log", i -> List.of(i < 900 ? "x" : "other"));
+      Call removal = begin("LREM", "log", 0, "x");
+      scripts.forEach(lines -> ask("EVAL", script, 1, "log", lines));
+      await(removal);
+      assertEquals(1, Collections.frequency(ask("LRANGE", "log", 0, -1), "x"), scripts::toString);
+    }
   }
 
   @Test

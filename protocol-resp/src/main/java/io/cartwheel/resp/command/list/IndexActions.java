@@ -15,6 +15,7 @@ import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.KeyEvent;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +51,7 @@ final class IndexActions {
         return Reply.err("index out of range");
       }
       items.put(new Element(item.name(), argv[3]));
+      RewriteNote.onItemWritten(step.key(0));
       step.tell(0, KeyEvent.LSET);
       return Reply.OK;
     };
@@ -119,8 +121,10 @@ final class IndexActions {
 
   private static void keepOnly(Step step, Elements items, Range kept) {
     Ranking all = items.byName();
-    if (step.key(0).tryKeepOnly(all, List.of(new Rewrite.Range(kept.from, kept.to)))) {
-      Sweep.onRewritten(step.key(0));
+    OptionalLong latestKeptTime =
+        step.key(0).tryKeepOnly(all, List.of(new Rewrite.Range(kept.from, kept.to)));
+    if (latestKeptTime.isPresent()) {
+      RewriteNote.onRewritten(step.key(0), latestKeptTime.getAsLong());
     } else {
       step.execution().expectRows(all.size() - (kept.to - kept.from));
       // Unlike a list of names, a range at an end also fetches the items that the next trim needs.

@@ -63,5 +63,6 @@ public final class Lists {
     for (int i = 0; i < names.size(); i++) {
       items.put(new Element(names.get(i), values.get(i)));
     }
+    RewriteNote.onItemWritten(list);
   }
 }

@@ -1,6 +1,5 @@
 package io.cartwheel.resp.command.list;
 
-import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Elements;
@@ -12,7 +11,6 @@ import io.cartwheel.resp.command.collection.Step;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.KeyEvent;
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -74,26 +72,9 @@ final class Sweep {
     Sweep sweep = new Sweep(step, wanted);
     if (!sweep.resume(argv)) {
       sweep.add(end, 0, sweep.items.size());
-    } else if (wanted == Long.MAX_VALUE) {
-      // Any item of the value may go, so the ages that a rewrite has lost do not matter.
-      sweep.cutoffTime = Math.max(sweep.cutoffTime, rewriteTimeOf(step.key(0)));
     }
     int removed = sweep.removeSome(item -> Arrays.equals(item.value(), argv[3]), KeyEvent.LREM);
     return sweep.finish(Reply.integer(removed), argv);
-  }
-
-  /**
-   * A {@linkplain Draft#tryKeepOnly rewrite} makes old items look new. The list's note records its
-   * time, so that a sweep under way does not pass over them in silence.
-   */
-  static void onRewritten(Draft list) {
-    if (list.type() != Draft.NONE) {
-      list.note(ByteBuffer.allocate(Long.BYTES).putLong(list.writeTime()).array());
-    }
-  }
-
-  private static long rewriteTimeOf(Draft list) {
-    return list.note().length == Long.BYTES ? ByteBuffer.wrap(list.note()).getLong() : 0;
   }
 
   private void add(End end, long from, long to) {
@@ -148,8 +129,12 @@ final class Sweep {
    */
   private boolean isOld(Element item) throws ReplyException {
     long writtenTime = items.versions(item.name()).latestTime();
-    if (writtenTime > cutoffTime && writtenTime == rewriteTimeOf(step.key(0))) {
-      throw new ReplyException(REWRITTEN);
+    RewriteNote rewrite = RewriteNote.of(step.key(0));
+    if (writtenTime > cutoffTime && rewrite != null && rewrite.time() == writtenTime) {
+      if (rewrite.latestItemTime() > cutoffTime) {
+        throw new ReplyException(REWRITTEN);
+      }
+      return true;
     }
     return writtenTime <= cutoffTime;
   }

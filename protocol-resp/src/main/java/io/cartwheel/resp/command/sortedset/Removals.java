@@ -38,7 +38,7 @@ final class Removals {
     if (step.isWhole()) {
       List<Rewrite.Range> kept =
           List.of(new Rewrite.Range(0, span.from()), new Rewrite.Range(span.to(), byScore.size()));
-      if (step.key(0).tryKeepOnly(byScore, kept)) {
+      if (step.key(0).tryKeepOnly(byScore, kept).isPresent()) {
         step.tell(0, event);
         return Reply.integer(span.size());
       }

@@ -148,7 +148,7 @@ final class StreamKey {
   private boolean tryKeepFrom(long rank) {
     StreamId lastId = lastId();
     long added = added();
-    if (!draft.tryKeepOnly(entries.byName(), List.of(new Rewrite.Range(rank, length())))) {
+    if (draft.tryKeepOnly(entries.byName(), List.of(new Rewrite.Range(rank, length()))).isEmpty()) {
       return false;
     }
     reset(lastId, maxDeletedId(), added);
