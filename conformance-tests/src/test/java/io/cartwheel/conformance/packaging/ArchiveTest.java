@@ -51,7 +51,7 @@ class ArchiveTest {
   void manual_hasEveryPageThatItLinksTo() throws Exception {
     Pattern link = Pattern.compile("]\\(([^):#]+\\.md)[#)]");
     List<Path> targets = new ArrayList<>();
-    try (Stream<Path> files = Files.walk(unpacked.resolve("docs"))) {
+    try (Stream<Path> files = Files.walk(unpacked)) {
       for (Path page : files.filter(file -> file.toString().endsWith(".md")).toList()) {
         link.matcher(Files.readString(page))
             .results()
