@@ -83,6 +83,23 @@ class ImportUnderFaultsTest extends MigrationFixture {
     }
   }
 
+  @Test
+  void problemsAndWarningsOfTheSnapshot_outliveTheirImporter() throws Exception {
+    ask(first.port(), "MSET conflicting here extra here");
+    try (RealRedis source = redis(DEBIAN, directory, OPTIONS)) {
+      ask(source.port(), "SET conflicting there");
+      ImportControl atFirst = new ImportControl(first);
+      atFirst.start("redis://127.0.0.1:" + source.port() + " COMPARE");
+      atFirst.awaitFollowing();
+      killUntilTakenOver();
+
+      String end = control.cutOver(1).toString();
+
+      assertTrue(end.contains("--delete-extra"), end);
+      assertEquals(1, statistic(source, "sync_full"));
+    }
+  }
+
   @ParameterizedTest
   @CsvSource({
     "redis-6.2.6, psync, no, false",

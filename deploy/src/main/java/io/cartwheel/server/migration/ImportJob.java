@@ -1,5 +1,6 @@
 package io.cartwheel.server.migration;
 
+import io.cartwheel.cluster.request.SystemDatabase.Change;
 import io.cartwheel.resp.command.Migrations.ImportFlag;
 import io.cartwheel.server.migration.JobRecord.Fact;
 import io.cartwheel.server.migration.replica.ImportedLibraries;
@@ -83,7 +84,8 @@ final class ImportJob {
             new LossGuard(target, job.selection(), () -> latestResume),
             new ImportedLibraries(
                 job.line(Fact.LIBRARIES),
-                line -> store.write(now -> List.of(now.put(Fact.LIBRARIES, line)))));
+                line -> store.write(now -> List.of(now.put(Fact.LIBRARIES, line)))),
+            () -> store.write(this::publishing));
     this.copying = new BackgroundTask("the import from " + job.sourceText(), this::copy);
     this.task = new BackgroundTask("this node's turn at import " + job.id(), this::run);
     this.isOpened = job.has(Fact.OPENED);
@@ -152,8 +154,7 @@ final class ImportJob {
     step.start();
     try {
       while (!step.awaitEnd(PUBLISH_MILLIS)) {
-        Status progress = storesHealth.getAsBoolean() ? status() : progress();
-        boolean unusedIsStored = store.tryWrite(job -> List.of(job.put(Fact.PROGRESS, progress)));
+        boolean unusedIsStored = store.tryWrite(this::publishing);
         if (givesUp.getAsBoolean()) {
           hasGivenUp = true;
           step.cancel();
@@ -163,6 +164,11 @@ final class ImportJob {
       step.cancel();
     }
     return hasGivenUp;
+  }
+
+  /** Reads the progress within the write, so that an older one cannot overwrite a newer. */
+  private List<Change> publishing(JobRecord job) {
+    return List.of(job.put(Fact.PROGRESS, storesHealth.getAsBoolean() ? status() : progress()));
   }
 
   private void copy() throws IOException {

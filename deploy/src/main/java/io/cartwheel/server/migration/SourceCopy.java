@@ -40,6 +40,7 @@ import io.cartwheel.server.migration.sink.ImportTarget;
 import io.cartwheel.server.migration.sink.KeptKeys;
 import io.cartwheel.server.migration.sink.OnConflict;
 import io.cartwheel.server.migration.sink.SortSpace;
+import java.io.Flushable;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -59,6 +60,7 @@ final class SourceCopy {
   private final BooleanSupplier isFinishing;
   private final LossGuard guard;
   private final ImportedLibraries libraries;
+  private final Flushable progress;
   private final ImportPolicy extraKeys;
   private volatile @Nullable Source located;
   private volatile @Nullable LiveCopy scan;
@@ -66,6 +68,7 @@ final class SourceCopy {
 
   /**
    * @param isFinishing once it holds, the copy ends when it has all that the source has then
+   * @param progress stores the report in the job's record
    */
   SourceCopy(
       JobRecord job,
@@ -73,7 +76,8 @@ final class SourceCopy {
       ImportTarget target,
       BooleanSupplier isFinishing,
       LossGuard guard,
-      ImportedLibraries libraries) {
+      ImportedLibraries libraries,
+      Flushable progress) {
     this.job = job;
     this.host = host;
     this.target = target;
@@ -81,6 +85,7 @@ final class SourceCopy {
     this.isFinishing = isFinishing;
     this.guard = guard;
     this.libraries = libraries;
+    this.progress = progress;
     this.extraKeys =
         new ImportPolicy(
             new ExtraKeys(host.self(), listingOf(job), report), onExtraOf(job), report);
@@ -217,7 +222,8 @@ final class SourceCopy {
             guard,
             libraries,
             copied,
-            extraKeys);
+            extraKeys,
+            progress);
     boolean isOnce = job.has(ImportFlag.ONCE);
     ReplicaImport started =
         new ReplicaImport(

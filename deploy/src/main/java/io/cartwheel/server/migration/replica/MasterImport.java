@@ -144,6 +144,8 @@ final class MasterImport {
           try (KeyNameFile names = new KeyNameFile(options.sortSpace())) {
             database = load(feed, writer, sink, names, snapshots);
           }
+          // A successor that finds an offset cannot discover the snapshot's problems again.
+          options.progress().flush();
         } else {
           snapshots.onResumed(stream, stored);
         }

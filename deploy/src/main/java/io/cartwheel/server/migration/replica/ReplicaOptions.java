@@ -7,6 +7,7 @@ import io.cartwheel.server.migration.sink.KeptKeys;
 import io.cartwheel.server.migration.sink.OnConflict;
 import io.cartwheel.server.migration.sink.Selection;
 import io.cartwheel.server.migration.sink.SortSpace;
+import java.io.Flushable;
 import java.util.function.Supplier;
 
 /**
@@ -15,6 +16,7 @@ import java.util.function.Supplier;
  * @param kept makes the listener for one master's kept keys
  * @param keysPerSecond of the snapshot; 0 for no limit
  * @param psyncCommand the source's name for PSYNC
+ * @param progress stores the report where a successor finds it
  */
 public record ReplicaOptions(
     Selection selection,
@@ -27,7 +29,8 @@ public record ReplicaOptions(
     LossGuard guard,
     ImportedLibraries libraries,
     CopiedKeys copied,
-    ImportPolicy extraKeys) {
+    ImportPolicy extraKeys,
+    Flushable progress) {
   /** Large keys are sorted beside the spool. */
   SortSpace sortSpace() {
     return new SortSpace(spool.directory(), spool.hasDiskSpace());
@@ -49,6 +52,7 @@ public record ReplicaOptions(
         guard,
         libraries,
         copied,
-        extraKeys);
+        extraKeys,
+        progress);
   }
 }
