@@ -140,6 +140,9 @@ final class ElementCopies {
       onHead(node, id, row);
     }
     row.siblings().stream().filter(Sibling::isCollection).forEach(history::onHeadStored);
+    if (id instanceof Key) {
+      row.siblings().forEach(history::onKeyVersionStored);
+    }
     Frontier floor = row(node, id).elements().floor();
     rows(node).compute(id, (any, before) -> row.isEmpty() ? null : row);
     if (id instanceof ElementId) {

@@ -49,6 +49,13 @@ final class ElementHistory {
     }
   }
 
+  void onKeyVersionStored(Sibling version) {
+    ElementRequest request = named.get(version.request());
+    if (request != null) {
+      request.storedKeyVersion = version;
+    }
+  }
+
   /** The deadlines that were set without a value's write knowing of them, and lie after it. */
   LongStream unknownDeadlines(ElementValue value) {
     long writtenMillis = value.stored == null ? 0 : HybridClock.millisOf(value.stored.time());

@@ -52,6 +52,9 @@ final class ElementRequest {
   /** The head that a disk has stored for it; or null. */
   Sibling storedHead;
 
+  /** Its head, or its tombstone if it has emptied the collection; null until a disk has either. */
+  Sibling storedKeyVersion;
+
   Request.Outcome outcome = Request.Outcome.PENDING;
 
   ElementRequest(int number, Kind kind, ElementKind elements, List<String> keys, Begun begun) {

@@ -54,8 +54,8 @@ final class ElementSequence {
         && write.writes
         && read.request.number < write.begunRequests
         && write.request.keys.size() == 1
-        && write.request.storedHead != null
-        && !read.head.context().covers(write.request.storedHead);
+        && write.request.storedKeyVersion != null
+        && !read.head.context().covers(write.request.storedKeyVersion);
   }
 
   private void expire(long nowMillis) {
