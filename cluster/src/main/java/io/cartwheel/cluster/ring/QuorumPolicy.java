@@ -88,6 +88,18 @@ public record QuorumPolicy(int n, int r, int w, int leastW, int surplus, boolean
     return new Quorum(Math.min(w, owners));
   }
 
+  /**
+   * The write quorum of a commit record whose keyspace has since lowered its N to this policy's. It
+   * leaves out no more owners than the record allowed, and no more than a new write may.
+   *
+   * @param formerOwners of whom the record asks for {@code recordedW}
+   * @param owners how many of them the partition still has
+   */
+  public Quorum recordedUnderHigherN(int recordedW, int formerOwners, int owners) {
+    int mayMiss = Math.max(0, Math.min(formerOwners - recordedW, n - w));
+    return recorded(recordedW, owners - mayMiss);
+  }
+
   /** The replicas that hold a lock: a read quorum, and enough for every other one to meet it. */
   public Quorum lock() {
     return read().and(write(0));

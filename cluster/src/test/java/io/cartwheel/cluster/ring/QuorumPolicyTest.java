@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.ring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -70,6 +71,31 @@ class QuorumPolicyTest {
           assertEquals(fewest, quorums.overlap().size(), quorums.toString());
           assertEquals(
               Math.max(fewest, quorums.r()), quorums.strictRead().size(), quorums.toString());
+        });
+  }
+
+  @Test
+  void aRecordFromBeforeALowerN_stillToleratesAFailedOwner() {
+    QuorumPolicy lowered = new QuorumPolicy(3, 2, 2);
+
+    assertEquals(new Quorum(4), lowered.recordedUnderHigherN(4, 5, 5));
+    assertEquals(new Quorum(3), lowered.recordedUnderHigherN(4, 5, 4));
+    assertEquals(new Quorum(2), lowered.recordedUnderHigherN(4, 5, 3));
+  }
+
+  @Test
+  void aRecordFromBeforeALowerN_missesNoMoreOwnersThanItOrANewWriteMay() {
+    forAll(
+        (keyspace, owners) -> {
+          QuorumPolicy now = keyspace.quorums(owners);
+          for (int former = owners; former <= MOST; former++) {
+            for (int w = 1; w <= former; w++) {
+              int size = now.recordedUnderHigherN(w, former, owners).size();
+              int missed = owners - size;
+              assertTrue(size >= 1 && size <= w && missed >= 0);
+              assertTrue(size == w || (missed <= former - w && now.n() - missed >= now.w()));
+            }
+          }
         });
   }
 

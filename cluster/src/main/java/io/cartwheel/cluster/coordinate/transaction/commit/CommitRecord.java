@@ -12,8 +12,10 @@ import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.Position;
 import io.cartwheel.cluster.ring.Quorum;
+import io.cartwheel.cluster.ring.QuorumPolicy;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.Row;
@@ -49,6 +51,29 @@ public final class CommitRecord {
     /** The highest level among the keys that it changes. */
     Consistency consistency(Keyspaces keyspaces) {
       return keyspaces.consistencyOf(slices.stream().flatMap(Slice::entries).toList());
+    }
+
+    /**
+     * The write quorum among the partition's present owners. A lower N takes owners away, and W of
+     * the rest could be all of them: then one failed node would leave the transaction in doubt.
+     */
+    Quorum quorum(Keyspaces keyspaces, Owners owners) {
+      int left = owners.copies();
+      int former = Math.min(copies(), left + owners.fallbacks().size());
+      Quorum recorded = QuorumPolicy.recorded(w, left);
+      if (left == former) {
+        return recorded;
+      }
+      return slices.stream()
+          .flatMap(Slice::entries)
+          .map(keyspaces::of)
+          .map(
+              keyspace ->
+                  keyspace.n() < copies()
+                      ? keyspace.quorums(left).recordedUnderHigherN(w, former, left)
+                      : recorded)
+          .reduce(Quorum::and)
+          .orElse(recorded);
     }
 
     long largestSliceBytes() {

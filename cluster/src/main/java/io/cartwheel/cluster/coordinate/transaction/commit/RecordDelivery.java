@@ -14,7 +14,6 @@ import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.Quorum;
-import io.cartwheel.cluster.ring.QuorumPolicy;
 import io.cartwheel.cluster.version.RequestId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -288,7 +287,7 @@ public final class RecordDelivery extends Operation {
     }
 
     void onProgress() {
-      Quorum w = QuorumPolicy.recorded(share.w(), owners.copies());
+      Quorum w = share.quorum(shard.ring().keyspaces(), owners);
       if (!hasQuorum
           && storedOwners() < w.size()
           && (meets(w) || legs.isEmpty())
