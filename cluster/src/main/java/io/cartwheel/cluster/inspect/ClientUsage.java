@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -55,7 +56,8 @@ public final class ClientUsage implements UsageView, ShardService {
   private int knownSites;
 
   /** The answer is empty until the front end has started. */
-  private volatile UnaryOperator<byte[]> subscriptions = question -> new byte[0];
+  private volatile BiConsumer<byte[], Consumer<byte[]>> subscriptions =
+      (question, reply) -> reply.accept(new byte[0]);
 
   private volatile UnaryOperator<byte[]> clients = question -> new byte[0];
 
@@ -93,7 +95,7 @@ public final class ClientUsage implements UsageView, ShardService {
   }
 
   @Override
-  public void serveSubscriptions(UnaryOperator<byte[]> answerer) {
+  public void serveSubscriptions(BiConsumer<byte[], Consumer<byte[]>> answerer) {
     subscriptions = answerer;
   }
 
@@ -203,7 +205,9 @@ public final class ClientUsage implements UsageView, ShardService {
   private boolean answer(ByteReader question, Consumer<byte[]> reply) {
     int topic = question.readByte();
     if (topic == Topic.SUBSCRIPTIONS.code) {
-      reply.accept(withGateways(subscriptions.apply(question.readRaw(question.remaining()))));
+      subscriptions.accept(
+          question.readRaw(question.remaining()),
+          answer -> shard.loop().execute(() -> reply.accept(withGateways(answer))));
     } else if (topic == Topic.CLIENTS.code) {
       reply.accept(withGateways(clients.apply(question.readRaw(question.remaining()))));
     } else if (topic == Topic.IDLE_TIMES.code) {

@@ -2,6 +2,7 @@ package io.cartwheel.cluster.inspect;
 
 import io.cartwheel.cluster.ring.Key;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
@@ -23,8 +24,11 @@ public interface UsageView {
   /** The same for the clients of all other nodes, at all sites; 0 if any node cannot tell. */
   void idleMillisElsewhere(Key key, LongConsumer done);
 
-  /** Sets the function that answers {@link #askSubscriptions} here. It must not block. */
-  void serveSubscriptions(UnaryOperator<byte[]> answerer);
+  /**
+   * Sets who answers {@link #askSubscriptions} here. It must not block, and may reply later, on any
+   * thread.
+   */
+  void serveSubscriptions(BiConsumer<byte[], Consumer<byte[]>> answerer);
 
   /**
    * Puts a question of the front end to all nodes of this site, and leaves out those that fail.

@@ -59,6 +59,7 @@ public interface ClusterBus {
 
   /**
    * Called after each new subscription, which {@link Listener#hasSubscribers} must already show.
+   * Further calls only wait.
    *
    * @param done run when all nodes that can be reached send their messages to this one
    */

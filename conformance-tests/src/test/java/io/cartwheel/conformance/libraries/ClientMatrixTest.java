@@ -268,16 +268,19 @@ class ClientMatrixTest {
     BlockingQueue<String> inbox = new LinkedBlockingQueue<>();
     Runnable unsubscribe =
         client.subscribe(topic, topic == Topic.PATTERN ? key + "*" : key, inbox::add);
-    await("it has subscribed", this::isSubscribed);
+    try {
+      await("it has subscribed", this::isSubscribed);
 
-    for (int i = 0; i < nodes.size(); i++) {
-      nodes.get(i).call(topic == Topic.SHARD ? "SPUBLISH" : "PUBLISH", key, "from " + i);
-      assertEquals("from " + i, inbox.poll(PATIENCE_MILLIS, TimeUnit.MILLISECONDS));
+      for (int i = 0; i < nodes.size(); i++) {
+        nodes.get(i).call(topic == Topic.SHARD ? "SPUBLISH" : "PUBLISH", key, "from " + i);
+        assertEquals("from " + i, inbox.poll(PATIENCE_MILLIS, TimeUnit.MILLISECONDS));
+      }
+      client.publish(topic, key, "its own");
+      assertEquals("its own", inbox.poll(PATIENCE_MILLIS, TimeUnit.MILLISECONDS));
+    } finally {
+      // NUMPAT counts all patterns, so one that is left would fail this test for all later clients.
+      unsubscribe.run();
     }
-    client.publish(topic, key, "its own");
-    assertEquals("its own", inbox.poll(PATIENCE_MILLIS, TimeUnit.MILLISECONDS));
-
-    unsubscribe.run();
     await("it has unsubscribed", () -> !isSubscribed());
     assertEquals(List.of(), List.copyOf(inbox));
   }

@@ -46,6 +46,7 @@ public final class ClusterChannels {
   private static final List<Channels.Kind> KINDS =
       List.of(Channels.Kind.CHANNEL, Channels.Kind.PATTERN, Channels.Kind.SHARD);
 
+  private final PushRouter router;
   private final Channels own;
   private final UsageView cluster;
 
@@ -55,14 +56,19 @@ public final class ClusterChannels {
    */
   private final Queue<Listing> listings = new ArrayDeque<>();
 
-  public ClusterChannels(Channels own, UsageView cluster) {
-    this.own = own;
+  public ClusterChannels(PushRouter router, UsageView cluster) {
+    this.router = router;
+    this.own = router.channels();
     this.cluster = cluster;
   }
 
   /** Begins to answer the questions of all nodes. */
   public void serve() {
-    cluster.serveSubscriptions(question -> answer(new ByteReader(question)));
+    cluster.serveSubscriptions(
+        (question, reply) -> {
+          byte[] answer = answer(new ByteReader(question));
+          router.afterSubscribersAreKnown(() -> reply.accept(answer));
+        });
   }
 
   /** Replies with each name and the number of its subscribers. */

@@ -81,6 +81,19 @@ public final class PushRouter implements ClusterBus.Listener {
     return channels;
   }
 
+  /**
+   * Runs the task, on any thread, once all nodes send their messages to the present subscribers.
+   * PUBSUB answers through this: as in Redis, a client that has found a subscriber may publish to
+   * it.
+   */
+  public void afterSubscribersAreKnown(Runnable task) {
+    if (channels.isEmpty()) {
+      task.run();
+    } else {
+      notices.announceSubscriber(task);
+    }
+  }
+
   public MessageBudget messages() {
     return messages;
   }

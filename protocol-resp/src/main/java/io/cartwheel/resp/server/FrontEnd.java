@@ -115,7 +115,7 @@ public final class FrontEnd {
             new SentinelRole(),
             new Monitors(backend.clock()),
             router,
-            new ClusterChannels(router.channels(), backend.ring().usage()),
+            new ClusterChannels(router, backend.ring().usage()),
             census,
             scripts,
             new FunctionStore(backend.system()),

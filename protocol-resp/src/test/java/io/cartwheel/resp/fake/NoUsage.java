@@ -3,6 +3,7 @@ package io.cartwheel.resp.fake;
 import io.cartwheel.cluster.inspect.UsageView;
 import io.cartwheel.cluster.ring.Key;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
@@ -26,7 +27,7 @@ final class NoUsage implements UsageView {
   }
 
   @Override
-  public void serveSubscriptions(UnaryOperator<byte[]> answerer) {}
+  public void serveSubscriptions(BiConsumer<byte[], Consumer<byte[]>> answerer) {}
 
   @Override
   public void askSubscriptions(byte[] question, Consumer<@Nullable List<byte[]>> done) {

@@ -12,8 +12,10 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** PUBSUB with {@code resp.pubsub-scope = cluster}. */
+/** PUBSUB at either value of {@code resp.pubsub-scope}. */
 @NullMarked
 @Tag("slow")
 class PubSubScopeTest extends GatewayFixture {
@@ -83,6 +85,30 @@ class PubSubScopeTest extends GatewayFixture {
       resume.run();
       pass(3_000);
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "false, SUBSCRIBE c, NUMSUB c, *2 $1 c :1",
+    "false, PSUBSCRIBE c*, NUMPAT, :1",
+    "true, SUBSCRIBE c, CHANNELS, *1 $1 c",
+    "true, PSUBSCRIBE c*, NUMPAT, :1"
+  })
+  void subscriberThatWasReported_getsTheMessagesOfEveryNode(
+      boolean isClusterWide, String subscribe, String question, String report) {
+    start(3, Consistency.EVENTUAL);
+    SimulatedNode home = member(0);
+    SimulatedNode publisher = member(1);
+    SimulatedNode asker = isClusterWide ? member(2) : home;
+    asker.config.isPubSubClusterWide = isClusterWide;
+    simulation.network.mute(home.address, publisher.address);
+    simulation.time.afterMillis(100, simulation.network::heal);
+    at(home).send(subscribe);
+    pass(10);
+
+    at(asker).expect("PUBSUB " + question, report);
+
+    at(publisher).expect("PUBLISH c hello", ":1");
   }
 
   @Test

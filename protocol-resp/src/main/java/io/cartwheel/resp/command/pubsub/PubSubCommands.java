@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** SUBSCRIBE, UNSUBSCRIBE and PUBLISH in all their kinds, and PUBSUB. */
@@ -177,11 +178,16 @@ public final class PubSubCommands {
   }
 
   private static Plan inScope(
-      Call call, Plan.Answer ofNode, BiConsumer<ClusterChannels, Consumer<Reply>> ofCluster) {
+      Call call, Supplier<Reply> ofNode, BiConsumer<ClusterChannels, Consumer<Reply>> ofCluster) {
     ClusterChannels cluster = call.services().pubSubScope();
-    return cluster == null
-        ? new Plan.Local(ofNode)
-        : new Plan.Task(done -> ofCluster.accept(cluster, done));
+    if (cluster != null) {
+      return new Plan.Task(done -> ofCluster.accept(cluster, done));
+    }
+    return new Plan.Task(
+        done -> {
+          Reply report = ofNode.get();
+          call.services().switchboard().afterSubscribersAreKnown(() -> done.accept(report));
+        });
   }
 
   private static Reply listHere(Call call, Kind kind, GlobPattern pattern) {
