@@ -6,11 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.TestLists.Step;
 import io.cartwheel.cluster.message.BulkMessages.ApplyAll;
+import io.cartwheel.cluster.message.Message.Overloaded;
 import io.cartwheel.cluster.message.TransactionMessages.Apply;
+import io.cartwheel.cluster.node.SimulatedCluster.Machine;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.TransactionRequest;
 import io.cartwheel.cluster.version.RequestId;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +21,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A large commit record waits while undelivered ones fill its witnesses. */
+/** A commit record waits while its witnesses are full, and avoids fallbacks that are. */
 @Tag("slow")
 class RecordBackPressureTest extends TransactionCluster {
   /** Longer than a busy cluster tolerates silence, for a record or for its delivery. */
@@ -138,6 +141,35 @@ class RecordBackPressureTest extends TransactionCluster {
     valueOf(waiting);
     assertEquals(List.of(value), cluster.values(1, prefix + lastKey));
     awaitQuiet();
+  }
+
+  @Test
+  void fallbacksHaveNoRoomForHints_anOwnerThatReturnsGetsTheRows() {
+    start(5);
+    List<Machine> nodes = cluster.preferenceList("a");
+    nodes.get(0).kill();
+    nodes.get(1).kill();
+    cluster.time.advanceMillis(100);
+    List<Apply> refused = new ArrayList<>();
+    lose(
+        (from, to, message) -> {
+          if (message instanceof Apply apply && nodes.indexOf(to) > 2 && apply.hintFor() != null) {
+            cluster.network.inject(to.address(), from.address(), new Overloaded(apply.id()));
+            return refused.add(apply);
+          }
+          return false;
+        });
+    List<Result<List<String>>> answer = begin(nodes.get(2).index, multi(push("a", "t")));
+    cluster.await(() -> !refused.isEmpty(), "refusal of a fallback");
+
+    nodes.get(0).start();
+    nodes.get(1).start();
+    cluster.time.advanceMillis(1_000);
+
+    assertEquals(1, answer.size());
+    valueOf(answer);
+    awaitQuiet();
+    assertEquals("t", list(nodes.get(0).index, "a"));
   }
 
   @Test

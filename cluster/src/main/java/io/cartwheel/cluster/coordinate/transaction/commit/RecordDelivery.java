@@ -239,10 +239,14 @@ public final class RecordDelivery extends Operation {
       }
     }
 
-    /** An owner that was replaced while it stalled gets the rows after all. */
+    /**
+     * An owner that was replaced while it stalled gets the rows after all, also ahead of a stand-in
+     * that refuses them: full hints can stay full for hours.
+     */
     private void retryOwners() {
       for (NodeName owner : owners.committed()) {
-        if (isMissing(owner) && mayTake(owner) && !legs.containsKey(owner)) {
+        Leg leg = legs.get(owner);
+        if (isMissing(owner) && mayTake(owner) && (leg == null || leg.isRefusedByStandIn)) {
           send(owner, owner);
         }
       }
@@ -313,6 +317,7 @@ public final class RecordDelivery extends Operation {
       private final NodeName owner;
       private final NodeName target;
       private final int index;
+      private boolean isRefusedByStandIn;
 
       Leg(NodeName owner, NodeName target, int index) {
         this.owner = owner;
@@ -367,6 +372,7 @@ public final class RecordDelivery extends Operation {
           isPatchLost = true;
           onVerdict(true);
         } else if (!followMove(from, reply)) {
+          isRefusedByStandIn = !target.equals(owner);
           sendAgainIn(from, shard.settings().retryPauseNanos());
         }
         onProgress();
