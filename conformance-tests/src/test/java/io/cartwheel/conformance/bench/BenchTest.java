@@ -270,7 +270,7 @@ class BenchTest {
         "SET, P16",
         "GET, one client",
         "BullMQ",
-        "redis-server, AOF everysec",
+        "redis-server, AOF everysec, 2 async replicas",
         "eventual, at a member",
         "transactional, at a gateway",
         "transactional, at 2 gateways");
