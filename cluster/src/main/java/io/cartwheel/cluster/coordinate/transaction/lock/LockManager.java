@@ -54,6 +54,7 @@ public final class LockManager {
   private final SliceMerger merger;
   private final ClaimRequest.Ports claims;
   private final ReservedKeys reserved;
+  private final AbsentWaiters absent;
 
   /**
    * @param replica answers reads
@@ -75,6 +76,7 @@ public final class LockManager {
     this.merger = new SliceMerger(shard, storage, holders);
     this.claims = new ClaimRequest.Ports(shard, holders, storage.reads());
     this.reserved = new ReservedKeys(shard);
+    this.absent = new AbsentWaiters(shard, holders);
   }
 
   public void onRequest(NodeName from, Message.TransactionRequest request) {
@@ -196,6 +198,11 @@ public final class LockManager {
       await(request, lock.holder());
     } else if (lock == null && reserved.holdsOff(asked)) {
       reserved.defer(request, () -> contend(request));
+    } else if (lock == null && absent.holdsOff(asked)) {
+      shard
+          .loop()
+          .schedule(
+              request.leftMillis(shard), () -> request.refuse(new Message.Locked(asked.id())));
     } else if (lock == null
         && !holders.tryLock(
             attempt, asked.partition(), asked.key(), asked.copies(), request.pinsKey())) {
@@ -298,7 +305,17 @@ public final class LockManager {
             asked.attempt().age(),
             request.leftMillis(shard),
             () -> contend(request),
-            () -> request.refuse(new Message.Locked(asked.id())));
+            () -> onPollEnded(request, holder));
+  }
+
+  private void onPollEnded(LockRequest request, Attempt holder) {
+    Lock asked = request.asked;
+    // A try-lock waits less than a poll, and is not repeated.
+    if (asked.attempt().isOlderThan(holder)
+        && request.waitMillis >= shard.settings().lockPollMillis()) {
+      absent.keepRank(asked);
+    }
+    request.refuse(new Message.Locked(asked.id()));
   }
 
   /** A request with a message and a reply of its own. */
