@@ -118,6 +118,24 @@ class MessageOrderTest extends GatewayFixture {
   }
 
   @Test
+  void publishAmongScripts_staysInDoubtWithThem_whenItsNodeIsCutOff() {
+    start(3, Consistency.EVENTUAL);
+    subscribe();
+    InlineClient nearby = at(other(0)).expect("SUBSCRIBE room", "*3");
+    lose(message -> message instanceof EventMessages.Notify);
+    InlineClient publisher =
+        at(other(0)).send(String.join("\r\n", TRANSACTION, "PUBLISH room x", TRANSACTION));
+    assertEquals(List.of("1", "x", "2"), payloads(nearby));
+
+    silence(other(0));
+    pass(5_000);
+
+    String replies = publisher.reply();
+    assertTrue(replies.matches("(-NOQUORUM [^-]*may still take effect[^-]*){3}"), replies);
+    assertFalse(nearby.hasReply());
+  }
+
+  @Test
   void longWaitInLine_causesNoError() {
     start(3, Consistency.EVENTUAL);
     InlineClient subscriber = subscribe();

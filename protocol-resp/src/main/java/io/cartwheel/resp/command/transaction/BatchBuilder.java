@@ -246,12 +246,9 @@ public final class BatchBuilder extends TransactionBuilder {
     }
 
     public boolean mayWrite() {
-      // A coordinator may have published an EXEC's messages, so it cannot be repeated either.
+      // A batch in doubt may have published its messages, so those cannot be repeated either.
       return steps.stream()
-          .anyMatch(
-              step ->
-                  !step.update().isQuery()
-                      || (isTransaction && step.update() instanceof MessageStep));
+          .anyMatch(step -> !step.update().isQuery() || step.update() instanceof MessageStep);
     }
 
     /** Whether it is no MULTI, and what it writes does not depend on what is there. */

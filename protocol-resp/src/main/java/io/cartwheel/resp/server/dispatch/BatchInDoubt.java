@@ -58,9 +58,7 @@ final class BatchInDoubt {
           replacing.add(call);
         }
         later.add(call.keys(), mayUseAnyKey);
-      } else if (part.hasSteps()
-          && call.order() != Order.MESSAGE
-          && later.mayInclude(call.keys(), mayUseAnyKey)) {
+      } else if (part.hasSteps() && later.mayInclude(call.keys(), mayUseAnyKey)) {
         call.solo = SoloRun.refusal(Failures.reply(ofRead));
       }
     }
