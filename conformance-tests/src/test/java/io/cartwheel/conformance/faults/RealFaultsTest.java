@@ -103,6 +103,6 @@ class RealFaultsTest {
       }
     }
     System.out.println(fault + ": longest gap in service " + longest + " ms");
-    assertTrue(longest < millis, fault + ": longest gap in service " + longest + " ms");
+    assertTrue(longest < millis, fault + ": " + writes.describeGaps());
   }
 }

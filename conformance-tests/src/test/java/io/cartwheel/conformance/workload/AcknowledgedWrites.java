@@ -139,8 +139,7 @@ public final class AcknowledgedWrites implements AutoCloseable {
           while (!stopped) {
             boolean succeeded = work.step(connection, round++);
             if (succeeded) {
-              longestNanos = Math.max(longestNanos, gapNanos());
-              lastNanos = System.nanoTime();
+              onAcknowledged();
             }
             LockSupport.parkNanos(REST_NANOS);
           }
@@ -154,6 +153,17 @@ public final class AcknowledgedWrites implements AutoCloseable {
       }
     }
 
+    private synchronized void onAcknowledged() {
+      longestNanos = Math.max(longestNanos, gapNanos());
+      lastNanos = System.nanoTime();
+    }
+
+    /** Synchronized, or a concurrent acknowledgement could bring the old gap back. */
+    synchronized void resetGap() {
+      lastNanos = System.nanoTime();
+      longestNanos = 0;
+    }
+
     long gapNanos() {
       return System.nanoTime() - lastNanos;
     }
@@ -161,10 +171,7 @@ public final class AcknowledgedWrites implements AutoCloseable {
 
   /** Forgets the longest gaps so far. */
   public void resetGaps() {
-    for (Client client : clients) {
-      client.lastNanos = System.nanoTime();
-      client.longestNanos = 0;
-    }
+    clients.forEach(Client::resetGap);
   }
 
   /** The longest time in ms that a client of this node has been without an acknowledgement. */
@@ -176,6 +183,20 @@ public final class AcknowledgedWrites implements AutoCloseable {
       }
     }
     return TimeUnit.NANOSECONDS.toMillis(longest);
+  }
+
+  /** Each client's longest past gap and its present one, and the errors so far. */
+  public String describeGaps() {
+    StringBuilder text = new StringBuilder();
+    for (Client client : clients) {
+      text.append(
+          "%s: longest gap %d ms, present gap %d ms; "
+              .formatted(
+                  client.getName(),
+                  TimeUnit.NANOSECONDS.toMillis(client.longestNanos),
+                  TimeUnit.NANOSECONDS.toMillis(client.gapNanos())));
+    }
+    return text + "errors " + errors;
   }
 
   /** Waits for so many more acknowledged writes. */
