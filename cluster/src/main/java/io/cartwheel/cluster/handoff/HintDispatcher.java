@@ -7,6 +7,7 @@ import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.LargeTransfers;
+import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -33,6 +34,9 @@ final class HintDispatcher {
   /** A row larger than this travels outside the window. */
   static final long LARGE_BYTES = WINDOW_BYTES / 4;
 
+  /** A shorter value is offered even to a full disk, in case the target has it already. */
+  private static final long OFFERED_BYTES = 4 << 10;
+
   /** How many rows are sent in one turn. */
   private static final int PER_TURN = 64;
 
@@ -50,6 +54,9 @@ final class HintDispatcher {
   private final LargeTransfers large;
   private final Set<RowSender.Sent> underWay = new LinkedHashSet<>();
   private long bytesUnderWay;
+
+  /** What this pass has read and not sent, because the target has no space for it. */
+  private long withheldBytes;
 
   /** How many rows are being read. */
   private int reading;
@@ -94,8 +101,13 @@ final class HintDispatcher {
     underWay.clear();
     bytesUnderWay = 0;
     large.clear();
-    last = null;
+    rewind();
     backoff.reset();
+  }
+
+  private void rewind() {
+    last = null;
+    withheldBytes = 0;
   }
 
   private void stopResting() {
@@ -126,7 +138,7 @@ final class HintDispatcher {
   /** Something went wrong: begins a new pass after a pause. */
   private void restLonger() {
     if (resting == null) {
-      last = null;
+      rewind();
       // A partition moves in many small steps, and who is to take it may learn of each a bit later.
       boolean isMoving = ports.hints().isDepartingTo(target);
       long restMillis = backoff.nextMillis();
@@ -158,7 +170,8 @@ final class HintDispatcher {
   private void fill() {
     fillComes = false;
     for (int i = 0; i < PER_TURN && hasCapacity() && mayDeliver(); i++) {
-      EntryId entry = ports.hintTable().next(target, last);
+      // A pass reads no more for a full disk than it would have under way.
+      EntryId entry = withheldBytes < WINDOW_BYTES ? ports.hintTable().next(target, last) : null;
       if (entry == null) {
         endPass();
         return;
@@ -184,7 +197,9 @@ final class HintDispatcher {
       return;
     }
     last = null;
-    if (ports.hintTable().next(target, null) != null) {
+    if (withheldBytes > 0) {
+      restLonger();
+    } else if (ports.hintTable().next(target, null) != null) {
       rest(ports.hints().isDepartingTo(target) ? 1 : SOON_MILLIS);
     }
   }
@@ -198,6 +213,8 @@ final class HintDispatcher {
       if (KeyedRow.sizeOf(entry, stored.row()) > LARGE_BYTES) {
         large.add(entry, this::readLarge);
         large.run(() -> {});
+      } else if (lacksSpaceFor(stored.row())) {
+        withheldBytes += stored.row().sizeBytes();
       } else {
         RowSender.Sent sent = sender.send(entry, stored.row(), addition, this::onReply);
         if (sent == null) {
@@ -210,6 +227,12 @@ final class HintDispatcher {
       }
     }
     comeToFill();
+  }
+
+  private boolean lacksSpaceFor(Row row) {
+    return ports.health().isDiskLow(target)
+        && row.sizeBytes() > OFFERED_BYTES
+        && row.hasValueBeside(Row.EMPTY);
   }
 
   /** Reads the row again for each attempt, so that no queued row stays on the heap. */
@@ -225,6 +248,10 @@ final class HintDispatcher {
         || !ports.hintTable().contains(target, entry)
         || !sender.mustGo(entry, stored)) {
       attempt.drop();
+      return;
+    }
+    if (lacksSpaceFor(stored.row())) {
+      attempt.fail();
       return;
     }
     RowSender.Sent sent =

@@ -47,6 +47,11 @@ public record KeyedRow(EntryId entry, Row row, @Nullable StringPatch patch) {
     };
   }
 
+  /** Whether its patch stands for a value that a replica lacks; a doubled or late one does not. */
+  public boolean patchesValueBeside(Row ours) {
+    return patch != null && !ours.merge(row).isWhole();
+  }
+
   /** About how many bytes it takes in a message, or slightly more. */
   public long sizeBytes() {
     return sizeOf(entry, row) + (patch == null ? 0 : patch.sizeBytes());

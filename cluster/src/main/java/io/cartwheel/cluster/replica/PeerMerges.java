@@ -170,10 +170,13 @@ final class PeerMerges {
 
     /** The sender's row with as much of its value as the merge needs; empty if that is lacking. */
     private Row rebuilt(KeyedRow theirs, Row ours) {
-      StringPatch patch = theirs.patch();
-      // A doubled or overtaken patch brings no value.
-      if (patch == null || ours.merge(theirs.row()).isWhole()) {
+      if (!theirs.patchesValueBeside(ours)) {
         return theirs.row();
+      }
+      if (ring.health().isDiskLow(ring.self())) {
+        // A refusal of the patch would bring the whole string, for which there is no space either.
+        lacksSpace = true;
+        return Row.EMPTY;
       }
       if (updates.isStalled()) {
         // The stall began while the base was read. The budget has counted only the patch, and the

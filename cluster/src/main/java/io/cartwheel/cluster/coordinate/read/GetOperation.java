@@ -187,7 +187,7 @@ public final class GetOperation {
           return;
         }
         SlicedRow sliced = gather.sliced();
-        List<NodeName> stale = stale(gather, nowMillis);
+        List<NodeName> stale = repairable(gather, sliced, nowMillis);
         if (!sliced.values().isEmpty()
             && (!stale.isEmpty() || sliced.needsWholeValues(nowMillis))) {
           ranges = null;
@@ -243,9 +243,13 @@ public final class GetOperation {
     done.accept(result);
   }
 
-  private List<NodeName> stale(RowQuorumRead gather, long nowMillis) {
+  /** The stale replicas, except those whose disks would refuse the value at every read. */
+  private List<NodeName> repairable(RowQuorumRead gather, SlicedRow sliced, long nowMillis) {
     long youngestMillis = shard.hybrid().nowMillis() - shard.settings().requestTimeoutMillis();
-    return gather.answers().stale(nowMillis, youngestMillis);
+    List<NodeName> stale = gather.answers().stale(nowMillis, youngestMillis);
+    return stale.isEmpty() || (sliced.values().isEmpty() && !sliced.row().hasValueBeside(Row.EMPTY))
+        ? stale
+        : stale.stream().filter(replica -> !shard.health().isImpaired(replica)).toList();
   }
 
   private void repair(RowQuorumRead gather, List<NodeName> stale, long nowMillis) {

@@ -125,6 +125,11 @@ final class SliceMerger {
       List<StoredRow> merged = new ArrayList<>(ours.size());
 
       for (int i = 0; i < ours.size(); i++) {
+        if (isDiskLow && rows.get(i).patchesValueBeside(ours.get(i).row())) {
+          // The string would be rebuilt, or even pulled from another owner, only to be dropped.
+          lacksSpace = true;
+          return ours;
+        }
         Row theirs = rebuilt(rows.get(i), ours.get(i).row());
         if (theirs == null) {
           unapplied = rows.get(i);
@@ -162,8 +167,7 @@ final class SliceMerger {
 
     /** The row with as much of its value as the merge needs; null if that is lacking. */
     private @Nullable Row rebuilt(KeyedRow theirs, Row ours) {
-      // A doubled or overtaken patch brings no value.
-      if (theirs.patch() == null || ours.merge(theirs.row()).isWhole()) {
+      if (!theirs.patchesValueBeside(ours)) {
         return theirs.row();
       }
       if (shard.rows().isStalled()) {
