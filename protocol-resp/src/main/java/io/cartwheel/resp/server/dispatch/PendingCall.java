@@ -109,9 +109,6 @@ public final class PendingCall extends ParsedCommand implements Recipient, Clien
 
   boolean isShownToMonitors;
 
-  /** The call's place among those of its session, from 1. */
-  long number;
-
   /** Equal for commands that have arrived together. */
   long burst;
 

@@ -9,7 +9,6 @@ import io.cartwheel.resp.server.dispatch.PendingCall.State;
 import io.cartwheel.resp.server.flow.ReadGate;
 import io.cartwheel.resp.server.flow.SessionBudget;
 import io.cartwheel.resp.server.flow.SessionScheduler;
-import java.util.Comparator;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
@@ -41,8 +40,7 @@ public final class SessionCommands {
   private @Nullable PendingCall item;
 
   /** Commands whose keys are tracked now, so that they may begin. */
-  private final Queue<PendingCall> tracked =
-      new PriorityQueue<>(1, Comparator.comparingLong(call -> call.number));
+  private final Queue<PendingCall> tracked = new PriorityQueue<>(1, Ticket.OLDEST_FIRST);
 
   /** When the last call began that {@link #reportSlow} has logged. */
   private long reportedNanos = Long.MIN_VALUE;

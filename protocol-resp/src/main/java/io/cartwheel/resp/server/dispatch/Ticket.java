@@ -3,14 +3,20 @@ package io.cartwheel.resp.server.dispatch;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.CommandSpec.Order;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** One command's place in a {@link CommandOrder}: a node in the graph of who waits for whom. */
 class Ticket {
+  static final Comparator<Ticket> OLDEST_FIRST = (a, b) -> Long.compare(a.number, b.number);
+
   private final Order order;
   private final List<Key> keys;
   final boolean write;
+
+  /** The command's place among those of its session, from 1. Set before it arrives. */
+  long number;
 
   /** Set before it arrives. */
   Precedence precedence = Precedence.NONE;

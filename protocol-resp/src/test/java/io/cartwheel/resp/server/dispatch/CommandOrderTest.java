@@ -19,6 +19,8 @@ import org.junit.jupiter.api.Test;
 class CommandOrderTest {
   /** A command whose parts the oracle can see. */
   private static final class Command extends Ticket {
+    private static long made;
+
     final Order order;
     final List<String> names;
     boolean begun;
@@ -28,6 +30,7 @@ class CommandOrderTest {
 
     Command(Order order, boolean write, List<String> keys) {
       super(order, write, keys.stream().map(key -> new Key(key.getBytes(UTF_8))).toList());
+      this.number = ++made;
       this.order = order;
       this.names = keys;
     }
