@@ -202,7 +202,8 @@ class LayersTest {
     only("version", "environment", "format").check(CLASSES);
     only("ring", "environment", "format").check(CLASSES);
     only("environment").check(CLASSES);
-    only("collection", "version", "ring").check(CLASSES);
+    only("threshold").check(CLASSES);
+    only("collection", "version", "ring", "threshold").check(CLASSES);
     only("metric").check(CLASSES);
     only("state").check(CLASSES);
     only("memory", "environment", "metric").check(CLASSES);

@@ -6,6 +6,9 @@ import io.cartwheel.cluster.collection.tree.Item;
 import io.cartwheel.cluster.collection.tree.Page;
 import io.cartwheel.cluster.collection.tree.Pages;
 import io.cartwheel.cluster.ring.ElementId;
+import io.cartwheel.cluster.threshold.ClusterThreshold;
+import io.cartwheel.cluster.threshold.Threshold;
+import io.cartwheel.cluster.threshold.Thresholds;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.ArrayList;
@@ -25,27 +28,26 @@ public final class ExcerptReader {
   /** Of a larger one, so many items at each end of each order: queues work there. */
   private static final int END_ITEMS = 8;
 
-  private static final int FIRST_BYTES = 16 << 10;
-  private static final int MAX_BYTES = 256 << 10;
   private static final int RANGE_ITEMS = 2_048;
 
   private final StoredKey key;
   private final ElementIndex index;
   private final Map<Long, Excerpt.StoredPage> pages = new LinkedHashMap<>();
   private final List<Excerpt.ElementRow> rows = new ArrayList<>();
-  private final long maxBytes;
+  private final Threshold maxBytes;
   private long bytes;
   private boolean hasMissed;
 
-  private ExcerptReader(StoredKey key, long maxBytes) {
+  private ExcerptReader(StoredKey key, Threshold maxBytes) {
     this.key = key;
     this.maxBytes = maxBytes;
     this.index = key.index().in(Pages.over(this::page));
   }
 
   /** What most commands need: all of a small collection, and the ends of a large one. */
-  public static Excerpt first(StoredKey key) {
-    ExcerptReader reader = new ExcerptReader(key, FIRST_BYTES);
+  public static Excerpt first(StoredKey key, Thresholds<ClusterThreshold> thresholds) {
+    ExcerptReader reader =
+        new ExcerptReader(key, thresholds.get(ClusterThreshold.FIRST_EXCERPT_BYTES));
     long size = reader.index.tree().size();
     if (size <= SMALL_ITEMS) {
       reader.addRange(0, size, false);
@@ -57,8 +59,9 @@ public final class ExcerptReader {
   }
 
   /** The answer to a request; it has at least the first page or element that was asked for. */
-  public static Excerpt read(StoredKey key, Excerpt.Request wanted) {
-    ExcerptReader reader = new ExcerptReader(key, MAX_BYTES);
+  public static Excerpt read(
+      StoredKey key, Excerpt.Request wanted, Thresholds<ClusterThreshold> thresholds) {
+    ExcerptReader reader = new ExcerptReader(key, thresholds.get(ClusterThreshold.EXCERPT_BYTES));
     for (int i = 0; i < wanted.pages().size() && !reader.isFull(); i++) {
       reader.hasMissed |= reader.page(wanted.pages().get(i)) == null;
     }
@@ -83,7 +86,7 @@ public final class ExcerptReader {
   }
 
   private boolean isFull() {
-    return bytes >= maxBytes;
+    return maxBytes.isReachedBy(bytes);
   }
 
   private void addEnds(ElementKind kind) {
@@ -116,15 +119,15 @@ public final class ExcerptReader {
     try {
       long to = wantedTo;
       // Names may be as long as values.
-      while (to > from && index.tree().keyBytes(from, to) > maxBytes) {
+      while (to > from && maxBytes.isExceededBy(index.tree().keyBytes(from, to))) {
         to = from + (to - from) / 2;
       }
       List<Item> items = index.tree().items(from, to);
-      long limitBytes = bytes + maxBytes;
+      long bytesBefore = bytes;
       int done = 0;
       for (; done < items.size(); done++) {
         Item item = items.get(fromTheEnd ? items.size() - 1 - done : done);
-        if (bytes + Items.sizeBytes(item) > limitBytes) {
+        if (maxBytes.isExceededBy(bytes - bytesBefore + Items.sizeBytes(item))) {
           break;
         }
         if (Items.isByName(item.key())) {

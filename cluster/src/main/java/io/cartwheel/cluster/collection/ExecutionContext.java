@@ -1,5 +1,7 @@
 package io.cartwheel.cluster.collection;
 
+import io.cartwheel.cluster.threshold.ClusterThreshold;
+import io.cartwheel.cluster.threshold.Thresholds;
 import io.cartwheel.cluster.version.BlockLayout;
 import io.cartwheel.cluster.version.Derivation;
 import io.cartwheel.cluster.version.DotAllocator;
@@ -54,7 +56,8 @@ public final class ExecutionContext {
       int site,
       int sharedVersion,
       Completeness completeness,
-      BlockLayout blocks) {
+      BlockLayout blocks,
+      Thresholds<ClusterThreshold> thresholds) {
     public static final int NO_SITE = -1;
     private static final int PLACES_PER_SITE = 100;
 
@@ -65,7 +68,7 @@ public final class ExecutionContext {
           dots, clock, place, maxBytes, clusterVersion, NO_SITE, clusterVersion, Completeness.FULL);
     }
 
-    /** With the default blocks. */
+    /** With the default blocks and thresholds. */
     public Coordinator(
         DotAllocator dots,
         HybridClock clock,
@@ -84,7 +87,8 @@ public final class ExecutionContext {
           site,
           sharedVersion,
           completeness,
-          BlockLayout.DEFAULT);
+          BlockLayout.DEFAULT,
+          ClusterThreshold.STANDARD);
     }
 
     boolean isLinked() {

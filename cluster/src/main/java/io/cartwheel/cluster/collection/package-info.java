@@ -13,6 +13,6 @@
  * Where it is not, the draft is thrown away, and the command runs again after the disk has
  * answered. Begin there.
  *
- * <p>May import {@code version} and {@code ring}.
+ * <p>May import {@code version}, {@code ring} and {@code threshold}.
  */
 package io.cartwheel.cluster.collection;

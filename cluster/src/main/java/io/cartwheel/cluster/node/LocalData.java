@@ -56,7 +56,9 @@ final class LocalData {
     this.membership = control.membership;
     this.budgets = NodeBudgets.of(settings.limits(), ports.memory());
     MemoryMetrics.register(ports.memory(), metrics);
-    this.common = new Shard.Node(ports.clock(), control.clock, control.ring, outbox::send);
+    this.common =
+        new Shard.Node(
+            ports.clock(), control.clock, control.ring, outbox::send, ports.thresholds());
     this.hints =
         new HintBudget(settings.repair().hintsMaxBytes(), ports.memory(), ports.clock(), metrics);
     this.disk =

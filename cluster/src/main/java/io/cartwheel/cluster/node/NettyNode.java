@@ -14,6 +14,7 @@ import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.ClusterLimits;
 import io.cartwheel.cluster.site.SitePort;
 import io.cartwheel.cluster.state.NodeState;
+import io.cartwheel.cluster.threshold.ClusterThreshold;
 import io.cartwheel.cluster.transport.Completion;
 import io.cartwheel.cluster.transport.GatewayQuery;
 import io.cartwheel.cluster.transport.NettyNetwork;
@@ -148,7 +149,8 @@ public final class NettyNode implements AutoCloseable {
                   host.random().split(),
                   host.build(),
                   host.memory(),
-                  sitePort(host)),
+                  sitePort(host),
+                  ClusterThreshold.STANDARD),
               decoder,
               host.metrics(),
               host.onBroken());

@@ -8,6 +8,8 @@ import io.cartwheel.cluster.membership.stored.Build;
 import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.site.SitePort;
+import io.cartwheel.cluster.threshold.ClusterThreshold;
+import io.cartwheel.cluster.threshold.Thresholds;
 import io.cartwheel.cluster.transport.Network;
 import io.cartwheel.storage.StorageEngine;
 import java.util.List;
@@ -32,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param build which cluster versions the node supports
  * @param memory the total for its budgets and caches
  * @param site to the nodes of other sites; null if the node has no site port
+ * @param thresholds the sizes at which other code paths begin
  */
 public record NodePorts(
     Clock clock,
@@ -46,7 +49,8 @@ public record NodePorts(
     SplittableRandom random,
     Build build,
     NodeMemory memory,
-    @Nullable SitePort site) {
+    @Nullable SitePort site,
+    Thresholds<ClusterThreshold> thresholds) {
   /** Without a total for memory. */
   public NodePorts(
       Clock clock,
@@ -72,7 +76,8 @@ public record NodePorts(
         random,
         build,
         NodeMemory.unlimited(),
-        null);
+        null,
+        ClusterThreshold.STANDARD);
   }
 
   /** For {@link Build#UNMARKED}. */

@@ -7,6 +7,8 @@ import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.Refusal;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Share;
+import io.cartwheel.cluster.threshold.ClusterThreshold;
+import io.cartwheel.cluster.threshold.Thresholds;
 import io.cartwheel.cluster.version.HybridClock;
 
 /**
@@ -24,7 +26,16 @@ public final class Shard {
    * @param hybrid judges the ages of rows and the deadlines of attempts; its expiry clock judges
    *     expiry
    */
-  public record Node(Clock clock, HybridClock hybrid, Ring ring, Sender sender) {}
+  public record Node(
+      Clock clock,
+      HybridClock hybrid,
+      Ring ring,
+      Sender sender,
+      Thresholds<ClusterThreshold> thresholds) {
+    public Node(Clock clock, HybridClock hybrid, Ring ring, Sender sender) {
+      this(clock, hybrid, ring, sender, ClusterThreshold.STANDARD);
+    }
+  }
 
   private final Share share;
   private final EventLoop loop;
@@ -99,6 +110,10 @@ public final class Shard {
 
   public Ring ring() {
     return node.ring;
+  }
+
+  public Thresholds<ClusterThreshold> thresholds() {
+    return node.thresholds;
   }
 
   public PeerHealth health() {

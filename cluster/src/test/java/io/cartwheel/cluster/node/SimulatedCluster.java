@@ -34,6 +34,7 @@ import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.ring.SharedSettings;
 import io.cartwheel.cluster.site.SitePort;
+import io.cartwheel.cluster.threshold.ClusterThreshold;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.VersionVector;
@@ -281,7 +282,8 @@ final class SimulatedCluster implements AutoCloseable {
                   siteName == null
                       ? null
                       : new SitePort(
-                          network.forProcess(control, loops), siteName, siteAddress(), "")),
+                          network.forProcess(control, loops), siteName, siteAddress(), ""),
+                  ClusterThreshold.STANDARD),
               decoder,
               metrics,
               onBroken);

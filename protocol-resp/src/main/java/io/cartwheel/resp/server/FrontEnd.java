@@ -131,7 +131,7 @@ public final class FrontEnd {
       ConcurrencyLimiter window =
           new ConcurrencyLimiter(limits.window(), backend.clock().monotonicNanos());
       SessionScheduler scheduler =
-          new SessionScheduler(loop, backend.clock(), budget, window, limits.stallMillis());
+          new SessionScheduler(loop, backend.clock(), budget, window, limits);
       shares.add(scheduler);
     }
   }

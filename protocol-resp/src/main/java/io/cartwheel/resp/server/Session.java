@@ -101,7 +101,7 @@ final class Session implements SessionTurn.Host {
     this.input =
         new SessionInput(
             channel,
-            scheduler.loop,
+            scheduler,
             new RespDecoder(
                 wordLimits, () -> !client.login().isAuthenticated(), scheduler.readBuffers),
             budget,

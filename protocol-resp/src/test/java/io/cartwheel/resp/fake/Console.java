@@ -13,6 +13,7 @@ import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.PartitionSet;
+import io.cartwheel.cluster.threshold.Threshold;
 import io.cartwheel.resp.acl.AccessControl;
 import io.cartwheel.resp.acl.Account;
 import io.cartwheel.resp.acl.AclSettings;
@@ -46,6 +47,7 @@ import io.cartwheel.resp.push.MessageBudget;
 import io.cartwheel.resp.push.PushRouter;
 import io.cartwheel.resp.push.Trackers;
 import io.cartwheel.resp.server.flow.ClientBudget;
+import io.cartwheel.resp.server.flow.SessionThreshold;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -60,6 +62,9 @@ import java.util.stream.Stream;
  * answers, as RESP bytes. Writes go through the encoding of updates, as between nodes.
  */
 public final class Console implements Services {
+  private static final Threshold GATHERED_BYTES =
+      SessionThreshold.STANDARD.get(SessionThreshold.GATHERED_BYTES);
+
   public static final long START_MILLIS = 1_700_000_000_000L;
   private static final long REPLY_SECONDS = 10;
   public static final int MAX_VALUE_BYTES = 10_000;
@@ -144,7 +149,7 @@ public final class Console implements Services {
     ConsoleCall call = new ConsoleCall(argv, spec);
     Plan plan = spec.plan(call);
     // Without a connection nothing can wait.
-    new PlanExecutor(faults, frontMetrics, key -> {}, call.ledger())
+    new PlanExecutor(faults, frontMetrics, key -> {}, call.ledger(), GATHERED_BYTES)
         .run(plan instanceof Plan.Waiting waiting ? waiting.atOnce() : plan, call);
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(REPLY_SECONDS);
     while (call.reply == null) {
@@ -259,7 +264,8 @@ public final class Console implements Services {
 
     @Override
     public void acceptPages(Plan.Pages pages) {
-      PlanExecutor executor = new PlanExecutor(faults, frontMetrics, key -> {}, ledger());
+      PlanExecutor executor =
+          new PlanExecutor(faults, frontMetrics, key -> {}, ledger(), GATHERED_BYTES);
       List<Reply> items = new ArrayList<>();
       while (items.size() < pages.count()) {
         ConsoleCall page = new ConsoleCall(argv, spec);

@@ -11,6 +11,7 @@ import io.cartwheel.resp.fake.InMemoryCoordinator;
 import io.cartwheel.resp.metrics.FrontMetrics;
 import io.cartwheel.resp.server.flow.ConcurrencyLimiter;
 import io.cartwheel.resp.server.flow.ServerLimits;
+import io.cartwheel.resp.server.flow.SessionThreshold;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -311,7 +312,14 @@ class RespServerTest {
 
   @Test
   void onlySoManyCommandsOfAConnectionAreTakenAtOnce() throws Exception {
-    ServerLimits few = new ServerLimits(4, 1 << 20, 1 << 20, 1 << 22, WIDE, 0);
+    ServerLimits few =
+        new ServerLimits(
+            SessionThreshold.STANDARD
+                .with(SessionThreshold.PENDING_COMMANDS, 4)
+                .with(SessionThreshold.PENDING_BYTES, 1 << 20)
+                .with(SessionThreshold.UNTAKEN_BYTES, 1 << 20),
+            WIDE,
+            0);
     TestServer server = server(new TestServer(few));
     RawClient client = client(server);
     StringBuilder commands = new StringBuilder();

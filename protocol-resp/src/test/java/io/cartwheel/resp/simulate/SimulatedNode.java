@@ -23,6 +23,8 @@ import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.MachineIdentity;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.site.SitePort;
+import io.cartwheel.cluster.threshold.ClusterThreshold;
+import io.cartwheel.cluster.threshold.Thresholds;
 import io.cartwheel.resp.command.ServerFacts;
 import io.cartwheel.resp.command.ServerMode;
 import io.cartwheel.resp.command.catalogue.Commands;
@@ -31,6 +33,7 @@ import io.cartwheel.resp.fake.FakeProcess;
 import io.cartwheel.resp.server.Backend;
 import io.cartwheel.resp.server.FrontEnd;
 import io.cartwheel.resp.server.flow.ServerLimits;
+import io.cartwheel.resp.server.flow.SessionThreshold;
 import io.cartwheel.storage.StorageEngine;
 import io.cartwheel.storage.StorageEngines;
 import io.cartwheel.storage.StorageIterator;
@@ -75,6 +78,10 @@ final class SimulatedNode implements LastingFault.Host {
 
   /** For its next start. */
   NodeSettings.Timeouts timeouts = NodeSettings.Timeouts.DEFAULTS;
+
+  // These two are for its next start.
+  Thresholds<ClusterThreshold> clusterThresholds = ClusterThreshold.STANDARD;
+  Thresholds<SessionThreshold> sessionThresholds = SessionThreshold.STANDARD;
 
   /** Empty for none; for its next start. */
   String rack = "";
@@ -363,7 +370,8 @@ final class SimulatedNode implements LastingFault.Host {
             NodeMemory.unlimited(),
             hasSitePort
                 ? new SitePort(network.forProcess(control, loops), siteName(), siteAddress(), "")
-                : null);
+                : null,
+            clusterThresholds);
     Node node =
         new Node(
             settings(),
@@ -404,7 +412,8 @@ final class SimulatedNode implements LastingFault.Host {
             metrics,
             node.clusterClock(),
             ports.memory());
-    ServerLimits limits = ServerLimits.of(NodeSettings.Timeouts.DEFAULTS.request());
+    ServerLimits limits =
+        ServerLimits.of(NodeSettings.Timeouts.DEFAULTS.request()).withThresholds(sessionThresholds);
     process =
         new ServerProcess(
             node,

@@ -11,6 +11,8 @@ import io.cartwheel.cluster.request.ClusterBus;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.Calls;
 import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.threshold.ClusterThreshold;
+import io.cartwheel.cluster.threshold.Threshold;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -29,9 +31,6 @@ import org.jspecify.annotations.Nullable;
 public final class EventStream implements Calls.Answer {
   /** The answer to a notice that reaches no client, which tells it from one that was dropped. */
   public static final int ACKNOWLEDGED = 1;
-
-  /** A batch takes no further notice once it is this long. */
-  private static final int BATCH_BYTES = 256 << 10;
 
   /** How long a short batch may go unanswered before it is sent again. */
   private static final int PATIENCE_MILLIS = 250;
@@ -212,7 +211,8 @@ public final class EventStream implements Calls.Answer {
       batch.add(reportOfMissed());
     }
     batchBytes = 0;
-    while (batchBytes < BATCH_BYTES && !waiting.isEmpty()) {
+    Threshold full = shard.thresholds().get(ClusterThreshold.EVENT_BATCH_BYTES);
+    while (!waiting.isEmpty() && !full.isReachedBy(batchBytes)) {
       Item item = waiting.remove();
       batch.add(item);
       batchBytes += item.notice.sizeBytes();

@@ -11,6 +11,7 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Position;
 import io.cartwheel.cluster.shard.Calls;
 import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.threshold.ClusterThreshold;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -25,9 +26,6 @@ import java.util.function.LongFunction;
  * plain {@link Merge}. On the shard's loop only.
  */
 public final class MergeOutbox {
-  /** Such a message still fits into a frame, so that no later one passes it. */
-  private static final int MAX_BYTES = 32 << 10;
-
   /** One write's share of a message. It gets its reply as if it had been sent alone. */
   public interface Part extends Calls.Answer {
     /** The peer's send queue is full, or there is no connection. */
@@ -109,7 +107,7 @@ public final class MergeOutbox {
     boolean takes(Caller of, long moreBytes) {
       return of == operation
           && parts.size() < MergeAll.MAX_PARTS
-          && bytes + moreBytes <= MAX_BYTES
+          && !shard.thresholds().get(ClusterThreshold.MERGE_BYTES).isExceededBy(bytes + moreBytes)
           && shard.ring().isActive(Feature.MERGE_ALL);
     }
 

@@ -24,6 +24,8 @@ import io.cartwheel.cluster.shard.PeerHealth;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.shard.Votes;
+import io.cartwheel.cluster.threshold.ClusterThreshold;
+import io.cartwheel.cluster.threshold.Thresholds;
 import io.cartwheel.cluster.version.DotAllocator;
 import io.cartwheel.cluster.version.HybridClock;
 import java.util.Objects;
@@ -82,6 +84,10 @@ public final class RequestShard {
 
   public Ring ring() {
     return shard.ring();
+  }
+
+  public Thresholds<ClusterThreshold> thresholds() {
+    return shard.thresholds();
   }
 
   public PeerHealth health() {

@@ -15,6 +15,7 @@ import io.cartwheel.cluster.request.Trait;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.ring.Quorum;
 import io.cartwheel.cluster.shard.LocalElements;
+import io.cartwheel.cluster.threshold.ClusterThreshold;
 import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.ArrayList;
@@ -33,11 +34,6 @@ import org.slf4j.LoggerFactory;
  * @param <T> a request
  */
 public abstract class CollectionOperation<T extends PendingRequest> extends Operation {
-
-  /** After so many elements, or bytes of new rows, the loop's other work has its turn. */
-  private static final int STEP_ELEMENTS = 16_384;
-
-  private static final int STEP_BYTES = 256 << 10;
 
   /** Copying so much takes about as long as handling one element. */
   private static final int BYTES_PER_ELEMENT = 4 << 10;
@@ -69,7 +65,7 @@ public abstract class CollectionOperation<T extends PendingRequest> extends Oper
     this.isAlone = requests.size() == 1;
     this.patienceNanos = shard.settings().requestTimeoutNanos();
     int place = replicas.get(0).owners().preferenceList().indexOf(shard.self());
-    long maxBytes = shard.settings().writeLimitBytes() - STEP_BYTES;
+    long maxBytes = shard.settings().writeLimitBytes() - ClusterThreshold.STEP_BYTES.standard();
     this.coordinator =
         new ExecutionContext.Coordinator(
             shard.dots(),
@@ -80,7 +76,8 @@ public abstract class CollectionOperation<T extends PendingRequest> extends Oper
             shard.ring().sites().ownNumber(),
             shard.ring().sharedVersion(),
             shard.ring().completeness(),
-            shard.settings().blocks());
+            shard.settings().blocks(),
+            shard.thresholds());
   }
 
   /**
@@ -191,7 +188,8 @@ public abstract class CollectionOperation<T extends PendingRequest> extends Oper
 
   /** Whether no further request may run until {@link #awaitNextStep} says so. */
   protected boolean isStepFull() {
-    return stepElements >= STEP_ELEMENTS || stepBytes() >= STEP_BYTES;
+    return shard.thresholds().get(ClusterThreshold.STEP_ELEMENTS).isReachedBy(stepElements)
+        || shard.thresholds().get(ClusterThreshold.STEP_BYTES).isReachedBy(stepBytes());
   }
 
   /** Runs the task once the requests that are left may be tried again. */

@@ -181,6 +181,8 @@ public final class GatewayReads {
         ring.clusterVersion(),
         ring.sites().ownNumber(),
         ring.sharedVersion(),
-        ring.completeness());
+        ring.completeness(),
+        shard.settings().blocks(),
+        shard.thresholds());
   }
 }

@@ -6,6 +6,8 @@ import io.cartwheel.cluster.replica.rows.disk.RecordDecoder;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.StorageKey;
+import io.cartwheel.cluster.threshold.ClusterThreshold;
+import io.cartwheel.cluster.threshold.Threshold;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.StorageIterator;
@@ -20,7 +22,7 @@ import java.util.function.Predicate;
  * @param until how far they have been looked at
  */
 record Slice(List<RowWalk.Found> found, byte[] until, int rowsRead) {
-  static final int MAX_ROWS = 1_024;
+  static final int MAX_ROWS = ClusterThreshold.SLICE_ROWS.standard();
   private static final int MAX_BYTES = 512 << 10;
 
   /** Picks from the first rows of a range of stored names; {@code wanted} runs on an I/O thread. */
@@ -29,22 +31,25 @@ record Slice(List<RowWalk.Found> found, byte[] until, int rowsRead) {
     StorageKey begin = StorageKey.of(ElementId.of(open.key, from));
     StorageKey end = StorageKey.of(ElementId.of(open.key, to));
     ElementPorts ports = open.ports;
+    Threshold maxRows = ports.shard().thresholds().get(ClusterThreshold.SLICE_ROWS);
     ports
         .rows()
         .atBoundary(
             () ->
                 ports
                     .disk()
-                    .walk(begin, end, range -> walk(range, to, wanted), ports.loop(), then));
+                    .walk(
+                        begin, end, range -> walk(range, to, wanted, maxRows), ports.loop(), then));
   }
 
-  private static Slice walk(StorageIterator range, byte[] to, Predicate<Row> wanted) {
+  private static Slice walk(
+      StorageIterator range, byte[] to, Predicate<Row> wanted, Threshold maxRows) {
     List<RowWalk.Found> found = new ArrayList<>();
     long bytes = 0;
     int rows = 0;
     for (; range.next(); rows++) {
       EntryId id = RecordDecoder.entryAt(range.key());
-      if (rows == MAX_ROWS || bytes >= MAX_BYTES) {
+      if (maxRows.isReachedBy(rows) || bytes >= MAX_BYTES) {
         return new Slice(found, id.element(), rows);
       }
       StoredRow stored = RecordDecoder.decode(range.value());

@@ -2,7 +2,9 @@ package io.cartwheel.resp.command.collection;
 
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.Ranking;
-import io.cartwheel.resp.command.plan.Plan;
+import io.cartwheel.cluster.threshold.ClusterThreshold;
+import io.cartwheel.cluster.threshold.Threshold;
+import io.cartwheel.cluster.threshold.Thresholds;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,9 +25,6 @@ public record Listing(
     Shape shape,
     int repliesEach,
     BiConsumer<Element, List<Reply>> show) {
-  /** A page has no more elements: it must not hold up a loop or a link. */
-  private static final int PAGE_ELEMENTS = 2_048;
-
   /** What kind of reply it is. */
   public enum Shape {
     ARRAY,
@@ -41,23 +40,31 @@ public record Listing(
     }
   }
 
-  boolean isOnePage() {
-    return to - from <= 1 || (to - from <= PAGE_ELEMENTS && fitting(0) == to - from);
+  boolean isOnePage(Thresholds<ClusterThreshold> thresholds) {
+    return to - from <= 1
+        || (!thresholds.get(ClusterThreshold.PAGE_ELEMENTS).isExceededBy(to - from)
+            && fitting(0, thresholds) == to - from);
   }
 
   /** An array of what fits into a page, after so many replies. */
-  Reply page(long repliesBefore) {
+  Reply page(long repliesBefore, Thresholds<ClusterThreshold> thresholds) {
     long skipped = repliesBefore / repliesEach;
-    int count = fitting(skipped);
+    int count = fitting(skipped, thresholds);
     long least = isReversed ? to - skipped - count : from + skipped;
     return new Listing(ranking, least, least + count, isReversed, Shape.ARRAY, repliesEach, show)
         .whole();
   }
 
-  private int fitting(long skipped) {
-    long most = Math.min(PAGE_ELEMENTS, to - from - skipped);
+  private int fitting(long skipped, Thresholds<ClusterThreshold> thresholds) {
+    long most =
+        Math.min(thresholds.get(ClusterThreshold.PAGE_ELEMENTS).value(), to - from - skipped);
     long least = isReversed ? to - skipped - most : from + skipped;
-    return ranking.fitting(least, least + most, isReversed, Plan.Pages.PAGE_BYTES);
+    Threshold pageBytes = thresholds.get(ClusterThreshold.PAGE_BYTES);
+    int count = ranking.fitting(least, least + most, isReversed, pageBytes.value());
+    if (count < most) {
+      pageBytes.onCrossed().run();
+    }
+    return count;
   }
 
   /** All of it at once. */

@@ -8,6 +8,8 @@ import io.cartwheel.cluster.collection.StepTooLarge;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.threshold.ClusterThreshold;
+import io.cartwheel.cluster.threshold.Thresholds;
 import io.cartwheel.resp.command.EncodingLimits;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.update.KeyUpdate;
@@ -134,12 +136,13 @@ public final class Step {
    * one the action runs again on a snapshot, and must come to the same listing.
    */
   public Reply list(Listing listing) {
+    Thresholds<ClusterThreshold> thresholds = execution().coordinator().thresholds();
     if (pageFrom >= 0) {
-      return listing.page(pageFrom);
-    } else if (isForOnePage && !listing.isOnePage()) {
+      return listing.page(pageFrom, thresholds);
+    } else if (isForOnePage && !listing.isOnePage(thresholds)) {
       return endWith(new UpdateResult.Unmet());
     }
-    return invocation.isInTransaction() || listing.isOnePage()
+    return invocation.isInTransaction() || listing.isOnePage(thresholds)
         ? listing.whole()
         : endWith(
             new UpdateResult.Paged(

@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command.plan;
 
+import io.cartwheel.cluster.threshold.Threshold;
 import io.cartwheel.resp.command.plan.Plan.Join;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.concurrent.atomic.AtomicLong;
@@ -8,25 +9,29 @@ import java.util.function.Consumer;
 
 /** Carries out the parts of a {@link Plan.Each}, some at a time, and makes one reply of theirs. */
 final class JoinedReplies {
-  /** The values of a larger array are not gathered: its recipient takes one after another. */
-  private static final long MAX_GATHERED_BYTES = 2 << 20;
-
   /** An array begins with a few items: nobody knows yet how large they are. */
   private static final int FIRST_ITEMS = 4;
 
   private final BiConsumer<Plan.Single, Consumer<Reply>> runPart;
   private final Plan.Each each;
   private final Recipient to;
+  private final Threshold maxGatheredBytes;
   private final Reply[] replies;
   private final AtomicLong gatheredBytes = new AtomicLong();
 
   /**
    * @param runPart begins a part, and hands over its reply
+   * @param maxGatheredBytes the recipient takes the values of a larger array one after another
    */
-  JoinedReplies(BiConsumer<Plan.Single, Consumer<Reply>> runPart, Plan.Each each, Recipient to) {
+  JoinedReplies(
+      BiConsumer<Plan.Single, Consumer<Reply>> runPart,
+      Plan.Each each,
+      Recipient to,
+      Threshold maxGatheredBytes) {
     this.runPart = runPart;
     this.each = each;
     this.to = to;
+    this.maxGatheredBytes = maxGatheredBytes;
     this.replies = new Reply[each.parts().size()];
   }
 
@@ -54,14 +59,14 @@ final class JoinedReplies {
   }
 
   private boolean isTooLarge() {
-    return gatheredBytes.get() > MAX_GATHERED_BYTES;
+    return maxGatheredBytes.isExceededBy(gatheredBytes.get());
   }
 
   /** Large values that are not gathered after all must not pile up here. */
   private Reply kept(Reply reply) {
     boolean fits =
         each.join() != Join.ARRAY
-            || gatheredBytes.addAndGet(valueBytes(reply)) <= MAX_GATHERED_BYTES;
+            || !maxGatheredBytes.isExceededBy(gatheredBytes.addAndGet(valueBytes(reply)));
     return fits || reply instanceof Reply.Error ? reply : Reply.NULL;
   }
 

@@ -2,6 +2,7 @@ package io.cartwheel.resp.command.plan;
 
 import io.cartwheel.cluster.request.Trait;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.threshold.ClusterThreshold;
 import io.cartwheel.cluster.version.ByteRange;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.VersionVector;
@@ -345,7 +346,7 @@ public sealed interface Plan {
   record Pages(Reply empty, long count, LongFunction<? extends Plan> page, Plan release)
       implements Plan {
     /** About the size of a full page; a single item can be longer. */
-    public static final int PAGE_BYTES = 512 << 10;
+    public static final int PAGE_BYTES = ClusterThreshold.PAGE_BYTES.standard();
 
     @Override
     public Kind kind() {

@@ -9,6 +9,7 @@ import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.Trait;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.threshold.Threshold;
 import io.cartwheel.cluster.version.ByteRange;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Sibling;
@@ -35,6 +36,7 @@ public final class PlanExecutor {
   private final FrontMetrics metrics;
   private final Consumer<Key> onMiss;
   private final WriteLedger ledger;
+  private final Threshold gatheredBytes;
   private final Caller caller;
 
   /** Null unless somebody wants to know which versions are read. */
@@ -43,10 +45,15 @@ public final class PlanExecutor {
   /**
    * @param onMiss told of each key that is read and does not exist
    * @param ledger told of each write
+   * @param gatheredBytes the values of a larger array are not gathered
    */
   public PlanExecutor(
-      Coordinator coordinator, FrontMetrics metrics, Consumer<Key> onMiss, WriteLedger ledger) {
-    this(coordinator, metrics, onMiss, ledger, Caller.NONE, null);
+      Coordinator coordinator,
+      FrontMetrics metrics,
+      Consumer<Key> onMiss,
+      WriteLedger ledger,
+      Threshold gatheredBytes) {
+    this(coordinator, metrics, onMiss, ledger, gatheredBytes, Caller.NONE, null);
   }
 
   private PlanExecutor(
@@ -54,6 +61,7 @@ public final class PlanExecutor {
       FrontMetrics metrics,
       Consumer<Key> onMiss,
       WriteLedger ledger,
+      Threshold gatheredBytes,
       Caller caller,
       @Nullable BiConsumer<Key, Reading> observer) {
     this.observer = observer;
@@ -61,12 +69,13 @@ public final class PlanExecutor {
     this.coordinator = coordinator;
     this.metrics = metrics;
     this.ledger = ledger;
+    this.gatheredBytes = gatheredBytes;
     this.caller = caller;
   }
 
   /** An executor whose writes this caller can give up. */
   public PlanExecutor onBehalfOf(Caller client) {
-    return new PlanExecutor(coordinator, metrics, onMiss, ledger, client, observer);
+    return new PlanExecutor(coordinator, metrics, onMiss, ledger, gatheredBytes, client, observer);
   }
 
   public Caller caller() {
@@ -75,7 +84,7 @@ public final class PlanExecutor {
 
   /** An executor that also reports the version of each key that a read or a query has seen. */
   public PlanExecutor reportingTo(BiConsumer<Key, Reading> versions) {
-    return new PlanExecutor(coordinator, metrics, onMiss, ledger, caller, versions);
+    return new PlanExecutor(coordinator, metrics, onMiss, ledger, gatheredBytes, caller, versions);
   }
 
   /** Begins a plan and returns; the reply may come before that or later. */
@@ -160,7 +169,7 @@ public final class PlanExecutor {
         runAtomically(each.parts(), each::join, to);
       }
     } else {
-      new JoinedReplies(this::runSingle, each, to).run();
+      new JoinedReplies(this::runSingle, each, to, gatheredBytes).run();
     }
   }
 

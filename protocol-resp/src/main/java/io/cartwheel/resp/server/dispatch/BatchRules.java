@@ -4,6 +4,7 @@ import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.request.SingleStep;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.CommandSpec.Order;
+import io.cartwheel.resp.server.flow.SessionThreshold;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -97,7 +98,8 @@ final class BatchRules {
       replyBytes += call.answersValues ? valueBytes : 0;
       boolean lacksRoom =
           call.answersValues
-              && (replyBytes > MAX_REPLY_BYTES || valueBytes > ReplyBudget.LONG_REPLY_BYTES);
+              && (replyBytes > MAX_REPLY_BYTES
+                  || valueBytes > SessionThreshold.LONG_REPLY_BYTES.standard());
       if (calls.size() == MAX_COMMANDS || bytes > MAX_BYTES || lacksRoom || !fits(call)) {
         break;
       }

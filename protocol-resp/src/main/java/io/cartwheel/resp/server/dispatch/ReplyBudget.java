@@ -1,6 +1,5 @@
 package io.cartwheel.resp.server.dispatch;
 
-import io.cartwheel.resp.protocol.RespDecoder;
 import io.cartwheel.resp.server.dispatch.PendingCall.State;
 import io.cartwheel.resp.server.flow.SessionBudget;
 
@@ -10,9 +9,6 @@ import io.cartwheel.resp.server.flow.SessionBudget;
  * session's loop.
  */
 final class ReplyBudget {
-  /** A longer reply is kept only if it fits the budget. */
-  static final int LONG_REPLY_BYTES = RespDecoder.LONG_WORD_BYTES;
-
   private final SessionBudget budget;
   private final SessionReplies replies;
 

@@ -1,5 +1,6 @@
 package io.cartwheel.resp.server.dispatch;
 
+import io.cartwheel.cluster.threshold.Threshold;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec.Order;
 import io.cartwheel.resp.command.plan.Plan;
@@ -9,6 +10,7 @@ import io.cartwheel.resp.server.control.NodeServices;
 import io.cartwheel.resp.server.dispatch.PendingCall.State;
 import io.cartwheel.resp.server.flow.SessionBudget;
 import io.cartwheel.resp.server.flow.SessionScheduler;
+import io.cartwheel.resp.server.flow.SessionThreshold;
 import io.cartwheel.resp.server.io.ReplyItems;
 import io.cartwheel.resp.server.io.SessionOutput;
 import java.util.function.Consumer;
@@ -34,6 +36,7 @@ final class RunningCalls implements PendingCall.Host {
   private final CommandOrder order;
   private final SessionReplies replies;
   private final ReplyBudget budget;
+  private final Threshold longReplyBytes;
   private final CollectedReplies collected;
 
   /** How many of the calls may be answered with values. */
@@ -55,7 +58,8 @@ final class RunningCalls implements PendingCall.Host {
                 services.coordinator(),
                 services.frontMetrics(),
                 services.switchboard()::onMiss,
-                client.ledger())
+                client.ledger(),
+                scheduler.thresholds.get(SessionThreshold.GATHERED_BYTES))
             .onBehalfOf(client.caller());
     this.observer = new CommandObserver(client, replies);
     this.shedding = new SessionShedding(connection, client, replies);
@@ -64,6 +68,7 @@ final class RunningCalls implements PendingCall.Host {
     this.order = order;
     this.replies = replies;
     this.budget = new ReplyBudget(budget, replies);
+    this.longReplyBytes = scheduler.thresholds.get(SessionThreshold.LONG_REPLY_BYTES);
     this.collected = new CollectedReplies(connection, budget, replies);
   }
 
@@ -127,7 +132,7 @@ final class RunningCalls implements PendingCall.Host {
     }
     // Values must not pile up on their way from loop to loop either.
     long bytes = SessionOutput.sizeOf(reply);
-    if (bytes <= ReplyBudget.LONG_REPLY_BYTES || !call.isRead() || call.budgetBytes > 0) {
+    if (!longReplyBytes.isExceededBy(bytes) || !call.isRead() || call.budgetBytes > 0) {
       scheduler.loop.handOver(() -> onReply(call, reply));
     } else if (scheduler.budget.takeAhead(bytes)) {
       scheduler.loop.execute(
@@ -162,7 +167,7 @@ final class RunningCalls implements PendingCall.Host {
     long bytes = SessionOutput.sizeOf(reply);
     // A batch bounds what it reads itself, and a repeated read would see its later writes.
     boolean isRepeatable = call.isRead() && !call.isInBatch && !isDropped;
-    if (bytes > ReplyBudget.LONG_REPLY_BYTES && isRepeatable && !budget.find(call, bytes)) {
+    if (longReplyBytes.isExceededBy(bytes) && isRepeatable && !budget.find(call, bytes)) {
       postpone(call, bytes);
       if (replies.isAwaited(call)) {
         call.moveTo(State.AWAITING_MEMORY);
@@ -199,7 +204,7 @@ final class RunningCalls implements PendingCall.Host {
     } else if (pages != null && call.isRead() && call != replies.first()) {
       // A coordinator does not keep pages for long, so the read runs again when it is the oldest.
       release(items);
-      postpone(call, ReplyBudget.LONG_REPLY_BYTES);
+      postpone(call, longReplyBytes.value());
     } else {
       leaveWindow(call, scheduler.time.nanos());
       values -= call.answersValues ? 1 : 0;

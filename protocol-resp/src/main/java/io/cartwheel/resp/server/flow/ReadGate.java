@@ -1,5 +1,7 @@
 package io.cartwheel.resp.server.flow;
 
+import io.cartwheel.cluster.threshold.Threshold;
+
 /**
  * Decides how far ahead of one client this node works. No more commands are parsed while too many
  * are pending, or their words take too much memory, or the client has too many replies left to
@@ -18,9 +20,9 @@ public record ReadGate(ServerLimits limits) {
    * @param outputBytes size of the replies that the client has not taken
    */
   public boolean admitsCommand(int commands, long commandBytes, long outputBytes) {
-    return commands < limits.pendingCommands()
-        && commandBytes <= limits.pendingBytes()
-        && outputBytes <= limits.untakenBytes();
+    return !threshold(SessionThreshold.PENDING_COMMANDS).isReachedBy(commands)
+        && !threshold(SessionThreshold.PENDING_BYTES).isExceededBy(commandBytes)
+        && !threshold(SessionThreshold.UNTAKEN_BYTES).isExceededBy(outputBytes);
   }
 
   /**
@@ -31,10 +33,16 @@ public record ReadGate(ServerLimits limits) {
    * @param recentBytes about how large the latest were
    */
   public boolean admitsValue(long outputBytes, int values, long recentBytes) {
-    if (values == 0 && outputBytes <= limits.untakenBytes()) {
+    long expectedBytes = outputBytes + (values + 1) * recentBytes;
+    Threshold untaken = threshold(SessionThreshold.UNTAKEN_BYTES);
+    if (!untaken.isExceededBy(values == 0 ? outputBytes : expectedBytes)) {
       return true;
     }
-    long ahead = Math.min(limits.aheadBytes(), FEW_VALUES * recentBytes);
-    return outputBytes + (values + 1) * recentBytes <= Math.max(limits.untakenBytes(), ahead);
+    return expectedBytes <= FEW_VALUES * recentBytes
+        && !threshold(SessionThreshold.AHEAD_BYTES).isExceededBy(expectedBytes);
+  }
+
+  private Threshold threshold(SessionThreshold name) {
+    return limits.thresholds().get(name);
   }
 }

@@ -1,27 +1,18 @@
 package io.cartwheel.resp.server.flow;
 
+import io.cartwheel.cluster.threshold.Thresholds;
+
 /**
  * How far ahead of one client this node works, and how busy all clients of a loop may keep it. How
  * much of its memory they may take is a setting: see {@link ClientBudget}.
  *
- * @param pendingCommands how many commands of a connection may have no reply on its way yet; at the
- *     limit no more are parsed
- * @param pendingBytes how large these commands may be together; past it no more are parsed
- * @param untakenBytes how much of its replies a client may leave untaken; past it no more of its
- *     commands are parsed until less is left
- * @param aheadBytes as {@code untakenBytes}, if single replies are large: as many of them as fit
- *     are gathered while others leave
+ * @param thresholds the sizes at which a session holds back, or takes another path
  * @param window how many commands of all connections of a loop are carried out at once; the others
  *     wait
  * @param stallMillis if none of those has ended for so long, they stop counting; 0 for never
  */
 public record ServerLimits(
-    int pendingCommands,
-    long pendingBytes,
-    long untakenBytes,
-    long aheadBytes,
-    ConcurrencyLimiter.Limits window,
-    long stallMillis) {
+    Thresholds<SessionThreshold> thresholds, ConcurrencyLimiter.Limits window, long stallMillis) {
 
   /** Enough to share what a turn of a loop costs. */
   private static final int LEAST_UNDER_WAY = 16;
@@ -57,6 +48,10 @@ public record ServerLimits(
 
   /** The usual limits, with this window. */
   public static ServerLimits with(ConcurrencyLimiter.Limits window, long stallMillis) {
-    return new ServerLimits(256, 16 << 20, 256 << 10, 4 << 20, window, stallMillis);
+    return new ServerLimits(SessionThreshold.STANDARD, window, stallMillis);
+  }
+
+  public ServerLimits withThresholds(Thresholds<SessionThreshold> others) {
+    return new ServerLimits(others, window, stallMillis);
   }
 }

@@ -4,6 +4,7 @@ import io.cartwheel.cluster.environment.ChannelLoop;
 import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.environment.EventLoop.Phase;
 import io.cartwheel.cluster.environment.StepClock;
+import io.cartwheel.cluster.threshold.Thresholds;
 import io.cartwheel.resp.command.collection.Batches;
 import io.cartwheel.resp.protocol.ReadBuffers;
 import java.util.ArrayDeque;
@@ -52,6 +53,7 @@ public final class SessionScheduler {
   public final ChannelLoop loop;
   public final Batches batches;
   public final ClientBudget budget;
+  public final Thresholds<SessionThreshold> thresholds;
   public final StepClock time;
   public final PauseDetector pauses;
   public final ReadBuffers readBuffers = new ReadBuffers();
@@ -102,8 +104,9 @@ public final class SessionScheduler {
       Clock clock,
       ClientBudget budget,
       ConcurrencyLimiter limiter,
-      long stallMillis) {
-    this.stalled = new StalledCommands(loop, clock, stallMillis, this::takeLater);
+      ServerLimits limits) {
+    this.thresholds = limits.thresholds();
+    this.stalled = new StalledCommands(loop, clock, limits.stallMillis(), this::takeLater);
     this.time = new StepClock(loop, clock);
     this.pauses = new PauseDetector(loop, clock, time, this::onTick);
     this.loop = loop;

@@ -1,12 +1,15 @@
 package io.cartwheel.resp.server.io;
 
 import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.threshold.Threshold;
 import io.cartwheel.cluster.transport.tls.TlsHandler;
 import io.cartwheel.resp.protocol.RespDecoder;
 import io.cartwheel.resp.protocol.RespDecoder.Status;
 import io.cartwheel.resp.protocol.RespLimits;
 import io.cartwheel.resp.server.flow.ClientBudget;
 import io.cartwheel.resp.server.flow.SessionBudget;
+import io.cartwheel.resp.server.flow.SessionScheduler;
+import io.cartwheel.resp.server.flow.SessionThreshold;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import org.jspecify.annotations.Nullable;
@@ -17,10 +20,10 @@ import org.jspecify.annotations.Nullable;
  * numbers.
  */
 public final class SessionInput implements ClientBudget.Taker {
-  /** While this much waits to be parsed, no more is read. */
-  private static final int ENOUGH_BYTES = 16 * 1024;
-
-  /** The same when memory is short; less than what is read of a new client at once. */
+  /**
+   * Replaces {@link #enoughBytes} when memory is short; less than what is read of a new client at
+   * once.
+   */
   private static final int ENOUGH_BYTES_WHEN_SHORT = 1024;
 
   /** The most that Linux keeps for a socket that its process has closed, by default. */
@@ -29,6 +32,7 @@ public final class SessionInput implements ClientBudget.Taker {
   private final Channel channel;
   private final @Nullable TlsHandler tls;
   private final EventLoop loop;
+  private final Threshold enoughBytes;
   private final RespDecoder decoder;
   private final SessionBudget budget;
   private final Runnable onCapacity;
@@ -47,13 +51,14 @@ public final class SessionInput implements ClientBudget.Taker {
    */
   public SessionInput(
       Channel channel,
-      EventLoop loop,
+      SessionScheduler scheduler,
       RespDecoder decoder,
       SessionBudget budget,
       Runnable onCapacity) {
     this.channel = channel;
     this.tls = channel.pipeline().get(TlsHandler.class);
-    this.loop = loop;
+    this.loop = scheduler.loop;
+    this.enoughBytes = scheduler.thresholds.get(SessionThreshold.UNPARSED_BYTES);
     this.decoder = decoder;
     this.budget = budget;
     this.onCapacity = onCapacity;
@@ -62,7 +67,7 @@ public final class SessionInput implements ClientBudget.Taker {
   /** Bytes have arrived. */
   public void add(ByteBuf bytes) {
     readBytes += bytes.readableBytes();
-    if (backlog.isEmpty() && decoder.unparsedBytes() < ENOUGH_BYTES) {
+    if (backlog.isEmpty() && decoder.unparsedBytes() < enoughBytes.value()) {
       decoder.feed(bytes);
     } else {
       backlog.add(bytes);
@@ -143,8 +148,10 @@ public final class SessionInput implements ClientBudget.Taker {
 
   /** Whether so much waits to be parsed that more would only take memory. */
   public boolean hasEnough() {
-    int enough = budget.isShort() ? ENOUGH_BYTES_WHEN_SHORT : ENOUGH_BYTES;
-    return wordWaits || (!parsedAll && backlog.bytes() + decoder.unparsedBytes() > enough);
+    long unparsedBytes = parsedAll ? 0 : backlog.bytes() + decoder.unparsedBytes();
+    return wordWaits
+        || enoughBytes.isExceededBy(unparsedBytes)
+        || (budget.isShort() && unparsedBytes > ENOUGH_BYTES_WHEN_SHORT);
   }
 
   /** Whether to read on although there is enough, to find out whether the client has closed. */

@@ -1,6 +1,7 @@
 package io.cartwheel.resp.server.io;
 
 import io.cartwheel.cluster.environment.EventLoop.Phase;
+import io.cartwheel.cluster.threshold.Threshold;
 import io.cartwheel.resp.metrics.FrontMetrics;
 import io.cartwheel.resp.protocol.EncodedBulks;
 import io.cartwheel.resp.protocol.PackedBulks;
@@ -9,6 +10,7 @@ import io.cartwheel.resp.protocol.ReplySink;
 import io.cartwheel.resp.protocol.RespEncoder;
 import io.cartwheel.resp.push.Broadcast;
 import io.cartwheel.resp.server.flow.SessionScheduler;
+import io.cartwheel.resp.server.flow.SessionThreshold;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -33,9 +35,6 @@ public final class SessionOutput {
 
   /** How much is given to the socket's queue at a time. */
   private static final int CHUNK_BYTES = 64 * 1024;
-
-  /** Beyond what the socket holds, its queue is filled up to this, and one chunk more. */
-  private static final int QUEUE_BYTES = 128 * 1024;
 
   /**
    * The queue holds a copy of shared payloads for each subscriber: only this, if memory is short.
@@ -289,7 +288,9 @@ public final class SessionOutput {
     if (isHeld) {
       return;
     }
-    if (pieces.isEmpty() && queueBytes < QUEUE_BYTES && sink.size() <= CHUNK_BYTES) {
+    if (pieces.isEmpty()
+        && !maxQueueBytes().isReachedBy(queueBytes)
+        && sink.size() <= CHUNK_BYTES) {
       if (sink.size() > 0) {
         ByteBuf chunk = channel.alloc().ioBuffer(sink.size());
         chunk.writeBytes(sink.array(), 0, sink.size());
@@ -308,10 +309,14 @@ public final class SessionOutput {
     }
   }
 
+  private Threshold maxQueueBytes() {
+    return scheduler.thresholds.get(SessionThreshold.QUEUE_BYTES);
+  }
+
   private void sendPieces() {
     boolean isShort =
         !shared.isEmpty() && scheduler.budget.takenBytes() > scheduler.budget.maxBytes() / 4;
-    int maxBytes = isShort ? SHORT_QUEUE_BYTES : QUEUE_BYTES;
+    int maxBytes = isShort ? SHORT_QUEUE_BYTES : maxQueueBytes().value();
     while (queueBytes < maxBytes && !pieces.isEmpty()) {
       int size = (int) Math.min(Math.min(CHUNK_BYTES, maxBytes), pieceBytes);
       ByteBuf chunk = channel.alloc().ioBuffer(size);

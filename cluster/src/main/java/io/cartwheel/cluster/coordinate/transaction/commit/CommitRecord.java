@@ -16,6 +16,9 @@ import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.Position;
 import io.cartwheel.cluster.ring.Quorum;
 import io.cartwheel.cluster.ring.QuorumPolicy;
+import io.cartwheel.cluster.threshold.ClusterThreshold;
+import io.cartwheel.cluster.threshold.Threshold;
+import io.cartwheel.cluster.threshold.Thresholds;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.Row;
@@ -30,11 +33,6 @@ import org.jspecify.annotations.Nullable;
  * record twice does no harm. For one thread.
  */
 public final class CommitRecord {
-  /** A slice is merged in one step of its owner's loop. */
-  private static final int SLICE_BYTES = 128 << 10;
-
-  private static final int CHUNK_BYTES = 256 << 10;
-
   private static final int TINY_BYTES = 16 << 10;
 
   /**
@@ -109,9 +107,14 @@ public final class CommitRecord {
       private record Writes(List<KeyedRow> rows, List<PackSwap> swaps) {}
 
       private final List<Writes> slices = new ArrayList<>(1);
+      private final Threshold sliceBytes;
       private long lastBytes;
       private int w;
       private @Nullable NodeName coordinator;
+
+      private Open(Threshold sliceBytes) {
+        this.sliceBytes = sliceBytes;
+      }
 
       /** Adds a new row; a key's head comes first. */
       public void add(EntryId entry, Row row) {
@@ -127,7 +130,7 @@ public final class CommitRecord {
       }
 
       private Writes sliceFor(long bytes) {
-        if (slices.isEmpty() || lastBytes >= SLICE_BYTES) {
+        if (slices.isEmpty() || sliceBytes.isReachedBy(lastBytes)) {
           slices.add(new Writes(new ArrayList<>(), new ArrayList<>()));
           lastBytes = 0;
         }
@@ -154,6 +157,11 @@ public final class CommitRecord {
     }
 
     private final Map<ShareId, Open> shares = new LinkedHashMap<>();
+    private final Thresholds<ClusterThreshold> thresholds;
+
+    public Builder(Thresholds<ClusterThreshold> thresholds) {
+      this.thresholds = thresholds;
+    }
 
     /**
      * Adds a key that is locked, or may be.
@@ -164,7 +172,8 @@ public final class CommitRecord {
     public Open add(KeyReplicas key, NodeName coordinator, Quorum w) {
       Open share =
           shares.computeIfAbsent(
-              new ShareId(key.partition(), key.keyspace().n()), id -> new Open());
+              new ShareId(key.partition(), key.keyspace().n()),
+              id -> new Open(thresholds.get(ClusterThreshold.COMMIT_SLICE_BYTES)));
       share.w = Math.max(share.w, w.size());
       if (!coordinator.equals(key.owners().first())) {
         share.coordinator = coordinator;
@@ -176,7 +185,7 @@ public final class CommitRecord {
       List<Share> built = new ArrayList<>(shares.size());
       shares.forEach(
           (id, share) -> built.add(new Share(id.partition, share.w, share.build(id.copies))));
-      return new CommitRecord(built);
+      return new CommitRecord(built, thresholds);
     }
   }
 
@@ -184,7 +193,7 @@ public final class CommitRecord {
   private final List<List<Part>> chunks = new ArrayList<>();
   private int sharesWithRows;
 
-  private CommitRecord(List<Share> shares) {
+  private CommitRecord(List<Share> shares, Thresholds<ClusterThreshold> thresholds) {
     this.shares = shares;
     for (Share share : shares) {
       sharesWithRows += share.hasRows() ? 1 : 0;
@@ -192,10 +201,11 @@ public final class CommitRecord {
     if (sharesWithRows == 0) {
       return;
     }
-    long bytes = CHUNK_BYTES;
+    Threshold chunkBytes = thresholds.get(ClusterThreshold.COMMIT_CHUNK_BYTES);
+    long bytes = 0;
     for (Share share : shares) {
       for (Slice slice : share.slices) {
-        if (bytes >= CHUNK_BYTES) {
+        if (chunks.isEmpty() || chunkBytes.isReachedBy(bytes)) {
           chunks.add(new ArrayList<>());
           bytes = 0;
         }
@@ -221,7 +231,7 @@ public final class CommitRecord {
         }
       }
     }
-    return new CommitRecord(shares);
+    return new CommitRecord(shares, ClusterThreshold.STANDARD);
   }
 
   /**
@@ -295,7 +305,8 @@ public final class CommitRecord {
     for (Part part : chunks.get(index)) {
       bytes += part.slice.sizeBytes();
     }
-    ByteWriter out = new ByteWriter((int) Math.min(bytes, CHUNK_BYTES));
+    ByteWriter out =
+        new ByteWriter((int) Math.min(bytes, ClusterThreshold.COMMIT_CHUNK_BYTES.standard()));
     for (Part part : chunks.get(index)) {
       TransactionFormats.writeSlice(
           out.writeVarint(part.share.partition).writeVarint(part.share.w), part.slice);

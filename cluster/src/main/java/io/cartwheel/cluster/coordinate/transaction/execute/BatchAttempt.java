@@ -65,7 +65,7 @@ final class BatchAttempt implements Run.Host {
   private final WitnessMerges merges;
 
   /** All keys whose locks have been asked for; without rows. */
-  private final CommitRecord.Builder asked = new CommitRecord.Builder();
+  private final CommitRecord.Builder asked;
 
   /** Null until a command has missed something. */
   private @Nullable Lookahead lookahead;
@@ -96,6 +96,7 @@ final class BatchAttempt implements Run.Host {
                     plan.age(),
                     peers.isEmpty() ? List.of(shard.self()) : peers));
     this.plan = plan;
+    this.asked = new CommitRecord.Builder(shard.thresholds());
     this.merges = new WitnessMerges(shard);
     this.sources = new KeySources(executor, attempt, plan.isOptimistic(), plan.suspects());
     this.workspace =
@@ -352,7 +353,7 @@ final class BatchAttempt implements Run.Host {
       return;
     }
     List<KeyReplicas> replicas = new ArrayList<>(keys.size());
-    CommitRecord.Builder builder = new CommitRecord.Builder();
+    CommitRecord.Builder builder = new CommitRecord.Builder(shard.thresholds());
     for (WorkspaceKey key : keys) {
       Quorum w = CommitCheck.quorumOf(key.replicas(), members);
       Abort refusal = CommitCheck.refusal(sources, key, w);

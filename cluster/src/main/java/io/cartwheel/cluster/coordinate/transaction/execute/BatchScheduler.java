@@ -8,6 +8,8 @@ import io.cartwheel.cluster.request.Reservation;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.TransactionRequest;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.threshold.ClusterThreshold;
+import io.cartwheel.cluster.threshold.Threshold;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -26,8 +28,6 @@ import org.jspecify.annotations.Nullable;
  * threads.
  */
 public final class BatchScheduler {
-  static final int MAX_MEMBERS = 64;
-
   /** A batch takes no more members once it has so many declared keys. */
   private static final int MAX_KEYS = 1_024;
 
@@ -50,9 +50,13 @@ public final class BatchScheduler {
       this.keys = keys;
     }
 
+    Threshold maxMembers() {
+      return executor.shard().thresholds().get(ClusterThreshold.BATCH_MEMBERS);
+    }
+
     @Override
     public List<Member<?>> takeWaiting(int batchSize, Set<Key> loaded) {
-      return takeLatecomers(this, MAX_MEMBERS - batchSize, loaded);
+      return takeLatecomers(this, maxMembers().value() - batchSize, loaded);
     }
 
     @Override
@@ -246,7 +250,7 @@ public final class BatchScheduler {
     deferred.forEach(member -> lane.keys.addAll(member.request().keys()));
     // What was too much together gets no further company.
     lane.isClosed = !deferred.isEmpty();
-    while (hasRoomForNext(lane) && members.size() < MAX_MEMBERS) {
+    while (hasRoomForNext(lane) && !lane.maxMembers().isReachedBy(members.size())) {
       members.add(takeNext(lane));
     }
     claim(lane);

@@ -8,6 +8,7 @@ import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.request.TransactionRequest;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.threshold.ClusterThreshold;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -97,7 +98,11 @@ final class BatchSharing {
     int members = 0;
     for (int i = 0; i < parts.size(); i++) {
       int more = parts.get(i).members().size();
-      if (members + more > BatchScheduler.MAX_MEMBERS) {
+      if (executor
+          .shard()
+          .thresholds()
+          .get(ClusterThreshold.BATCH_MEMBERS)
+          .isExceededBy(members + more)) {
         start(parts.subList(from, i));
         from = i;
         members = 0;

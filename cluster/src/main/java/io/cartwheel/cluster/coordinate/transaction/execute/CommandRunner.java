@@ -99,7 +99,8 @@ final class CommandRunner {
             sites.ownNumber(),
             sharedVersion,
             completeness,
-            shard.settings().blocks()),
+            shard.settings().blocks(),
+            shard.thresholds()),
         request,
         time.instantMillis());
   }

@@ -3,6 +3,8 @@ package io.cartwheel.cluster.coordinate.transaction.execute;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.request.FixedBody;
 import io.cartwheel.cluster.request.Update;
+import io.cartwheel.cluster.threshold.ClusterThreshold;
+import io.cartwheel.cluster.threshold.Threshold;
 import io.cartwheel.cluster.version.RequestId;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -21,8 +23,6 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class Lookahead {
-  private static final int WINDOW_STEPS = 256;
-
   /** Enough for a row, and then for several descents of the index. */
   private static final int MAX_FETCHES = 12;
 
@@ -31,6 +31,7 @@ final class Lookahead {
   private final CommandRunner runner;
   private final WorkspaceLoader loader;
   private final EventLoop loop;
+  private final Threshold windowSteps;
   private final Supplier<RequestId> ids;
 
   /** The steps that no window has covered yet, up to {@link #next}. */
@@ -50,6 +51,7 @@ final class Lookahead {
     this.runner = runner;
     this.loader = loader;
     this.loop = executor.shard().loop();
+    this.windowSteps = executor.shard().thresholds().get(ClusterThreshold.LOOKAHEAD_STEPS);
     this.ids = executor.ids();
   }
 
@@ -95,7 +97,7 @@ final class Lookahead {
     if (upcoming.isEmpty() ? next > running : upcoming.element().position() > running) {
       return false;
     }
-    while (upcoming.size() < WINDOW_STEPS && memberAt(next) < members.size()) {
+    while (memberAt(next) < members.size() && !windowSteps.isReachedBy(upcoming.size())) {
       addNextCommand();
     }
     return upcoming.size() > 1;
@@ -132,7 +134,7 @@ final class Lookahead {
     }
     hasGuessed = true;
     DryRun run = new DryRun(workspace, runner, members.get(memberAt(running)).id(ids));
-    int covered = run.execute(upcoming, WINDOW_STEPS);
+    int covered = run.execute(upcoming, windowSteps.value());
     if (run.isFutile()) {
       dropBefore(running + 1);
       loader.fetch(then);

@@ -199,7 +199,7 @@ final class Grant {
     }
     Excerpt excerpt = Excerpt.EMPTY;
     if (!isShared) {
-      excerpt = ExcerptReader.first(kept);
+      excerpt = ExcerptReader.first(kept, shard.thresholds());
       if (excerpt.sizeBytes() > Math.max(maxValueBytes, SMALL_EXCERPT_BYTES)) {
         excerpt = new Excerpt(excerpt.pages(), List.of(), Excerpt.NO_RANGE);
       }
@@ -259,7 +259,8 @@ final class Grant {
           StoredKey kept = pin().snapshot(snapshot);
           return kept == null
               ? AttemptResult.NOT_SERVING.toRefusal(asked.id())
-              : new Fetched(asked.id(), ExcerptReader.read(kept, asked.wanted()));
+              : new Fetched(
+                  asked.id(), ExcerptReader.read(kept, asked.wanted(), shard.thresholds()));
         },
         reply -> shard.send(from, reply));
   }
