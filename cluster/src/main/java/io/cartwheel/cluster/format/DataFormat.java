@@ -49,7 +49,7 @@ public enum DataFormat {
   public static final int FIRST_VERSION = 1;
 
   /** The cluster versions that this build supports. */
-  public static final VersionRange SUPPORTED = new VersionRange(1, 7);
+  public static final VersionRange SUPPORTED = new VersionRange(1, 8);
 
   private final int first;
 

@@ -204,6 +204,11 @@ public enum Feature {
 
   /** Owners hold writers off a key for a client whose WATCH keeps failing. */
   KEY_RESERVATIONS(7),
+
+  // Release 1.7.0.
+
+  /** Heartbeats tell in which partitions, and from which time, writes may be in transit. */
+  TRANSIT_REPORTS(8),
   ;
 
   private final int version;

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class FeatureTest {
   @ParameterizedTest
-  @CsvSource({"1, 0", "2, 11", "3, 21", "4, 19", "5, 8", "6, 7"})
+  @CsvSource({"1, 0", "2, 11", "3, 21", "4, 19", "5, 8", "6, 7", "7, 11"})
   void releasedVersion_gainsAndLosesNoFeature(int version, long features) {
     assertEquals(
         features, Stream.of(Feature.values()).filter(one -> one.version() == version).count());

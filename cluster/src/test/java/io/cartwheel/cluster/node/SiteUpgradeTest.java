@@ -43,7 +43,7 @@ class SiteUpgradeTest extends TwoSites {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {2, 3, 4, 5, 6})
+  @ValueSource(ints = {2, 3, 4, 5, 6, 7})
   void sites_finalizeOneAfterTheOther_onceAllNodesAreUpgraded(int from) {
     sites.build = new VersionRange(1, from);
     link(3);

@@ -19,6 +19,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * The {@link GatewayUpgrade} of clusters that run on the files of an earlier release's {@code
@@ -27,12 +29,18 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 @Tag("upgrade")
 @Timeout(1_800)
+@ParameterizedClass
+@EnumSource(value = PreviousRelease.class, from = "V1_5_0")
 class InitUpgradeTest {
-  private static final PreviousRelease RELEASE = PreviousRelease.V1_5_0;
   private static final int SITE_PORT_OFFSET = 3_000;
 
   @TempDir Path directory;
   private final List<Integer> ports = TestCluster.freePorts(10);
+  private final PreviousRelease release;
+
+  InitUpgradeTest(PreviousRelease release) {
+    this.release = release;
+  }
 
   @Test
   void cluster_failsNoRequest_andKeepsEveryWrite() throws Exception {
@@ -77,7 +85,7 @@ class InitUpgradeTest {
       this.gateways = nodes.subList(3, 5);
       this.upgrade = new GatewayUpgrade(name, members, gateways);
       Job.run(
-          RELEASE.launcher().toString(),
+          release.launcher().toString(),
           "init",
           "--members=" + addresses(members, 0),
           "--gateways=" + addresses(gateways, 0),
@@ -94,7 +102,7 @@ class InitUpgradeTest {
               .replaceFirst("(?s).*REDISCLI_AUTH=", "")
               .strip();
       for (TestNode node : nodes) {
-        node.withJars(RELEASE.jars())
+        node.withJars(release.jars())
             .withConfig(folder(node.port()).resolve(fileName))
             .withLogin(sockets, password);
       }
@@ -121,7 +129,7 @@ class InitUpgradeTest {
       members.forEach(TestNode::start);
       members.forEach(TestNode::awaitServing);
       upgrade.awaitAtMembers(
-          "RING UPGRADE STATUS", "version=" + RELEASE.clusterVersion + " state=finalized");
+          "RING UPGRADE STATUS", "version=" + release.clusterVersion + " state=finalized");
       members.forEach(TestNode::awaitSafeToStop);
     }
 

@@ -21,7 +21,8 @@ enum PreviousRelease {
   V1_2_0("30efe16a5e4171438ff014fdfc94079eb93d0e60", 3),
   V1_3_0("e81e073af780d415a40821f9bee593ef09b39d55", 4),
   V1_4_0("4b25436bcd7792ec7856baeaa64bbb2ca46b6c08", 5),
-  V1_5_0("6ad1c3c3bb9255bac82f9f13fc6a26654c7e999b", 6);
+  V1_5_0("6ad1c3c3bb9255bac82f9f13fc6a26654c7e999b", 6),
+  V1_6_0("404f66e5c3c379ad8196eba9c948077b3111e704", 7);
 
   /** The newest that it supports. */
   final int clusterVersion;
