@@ -262,6 +262,18 @@ final class SimulatedNode implements LastingFault.Host {
             REPAIR.reapFloorMillis());
   }
 
+  /** From its next start on. */
+  void limitHints(long maxBytes) {
+    repair =
+        new NodeSettings.Repair(
+            maxBytes,
+            repair.hintsMaxAgeMillis(),
+            repair.antiEntropyIntervalMillis(),
+            repair.reapFloorMillis(),
+            repair.scrubIntervalMillis(),
+            repair.pageBytes());
+  }
+
   /** While no process runs. */
   void makeDiskFallible() {
     disk = new VolatileDisk(disk);

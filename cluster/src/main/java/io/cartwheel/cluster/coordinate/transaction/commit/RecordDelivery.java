@@ -290,6 +290,20 @@ public final class RecordDelivery extends Operation {
       return sliceBytes;
     }
 
+    /**
+     * A fallback's hints can stay full for days, and the attempt keeps its memory and its record
+     * until the delivery ends. So a fallback that refuses is asked again only while the quorum
+     * depends on it. The last resort is a hint at an owner, and after that anti-entropy.
+     */
+    private void passOverRefusingFallbacks() {
+      for (NodeName owner : owners.committed()) {
+        Leg leg = legs.get(owner);
+        if (leg != null && leg.isRefusedByFallback() && (hasQuorum || hasSpareFallback())) {
+          onFailed(leg);
+        }
+      }
+    }
+
     void onProgress() {
       Quorum w = share.quorum(shard.ring().keyspaces(), owners);
       if (!hasQuorum
@@ -307,6 +321,7 @@ public final class RecordDelivery extends Operation {
           listener.onQuorum(fewestOwners);
         }
       }
+      passOverRefusingFallbacks();
       if (legs.isEmpty() && running.remove(this)) {
         runningBytes -= mergeBytes;
       }
@@ -323,6 +338,10 @@ public final class RecordDelivery extends Operation {
         this.owner = owner;
         this.target = target;
         this.index = index;
+      }
+
+      boolean isRefusedByFallback() {
+        return isRefusedByStandIn && !owners.include(target);
       }
 
       void sendFirst() {

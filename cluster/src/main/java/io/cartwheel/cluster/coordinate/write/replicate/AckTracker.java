@@ -122,10 +122,18 @@ final class AckTracker implements IntPredicate {
    * @return null if none is left
    */
   @Nullable NodeName replace(NodeName owner, Predicate<NodeName> reachable) {
+    NodeName fallback = nextFallback(reachable);
+    if (fallback != null) {
+      standIns = standIns.isEmpty() ? new TreeMap<>() : standIns;
+      standIns.computeIfAbsent(owner, o -> new ArrayList<>(1)).add(fallback);
+    }
+    return fallback;
+  }
+
+  /** The fallback that {@link #replace} would pick, or null. */
+  @Nullable NodeName nextFallback(Predicate<NodeName> reachable) {
     for (NodeName fallback : fallbacks) {
       if (ownerBehind(fallback) == null && reachable.test(fallback)) {
-        standIns = standIns.isEmpty() ? new TreeMap<>() : standIns;
-        standIns.computeIfAbsent(owner, o -> new ArrayList<>(1)).add(fallback);
         return fallback;
       }
     }

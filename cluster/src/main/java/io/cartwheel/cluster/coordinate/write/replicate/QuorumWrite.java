@@ -126,6 +126,11 @@ public abstract class QuorumWrite {
     }
   }
 
+  /** Whether {@link #replace} would find another fallback. */
+  protected final boolean hasSpareFallback() {
+    return acks.nextFallback(this::mayTake) != null;
+  }
+
   /** Sends the rows to a node once more, if it still needs them. */
   protected void sendAgain(NodeName node) {
     if (owners.include(node) && lacksRows(node) && mayTake(node)) {
