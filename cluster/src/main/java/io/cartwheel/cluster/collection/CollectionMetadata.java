@@ -32,7 +32,7 @@ public record CollectionMetadata(long bornMillis, byte[] note) {
    *
    * @param latest the head in {@code row} that the key shows
    */
-  static CollectionMetadata merged(Sibling latest, Row row, long nowMillis) {
+  public static CollectionMetadata merged(Sibling latest, Row row, long nowMillis) {
     CollectionMetadata merged = of(latest.value());
     if (row.count() == 1
         || KeyType.mergeRuleOf(latest.type()) != MergeRule.BY_ELEMENT_WITH_GREATEST_NOTE) {

@@ -283,6 +283,7 @@ public final class Draft {
    * since. The draft may still show the deleted elements, so only {@link #finish} may follow.
    */
   public void deleteAsOf(Draft snapshot) {
+    head.deleteValuesOf(snapshot.before.row());
     if (edits.type() == NONE) {
       return;
     }

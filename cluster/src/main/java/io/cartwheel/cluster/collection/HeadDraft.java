@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.collection;
 
+import io.cartwheel.cluster.version.VersionVector;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Row;
@@ -32,6 +33,9 @@ final class HeadDraft {
 
   /** Overwritten by more than an increment, so that nothing of the earlier value is left. */
   private boolean isReplaced;
+
+  /** The strings that go although the key is not overwritten. */
+  private VersionVector deletedValues = VersionVector.EMPTY;
 
   private boolean keepsImportMark;
   private boolean isChanged;
@@ -140,6 +144,18 @@ final class HeadDraft {
     metadata = null;
   }
 
+  /** Deletes the strings that an earlier state of the row had, hidden behind its collection. */
+  void deleteValuesOf(Row earlier) {
+    deletedValues = earlier.context();
+    isChanged |= before.siblings().stream().anyMatch(this::isDeletedValue);
+  }
+
+  private boolean isDeletedValue(Sibling sibling) {
+    return !sibling.isCollection()
+        && sibling.isLive(writer.execution().nowMillis())
+        && deletedValues.covers(sibling.dot());
+  }
+
   void markChanged() {
     isChanged = true;
   }
@@ -172,6 +188,9 @@ final class HeadDraft {
         isOverwritten
             ? before.discard(before.context())
             : CollectionMetadata.besideNext(before, writer.execution().nowMillis());
+    if (beside.count() > 0) {
+      beside = beside.without(this::isDeletedValue);
+    }
     return beside.with(nextSibling(value));
   }
 

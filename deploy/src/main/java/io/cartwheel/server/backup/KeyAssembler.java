@@ -1,5 +1,6 @@
 package io.cartwheel.server.backup;
 
+import io.cartwheel.resp.command.type.DataTypes;
 import io.cartwheel.cluster.collection.CollectionMetadata;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
@@ -111,7 +112,7 @@ final class KeyAssembler {
       if (kind == null) {
         throw new MalformedException("an element of an unknown kind");
       }
-      Element element = Element.of(kind, id.element(), row.siftedBy(head.elements()));
+      Element element = DataTypes.collection(kind).merged(kind, id.element(), row.siftedBy(head.elements()));
       if (element == null
           || hasExpiredElements
           || (element.expiryMillis() != Sibling.NO_EXPIRY && element.expiryMillis() <= nowMillis)) {
@@ -140,7 +141,7 @@ final class KeyAssembler {
       byte[] note =
           collection == null || collection.type() != type
               ? Element.NO_VALUE
-              : CollectionMetadata.of(collection.value()).note();
+              : CollectionMetadata.merged(collection, head, nowMillis).note();
       out.add(
           key,
           new KeyPart(type, isFirst, isLast, HeldExpiry.real(expiryMillis), note, elements),

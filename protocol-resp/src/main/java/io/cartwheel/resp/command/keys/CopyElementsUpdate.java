@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command.keys;
 
+import io.cartwheel.resp.command.type.DataTypes;
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
@@ -167,42 +168,18 @@ record CopyElementsUpdate(
       }
       return new Cursor(Snapshot.take(List.of(source)), 0, 0).toResult();
     }
-    int rowsEach = renames && !isDeletedWhole(source) ? 2 : 1;
-    if (rowsEach * sizeOf(source) > source.execution().maxChanged()) {
+    if (sizeOf(source) > source.execution().maxChanged()) {
       // Before all their rows are fetched in vain.
       throw new StepTooLarge();
     }
     found(source, target, events);
     for (ElementKind kind : ElementKind.ofType(source.type())) {
-      Elements from = source.elements(kind);
-      add(from.byName().range(0, from.size()), target.elements(kind));
+      copy(source, kind, 0, source.elements(kind).size(), target);
     }
     if (renames) {
-      remove(source);
+      source.delete();
     }
     return done(source, target, events);
-  }
-
-  /**
-   * Elements go one by one. A large key is deleted instead, as after several steps, which halves
-   * the rows to be written.
-   */
-  private static boolean isDeletedWhole(Draft source) {
-    return sizeOf(source) > ExecutionContext.MAX_CHANGED;
-  }
-
-  private static void remove(Draft key) {
-    if (isDeletedWhole(key)) {
-      key.delete();
-      return;
-    }
-    for (ElementKind kind : ElementKind.ofType(key.type())) {
-      Elements elements = key.elements(kind);
-      List<byte[]> names = elements.byName().names(0, elements.size());
-      elements.expect(names);
-      names.forEach(elements::remove);
-    }
-    key.endCommand();
   }
 
   private boolean isInTheWay(Draft target) {
@@ -266,7 +243,7 @@ record CopyElementsUpdate(
       Ranking all = source.elements(kind).byName();
       if (rank < all.size()) {
         int count = all.fitting(rank, rank + most.elements(), false, most.bytes());
-        add(all.range(rank, rank + count), target.elements(kind));
+        copy(source, kind, rank, rank + count, target);
         return count;
       }
       rank -= all.size();
@@ -287,10 +264,12 @@ record CopyElementsUpdate(
    * Overwrites what others have put under these names between two steps: they have not seen the
    * values of the source, which would be lost.
    */
-  private static void add(List<Element> elements, Elements target) {
-    target.expect(elements.stream().map(Element::name).toList());
+  private static void copy(Draft source, ElementKind kind, long from, long to, Draft target) {
+    List<Element> elements = DataTypes.collection(kind).mergedRange(source, kind, from, to);
+    Elements copies = target.elements(kind);
+    copies.expect(elements.stream().map(Element::name).toList());
     for (Element one : elements) {
-      target.put(new Element(one.name(), one.value(), HeldExpiry.real(one.expiryMillis())));
+      copies.put(new Element(one.name(), one.value(), HeldExpiry.real(one.expiryMillis())));
     }
   }
 

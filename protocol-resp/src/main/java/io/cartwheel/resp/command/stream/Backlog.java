@@ -31,6 +31,11 @@ final class Backlog {
     }
   }
 
+  /**
+   * @param entriesRead or {@link Totals#UNKNOWN}
+   */
+  record Position(StreamId lastId, long entriesRead) {}
+
   private final StreamKey stream;
   private final Progress progress;
   private final Ranking byWriter;
@@ -92,6 +97,17 @@ final class Backlog {
 
   long size() {
     return runs.stream().mapToLong(run -> run.ranks.size()).sum();
+  }
+
+  /**
+   * The group's position in Redis's terms, in which a group is owed the entries after one ID. That
+   * ID is set back before any entry that has come late, so a copy that knows only the position
+   * delivers some entries again, but skips none.
+   */
+  Position position() {
+    StreamId lastId = completeUpTo();
+    return new Position(
+        lastId, lastId.equals(progress.lastId()) ? progress.entriesRead() : Totals.UNKNOWN);
   }
 
   /** The last delivered ID; or, if an entry has come late, the ID before that. */

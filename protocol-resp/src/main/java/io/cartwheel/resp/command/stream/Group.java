@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command.stream;
 
+import java.util.Objects;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Elements;
@@ -91,10 +92,13 @@ final class Group {
 
   /** Of one that exists. */
   Progress progress() {
-    return state.siblings(Ranks.joined(GROUPS, name)).stream()
-        .map(one -> Progress.of(one.value()))
-        .reduce(Progress::merge)
-        .orElseThrow();
+    byte[] stored = Ranks.joined(GROUPS, name);
+    return Progress.of(Objects.requireNonNull(StreamState.merged(stored, state.versions(stored))));
+  }
+
+  /** Whether the state element of this name holds a group's {@link Progress}. */
+  static boolean isProgress(byte[] elementName) {
+    return elementName.length > 0 && elementName[0] == GROUPS[0];
   }
 
   /** It exists from now on. */

@@ -4,7 +4,7 @@ import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.Elements;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
-import java.util.List;
+import java.util.Arrays;
 
 /**
  * What a stream's entries no longer tell. It is written when entries go, and not when they come; so
@@ -15,18 +15,26 @@ import java.util.List;
 record Past(StreamId lastId, StreamId maxDeletedId, long removed) {
   private static final byte[] NAME = {'s'};
 
-  /** Of concurrent values, the greatest of each part. */
   static Past of(Elements state) {
-    Past all = new Past(StreamId.MIN, StreamId.MIN, 0);
-    for (Element one : state.size() == 0 ? List.<Element>of() : state.siblings(NAME)) {
-      ByteReader in = new ByteReader(one.value());
-      all =
-          new Past(
-              all.lastId.max(StreamId.read(in)),
-              all.maxDeletedId.max(StreamId.read(in)),
-              Math.max(all.removed, in.readLong()));
-    }
-    return all;
+    byte[] value = state.size() == 0 ? null : StreamState.merged(NAME, state.versions(NAME));
+    return value == null ? new Past(StreamId.MIN, StreamId.MIN, 0) : of(value);
+  }
+
+  static Past of(byte[] value) {
+    ByteReader in = new ByteReader(value);
+    return new Past(StreamId.read(in), StreamId.read(in), Math.max(0, in.readLong()));
+  }
+
+  static boolean isNamed(byte[] elementName) {
+    return Arrays.equals(elementName, NAME);
+  }
+
+  /** With a concurrent one: the greater of each part. */
+  Past merge(Past other) {
+    return new Past(
+        lastId.max(other.lastId),
+        maxDeletedId.max(other.maxDeletedId),
+        Math.max(removed, other.removed));
   }
 
   Element element() {

@@ -78,17 +78,18 @@ final class StreamInfo {
   }
 
   private static Facts withProgress(Facts facts, Group group) {
-    Progress progress = group.progress();
-    long read = progress.entriesRead();
+    Backlog backlog = group.backlog();
+    Backlog.Position position = backlog.position();
+    long read = position.entriesRead();
     return facts
-        .with("last-delivered-id", progress.lastId().reply())
+        .with("last-delivered-id", position.lastId().reply())
         .with("entries-read", read == Totals.UNKNOWN ? Reply.NULL : Reply.integer(read))
-        .with("lag", lag(group, progress));
+        .with("lag", lag(group, backlog));
   }
 
   /** Redis's estimate, unless entries have come late, of which that would know nothing. */
-  private static Reply lag(Group group, Progress progress) {
-    Backlog backlog = group.backlog();
+  private static Reply lag(Group group, Backlog backlog) {
+    Progress progress = group.progress();
     Totals totals = group.stream().totals();
     if (totals.length() == 0 || !backlog.completeUpTo().equals(progress.lastId())) {
       return Reply.integer(backlog.size());

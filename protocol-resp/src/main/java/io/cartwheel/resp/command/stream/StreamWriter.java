@@ -39,14 +39,11 @@ public final class StreamWriter {
     return nodes;
   }
 
-  /** The format has only a last ID: that is set back before any entry that has come late. */
   private static List<Part> partsOf(Group group) {
     byte[] name = group.name();
-    Progress progress = group.progress();
-    StreamId lastId = group.backlog().completeUpTo();
-    long entriesRead = lastId.equals(progress.lastId()) ? progress.entriesRead() : Totals.UNKNOWN;
+    Backlog.Position position = group.backlog().position();
     List<Part> parts = new ArrayList<>();
-    parts.add(new Part.Group(name, lastId.toEntryId(), entriesRead));
+    parts.add(new Part.Group(name, position.lastId().toEntryId(), position.entriesRead()));
     PendingList pending = group.pending();
     for (Pending one : pending.read(pending.within(Interval.ALL))) {
       parts.add(

@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command.type;
 
+import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
@@ -95,6 +96,23 @@ public abstract non-sealed class CollectionType extends DataType {
 
   public final ConsoleView view() {
     return view;
+  }
+
+  /**
+   * What clients see of an element's row, as one value. Whoever copies an element must store this,
+   * because the copy has no siblings.
+   *
+   * @param stored the element's name {@linkplain ElementKind#stored as it is stored}, which the
+   *     result bears too
+   * @return null if the row has no value
+   */
+  public @Nullable Element merged(ElementKind kind, byte[] stored, Row row) {
+    return Element.of(kind, stored, row);
+  }
+
+  /** The {@link #merged} elements of a range of ranks by name, under their own names. */
+  public List<Element> mergedRange(Draft key, ElementKind kind, long from, long to) {
+    return key.elements(kind).byName().range(from, to);
   }
 
   /** Decodes a value into elements for {@link #add}, in the formats of a cluster version. */

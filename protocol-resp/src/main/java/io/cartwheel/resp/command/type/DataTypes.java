@@ -1,5 +1,7 @@
 package io.cartwheel.resp.command.type;
 
+import java.util.Objects;
+import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.version.KeyType;
 import io.cartwheel.resp.rdb.ValueKind;
@@ -49,6 +51,11 @@ public final class DataTypes {
       return type;
     }
     throw new IllegalArgumentException(kind + " is no collection");
+  }
+
+  /** The type whose keys have such elements. */
+  public static CollectionType collection(ElementKind kind) {
+    return (CollectionType) Objects.requireNonNull(ofCode(kind.type()));
   }
 
   /** What TYPE answers for a code. */

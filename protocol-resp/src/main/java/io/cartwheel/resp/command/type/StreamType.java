@@ -1,5 +1,11 @@
 package io.cartwheel.resp.command.type;
 
+import static java.util.Objects.requireNonNull;
+import org.jspecify.annotations.Nullable;
+import io.cartwheel.resp.command.stream.StreamState;
+import io.cartwheel.cluster.collection.Elements;
+import io.cartwheel.cluster.collection.ElementKind;
+import io.cartwheel.cluster.version.Row;
 import com.dynatrace.hash4j.hashing.HashStream64;
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Element;
@@ -47,6 +53,28 @@ final class StreamType extends CollectionType {
   @Override
   public Reply dump(Draft key) {
     return Reply.bulk(DumpPayload.encode(rdbKind(), StreamWriter.parts(key)));
+  }
+
+  @Override
+  public @Nullable Element merged(ElementKind kind, byte[] stored, Row row) {
+    if (kind != ElementKind.STREAM_STATE) {
+      return super.merged(kind, stored, row);
+    }
+    byte[] value = StreamState.merged(kind.nameIn(stored), row);
+    return value == null ? null : new Element(stored, value);
+  }
+
+  @Override
+  public List<Element> mergedRange(Draft key, ElementKind kind, long from, long to) {
+    List<Element> latest = super.mergedRange(key, kind, from, to);
+    if (kind != ElementKind.STREAM_STATE) {
+      return latest;
+    }
+    Elements state = key.elements(kind);
+    return latest.stream()
+        .map(Element::name)
+        .map(name -> new Element(name, requireNonNull(StreamState.merged(name, state.versions(name)))))
+        .toList();
   }
 
   @Override
