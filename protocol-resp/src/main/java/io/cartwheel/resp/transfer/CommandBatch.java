@@ -15,6 +15,7 @@ public final class CommandBatch {
   private final int fullArguments;
   private final List<Object> arguments = new ArrayList<>();
   private final List<List<?>> others = new ArrayList<>();
+  private final List<String> omissions = new ArrayList<>();
   private long bytes;
   private long elements;
 
@@ -40,6 +41,15 @@ public final class CommandBatch {
   /** Appends a command, which runs after the one that {@link #addArguments} builds. */
   public void addCommand(Object... words) {
     others.add(List.of(words));
+  }
+
+  /** Notes, in words for users, a piece of the value that no command can write. */
+  void omit(String what) {
+    omissions.add(what);
+  }
+
+  public List<String> omissions() {
+    return omissions;
   }
 
   /** Accounts for what has been appended. */

@@ -32,6 +32,11 @@ public final class EntryWriter implements PartWriter {
   }
 
   private void addEntry(Part.StreamEntry entry, CommandBatch batch) {
+    // The two sides of a network partition can each have added an entry with this ID.
+    if (entry.id().equals(topId)) {
+      batch.omit("a further entry with the ID " + topId + ", which XADD takes only once");
+      return;
+    }
     List<Object> words = new ArrayList<>(List.of("XADD", batch.key(), entry.id()));
     words.addAll(entry.fields());
     batch.addCommand(words.toArray());

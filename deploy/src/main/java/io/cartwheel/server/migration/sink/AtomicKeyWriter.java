@@ -67,7 +67,7 @@ final class AtomicKeyWriter {
 
   /** A failure leaves the Redis's key as it was. */
   void write(boolean overwrites) throws IOException {
-    try (ElementCommands value = ElementCommands.forRedis(head.renamed(temporary), report)) {
+    try (ElementCommands value = ElementCommands.forRedis(head.renamed(temporary), key.name(), report)) {
       fill(value);
       if (overwrites && allowsTransactions()) {
         swap();
@@ -75,7 +75,7 @@ final class AtomicKeyWriter {
         rename(overwrites);
       }
       if (value.hasPendingEntries()) {
-        value.checkPendingEntries(key, connection.ask("XINFO", "GROUPS", key.name()));
+        value.checkPendingEntries(connection.ask("XINFO", "GROUPS", key.name()));
       }
     } catch (IOException e) {
       removeTemporaryKey(e);

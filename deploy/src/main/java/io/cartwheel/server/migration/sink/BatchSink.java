@@ -142,7 +142,7 @@ public final class BatchSink implements KeySink {
     if (value.hasPendingEntries()) {
       List<List<?>> groups =
           List.of(List.of("SELECT", key.database()), List.of("XINFO", "GROUPS", key.name()));
-      value.checkPendingEntries(key, writer.callRepeatable(groups));
+      value.checkPendingEntries(writer.callRepeatable(groups));
     }
   }
 

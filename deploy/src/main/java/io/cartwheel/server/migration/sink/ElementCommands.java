@@ -27,6 +27,9 @@ final class ElementCommands implements Closeable {
   private static final int REDIS_BATCH_ARGUMENTS = 3_900;
 
   private final RdbRecord.Key key;
+  /** The key's name at the target once it is complete. */
+  private final byte[] finalName;
+
   private final Parts source;
   private final @Nullable SortedElements sorted;
   private final CollectionType type;
@@ -46,11 +49,12 @@ final class ElementCommands implements Closeable {
    *     hash shows its fields in the order in which they were added.
    */
   ElementCommands(ValueHead head, @Nullable SortSpace sortSpace, Report report) {
-    this(head, sortSpace, Integer.MAX_VALUE, report);
+    this(head, head.key().name(), sortSpace, Integer.MAX_VALUE, report);
   }
 
   private ElementCommands(
-      ValueHead head, @Nullable SortSpace sortSpace, int batchArguments, Report report) {
+      ValueHead head, byte[] finalName, @Nullable SortSpace sortSpace, int batchArguments, Report report) {
+    this.finalName = finalName;
     this.batchArguments = batchArguments;
     this.key = head.key();
     this.source = head.wholeValue();
@@ -68,8 +72,8 @@ final class ElementCommands implements Closeable {
             new PartWriter.Limits(spoolDirectory, head.maxValueBytes()));
   }
 
-  static ElementCommands forRedis(ValueHead head, Report report) {
-    return new ElementCommands(head, null, REDIS_BATCH_ARGUMENTS, report);
+  static ElementCommands forRedis(ValueHead head, byte[] finalName, Report report) {
+    return new ElementCommands(head, finalName, null, REDIS_BATCH_ARGUMENTS, report);
   }
 
   private @Nullable Part read() throws IOException {
@@ -95,6 +99,7 @@ final class ElementCommands implements Closeable {
         batch.addCommand("PEXPIREAT", key.name(), key.expiryMillis());
       }
     }
+    batch.omissions().forEach(what -> reportIncomplete("without " + what));
     // A filter's chunks do not correspond to its parts, which therefore count at the end.
     count(0, hasEnded ? unwritten : batch.elements());
     return batch.commands();
@@ -124,15 +129,17 @@ final class ElementCommands implements Closeable {
    *
    * @param groups the target's reply to XINFO GROUPS after the last batch
    */
-  void checkPendingEntries(RdbRecord.Key written, Reply groups) throws IOException {
+  void checkPendingEntries(Reply groups) throws IOException {
     long missing = writer.pendingEntries();
     for (Reply group : groups instanceof Reply.Array all ? all.items() : List.<Reply>of()) {
       missing -= Replies.number(Replies.field(Replies.fields(group), "pending"));
     }
     if (missing > 0) {
-      String detail = missing + " pending entries are left out, because their entries are deleted";
-      report.add(
-          new Problem(Problem.Reason.INCOMPLETE, written.database(), written.name(), detail));
+      reportIncomplete(missing + " pending entries are left out, because their entries are deleted");
     }
+  }
+
+  private void reportIncomplete(String detail) {
+    report.add(new Problem(Problem.Reason.INCOMPLETE, key.database(), finalName, detail));
   }
 }

@@ -44,7 +44,7 @@ final class LargeKeyWriter {
     }
     marker.remove();
     if (value.hasPendingEntries()) {
-      value.checkPendingEntries(key, connection.ask("XINFO", "GROUPS", key.name()));
+      value.checkPendingEntries(connection.ask("XINFO", "GROUPS", key.name()));
     }
   }
 

@@ -141,7 +141,7 @@ public final class ServerSink implements KeySink {
       } else {
         try (ElementCommands value =
             isExportToRedis()
-                ? ElementCommands.forRedis(head, report)
+                ? ElementCommands.forRedis(head, name, report)
                 : new ElementCommands(head, sortSpace, report)) {
           new LargeKeyWriter(connection, head.key(), value, marker).write();
         }

@@ -1,5 +1,7 @@
 package io.cartwheel.resp.command.stream;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -115,6 +117,36 @@ class StreamCutTest {
 
     assertEquals("+OK\r\n", left.run("RESTORE", "s", "0", payload, "REPLACE"));
     assertEquals(Set.of("v1", "v2"), Set.copyOf(readNew(left)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"COPY s copy", "RENAME s copy", "COPY {copy}s copy", "RENAME {copy}s copy"})
+  void copy_isOwedWhatTheMergedGroupIsOwed(String command) {
+    String key = command.split(" ", -1)[1];
+    left.line("XADD " + key + " 1 f v1");
+    heal();
+    left.line("XGROUP CREATE " + key + " g 0");
+    right.clock.advance(10);
+    right.line("XGROUP CREATE " + key + " g $");
+    heal();
+
+    left.line(command);
+
+    assertEquals(List.of("v1"), found(VALUE, left.line("XREADGROUP GROUP g c STREAMS copy >")));
+  }
+
+  @Test
+  void lastDeliveredId_isBelowALateEntry_untilThatIsDelivered() {
+    left.line("XGROUP CREATE s g $ MKSTREAM");
+    heal();
+    right.line("XADD s 2-5 f v1");
+    left.line("XADD s 3 f v2");
+    readNew(left);
+    heal();
+
+    assertEquals(List.of("2-4"), found(ID, left.line("XINFO GROUPS s")));
+    assertEquals(List.of("v1"), readNew(left));
+    assertEquals(List.of("3-0"), found(ID, left.line("XINFO GROUPS s")));
   }
 
   @Test
