@@ -1,10 +1,10 @@
 package io.cartwheel.cluster.collection;
 
-import io.cartwheel.cluster.version.VersionVector;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
+import io.cartwheel.cluster.version.VersionVector;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;

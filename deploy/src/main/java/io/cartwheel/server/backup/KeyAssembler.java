@@ -1,6 +1,5 @@
 package io.cartwheel.server.backup;
 
-import io.cartwheel.resp.command.type.DataTypes;
 import io.cartwheel.cluster.collection.CollectionMetadata;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
@@ -16,6 +15,7 @@ import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.backup.KeyPart;
+import io.cartwheel.resp.command.type.DataTypes;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -112,7 +112,8 @@ final class KeyAssembler {
       if (kind == null) {
         throw new MalformedException("an element of an unknown kind");
       }
-      Element element = DataTypes.collection(kind).merged(kind, id.element(), row.siftedBy(head.elements()));
+      Element element =
+          DataTypes.collection(kind).merged(kind, id.element(), row.siftedBy(head.elements()));
       if (element == null
           || hasExpiredElements
           || (element.expiryMillis() != Sibling.NO_EXPIRY && element.expiryMillis() <= nowMillis)) {

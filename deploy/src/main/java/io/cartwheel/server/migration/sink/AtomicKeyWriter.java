@@ -67,7 +67,8 @@ final class AtomicKeyWriter {
 
   /** A failure leaves the Redis's key as it was. */
   void write(boolean overwrites) throws IOException {
-    try (ElementCommands value = ElementCommands.forRedis(head.renamed(temporary), key.name(), report)) {
+    try (ElementCommands value =
+        ElementCommands.forRedis(head.renamed(temporary), key.name(), report)) {
       fill(value);
       if (overwrites && allowsTransactions()) {
         swap();

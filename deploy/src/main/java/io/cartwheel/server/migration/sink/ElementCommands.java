@@ -27,6 +27,7 @@ final class ElementCommands implements Closeable {
   private static final int REDIS_BATCH_ARGUMENTS = 3_900;
 
   private final RdbRecord.Key key;
+
   /** The key's name at the target once it is complete. */
   private final byte[] finalName;
 
@@ -53,7 +54,11 @@ final class ElementCommands implements Closeable {
   }
 
   private ElementCommands(
-      ValueHead head, byte[] finalName, @Nullable SortSpace sortSpace, int batchArguments, Report report) {
+      ValueHead head,
+      byte[] finalName,
+      @Nullable SortSpace sortSpace,
+      int batchArguments,
+      Report report) {
     this.finalName = finalName;
     this.batchArguments = batchArguments;
     this.key = head.key();
@@ -135,7 +140,8 @@ final class ElementCommands implements Closeable {
       missing -= Replies.number(Replies.field(Replies.fields(group), "pending"));
     }
     if (missing > 0) {
-      reportIncomplete(missing + " pending entries are left out, because their entries are deleted");
+      reportIncomplete(
+          missing + " pending entries are left out, because their entries are deleted");
     }
   }
 

@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.collection.ElementKind;
+import io.cartwheel.resp.rdb.EntryId;
 import io.cartwheel.resp.rdb.Part;
 import io.cartwheel.resp.rdb.Parts;
 import io.cartwheel.resp.rdb.RdbRecord;
 import io.cartwheel.resp.rdb.ValueKind;
+import io.cartwheel.server.migration.report.Problem;
 import io.cartwheel.server.migration.report.Report;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -131,7 +133,8 @@ class LargeKeyTest {
     RdbRecord.Key key = new RdbRecord.Key(0, new byte[1], 0, ValueKind.HASH, Parts.of(fields));
     IntSummaryStatistics words = new IntSummaryStatistics();
 
-    try (ElementCommands value = ElementCommands.forRedis(ValueHead.read(key, 1 << 24), report)) {
+    try (ElementCommands value =
+        ElementCommands.forRedis(ValueHead.read(key, 1 << 24), key.name(), report)) {
       for (List<List<?>> batch = value.nextBatch(); !batch.isEmpty(); batch = value.nextBatch()) {
         batch.forEach(command -> words.accept(command.size()));
       }
@@ -139,6 +142,30 @@ class LargeKeyTest {
 
     assertTrue(words.getMax() < 3_999, words::toString);
     assertEquals(2 * (fields.size() + words.getCount()), words.getSum());
+  }
+
+  @Test
+  void streamWithARepeatedId_isWrittenWithoutThatEntry_whichAProblemNames() throws IOException {
+    List<Part.StreamEntry> entries =
+        Stream.of("1-0", "2-0", "2-0", "3-0")
+            .map(id -> new Part.StreamEntry(EntryId.parse(id), List.of(new byte[1], new byte[1])))
+            .toList();
+    Parts parts = Parts.of(List.of(new Part.Entries(entries)));
+    ValueHead head =
+        ValueHead.read(new RdbRecord.Key(0, new byte[1], 0, ValueKind.STREAM, parts), 1 << 24);
+    List<Problem> problems = new ArrayList<>();
+
+    try (ElementCommands value =
+        ElementCommands.forRedis(
+            head, "final".getBytes(US_ASCII), new Report(problems::add, warning -> {}))) {
+      assertEquals(
+          List.of("1-0", "2-0", "3-0"),
+          value.nextBatch().stream().map(words -> words.get(2).toString()).toList());
+    }
+
+    assertEquals(1, problems.size());
+    assertEquals("final", new String(problems.get(0).key(), US_ASCII));
+    assertTrue(problems.get(0).detail().contains("the ID 2-0"), problems.get(0).detail());
   }
 
   @Test

@@ -1,6 +1,5 @@
 package io.cartwheel.resp.command.stream;
 
-import java.util.Objects;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Elements;
@@ -10,6 +9,7 @@ import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.push.KeyEvent;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 

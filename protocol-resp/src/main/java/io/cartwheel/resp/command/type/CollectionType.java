@@ -1,11 +1,11 @@
 package io.cartwheel.resp.command.type;
 
-import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Ranking;
 import io.cartwheel.cluster.version.KeyType;
+import io.cartwheel.cluster.version.Row;
 import io.cartwheel.resp.command.EncodingLimits;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.protocol.Reply;

@@ -1,11 +1,11 @@
 package io.cartwheel.resp.command.type;
 
-import java.util.Objects;
-import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Draft;
+import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.version.KeyType;
 import io.cartwheel.resp.rdb.ValueKind;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The registry of data types. */

@@ -1,20 +1,20 @@
 package io.cartwheel.resp.command.type;
 
 import static java.util.Objects.requireNonNull;
-import org.jspecify.annotations.Nullable;
-import io.cartwheel.resp.command.stream.StreamState;
-import io.cartwheel.cluster.collection.Elements;
-import io.cartwheel.cluster.collection.ElementKind;
-import io.cartwheel.cluster.version.Row;
+
 import com.dynatrace.hash4j.hashing.HashStream64;
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Element;
+import io.cartwheel.cluster.collection.ElementKind;
+import io.cartwheel.cluster.collection.Elements;
 import io.cartwheel.cluster.version.KeyType;
+import io.cartwheel.cluster.version.Row;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.EncodingLimits;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.stream.StreamCommands;
 import io.cartwheel.resp.command.stream.StreamReader;
+import io.cartwheel.resp.command.stream.StreamState;
 import io.cartwheel.resp.command.stream.StreamWriter;
 import io.cartwheel.resp.command.stream.Streams;
 import io.cartwheel.resp.protocol.Reply;
@@ -28,6 +28,7 @@ import io.cartwheel.resp.transfer.PageFormat;
 import io.cartwheel.resp.transfer.PartWriter;
 import io.cartwheel.resp.transfer.ValueDigest;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Streams, with their consumer groups. */
 final class StreamType extends CollectionType {
@@ -73,7 +74,9 @@ final class StreamType extends CollectionType {
     Elements state = key.elements(kind);
     return latest.stream()
         .map(Element::name)
-        .map(name -> new Element(name, requireNonNull(StreamState.merged(name, state.versions(name)))))
+        .map(
+            name ->
+                new Element(name, requireNonNull(StreamState.merged(name, state.versions(name)))))
         .toList();
   }
 

@@ -132,6 +132,21 @@ class SeveralStepsTest {
   }
 
   @Test
+  void renameBesideARemoval_leavesNoHiddenStringBehind() {
+    Console otherSide = new Console();
+    otherSide.coordinator.restartAs(2L << 32);
+    otherSide.line("SET {t}a hidden");
+    fillList();
+    console.coordinator.learnFrom(otherSide.coordinator);
+    beforeStep(ATOMIC_TRIES + 4, () -> console.line("LPOP {t}a"));
+
+    assertEquals("+OK\r\n", console.line("RENAME {t}a {t}b"));
+
+    assertAllNumbers("LRANGE {t}b 0 -1");
+    assertEquals("+none\r\n", console.line("TYPE {t}a"));
+  }
+
+  @Test
   void copyShowsOneMoment() {
     fillList();
     beforeStep(4, () -> console.line("LTRIM {t}a 10 -10"));

@@ -1,7 +1,5 @@
 package io.cartwheel.resp.command.stream;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -23,6 +21,8 @@ import java.util.SplittableRandom;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Replicas that each coordinate, and get each other's rows late, twice and in any order. */
 @Tag("long")
@@ -120,7 +120,8 @@ class StreamCutTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"COPY s copy", "RENAME s copy", "COPY {copy}s copy", "RENAME {copy}s copy"})
+  @ValueSource(
+      strings = {"COPY s copy", "RENAME s copy", "COPY {copy}s copy", "RENAME {copy}s copy"})
   void copy_isOwedWhatTheMergedGroupIsOwed(String command) {
     String key = command.split(" ", -1)[1];
     left.line("XADD " + key + " 1 f v1");
