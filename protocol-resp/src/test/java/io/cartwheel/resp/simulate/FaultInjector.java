@@ -373,6 +373,7 @@ final class FaultInjector {
     long delayNanos =
         drawnNanos
             + simulation.extraDelayNanos
+            + simulation.distances.nanosBetween(from, to)
             + MessageWorkload.lagNanos(message, simulation.random);
     deafenIfCommitting(from, message);
     if (from.endsWith(SimulatedNode.SITE_PORT)) {

@@ -228,7 +228,7 @@ final class SimulatedNode implements LastingFault.Host {
 
     repair =
         new NodeSettings.Repair(
-                REPAIR.hintsMaxBytes(),
+                repair.hintsMaxBytes(),
                 REPAIR.hintsMaxAgeMillis(),
                 REPAIR.antiEntropyIntervalMillis(),
                 PURGE_MILLIS)

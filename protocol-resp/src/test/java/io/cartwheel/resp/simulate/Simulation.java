@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +63,12 @@ final class Simulation {
 
   /** What each message between nodes takes beyond the usual, once the faults have begun. */
   long extraDelayNanos;
+
+  /** The same for the way between two machines. */
+  Distances distances = Distances.NONE;
+
+  /** Further oracles, which see every call as it ends. */
+  final List<Consumer<Call>> oracles = new ArrayList<>();
 
   /** The victim of {@link Fault#OUTAGE}. */
   @Nullable SimulatedNode failedNode;
@@ -421,6 +428,7 @@ final class Simulation {
     }
     partialFailure.check(call);
     outages.check(call);
+    oracles.forEach(oracle -> oracle.accept(call));
     call.healthy &= healthy;
     boolean mayFail = !call.healthy && (setup.causesErrors() || hasLastingFault);
     if (failedNode != null && node != failedNode) {

@@ -8,16 +8,21 @@ import io.cartwheel.storage.Table;
 import io.cartwheel.storage.WriteBatch;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** An engine that loses its unsynced writes with the power, and whose rows can be cold. */
 final class VolatileDisk implements StorageEngine {
   private record Undo(Table table, byte[] key, byte @Nullable [] before) {}
 
+  /** A batch in the log, with what undoes it, the latest change first. */
+  private record Logged(int bytes, ArrayDeque<Undo> undos) {}
+
   private final StorageEngine engine;
 
-  /** The latest first. */
-  private final ArrayDeque<Undo> unsynced = new ArrayDeque<>();
+  /** The oldest first. */
+  private final List<Logged> unsynced = new ArrayList<>();
 
   boolean isCold;
   boolean isStalled;
@@ -28,9 +33,26 @@ final class VolatileDisk implements StorageEngine {
     this.engine = engine;
   }
 
+  /** The sizes of the batches that a power loss can undo, the oldest first. */
+  List<Integer> unsyncedBytes() {
+    return unsynced.stream().map(Logged::bytes).toList();
+  }
+
   void losePower() {
+    losePowerKeeping(0);
+  }
+
+  /** So many of the unsynced batches have reached the disk all the same. */
+  void losePowerKeeping(int batches) {
+    for (int i = unsynced.size() - 1; i >= batches; i--) {
+      undo(unsynced.get(i).undos);
+    }
+    unsynced.clear();
+  }
+
+  private void undo(Iterable<Undo> undos) {
     try (WriteBatch batch = engine.newBatch()) {
-      for (Undo undo : unsynced) {
+      for (Undo undo : undos) {
         if (undo.before == null) {
           batch.delete(undo.table, undo.key);
         } else {
@@ -39,7 +61,6 @@ final class VolatileDisk implements StorageEngine {
       }
       engine.write(batch, Durability.SYNCED);
     }
-    unsynced.clear();
   }
 
   int count(Table table) {
@@ -54,22 +75,24 @@ final class VolatileDisk implements StorageEngine {
 
   void erase() {
     unsynced.clear();
+    List<Undo> deletes = new ArrayList<>();
     for (Table table : Node.TABLES) {
       try (StorageIterator all = engine.iterate(table, null, null)) {
         while (all.next()) {
-          unsynced.add(new Undo(table, all.key(), null));
+          deletes.add(new Undo(table, all.key(), null));
         }
       }
     }
-    losePower();
+    undo(deletes);
   }
 
   @Override
   public void write(WriteBatch batch, Durability durability) {
+    ArrayDeque<Undo> undos = new ArrayDeque<>();
     for (WriteBatch.Operation change : batch.operations()) {
-      unsynced.push(
-          new Undo(change.table(), change.key(), engine.get(change.table(), change.key())));
+      undos.push(new Undo(change.table(), change.key(), engine.get(change.table(), change.key())));
     }
+    unsynced.add(new Logged(batch.end(), undos));
     writtenBytes += batch.end();
     largestBatchBytes = Math.max(largestBatchBytes, batch.end());
     engine.write(batch, durability);
