@@ -130,6 +130,21 @@ class SecondImportTest extends SourceFixture {
     assertEquals(":1", here("EXISTS b:gone"));
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"PSYNC", "SCAN"})
+  void deletion_sparesAndNamesTheTypesThatTheSourceLacks(Mode mode) throws Exception {
+    here("JSON.SET document $ [1]", "BF.ADD filter a");
+
+    assertEquals(0, run(mode, " --delete-extra"));
+
+    assertEquals(":2", here("EXISTS document filter"));
+    assertEquals(":0", here("EXISTS a:gone b:gone"));
+    String warnings =
+        control.status().lines("warning").stream().map(line -> line.text("warning")).toList() + "";
+    assertTrue(warnings.contains("\"document\"} is not deleted"), warnings);
+    assertTrue(warnings.contains("\"filter\"} is not deleted"), warnings);
+  }
+
   @Test
   void file_alwaysNeedsForce() throws Exception {
     assertEquals(
@@ -162,6 +177,8 @@ class SecondImportTest extends SourceFixture {
       assertEquals(":3", here("EXISTS {a}gone {b}gone {c}gone"));
 
       assertEquals(0, InProcessTools.run(cluster.node(0), command + " --on-conflict replace"));
+      // A Redis Cluster has only database 0, so the keys of the others are no extra keys.
+      assertEquals(":1", here("SELECT 2", "DEL a:stays"));
       assertEquals(List.of(), control.differencesFrom(source.server(0)));
     }
   }

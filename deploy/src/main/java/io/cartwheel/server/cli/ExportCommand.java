@@ -10,6 +10,7 @@ import io.cartwheel.server.migration.live.Shard;
 import io.cartwheel.server.migration.report.FailureText;
 import io.cartwheel.server.migration.report.Report;
 import io.cartwheel.server.migration.report.Status;
+import io.cartwheel.server.migration.sink.OnConflict;
 import io.cartwheel.server.migration.sink.RdbFileSink;
 import io.cartwheel.server.migration.sink.Selection;
 import io.cartwheel.server.support.UserError;
@@ -159,7 +160,9 @@ final class ExportCommand implements Callable<Integer> {
     if (status.lines("reason").stream().anyMatch(line -> line.text("reason").equals("siblings"))) {
       output.note("Merge the siblings, or export with --newest.");
     }
-    if (status.lines("reason").stream().anyMatch(line -> line.text("reason").equals("conflict"))) {
+    if (options.onConflict() == OnConflict.KEEP
+        && status.lines("reason").stream()
+            .anyMatch(line -> line.text("reason").equals("conflict"))) {
       output.note(
           "To make the Redis equal to the cluster, add --on-conflict replace --delete-extra.");
     }

@@ -148,6 +148,7 @@ final class SourceCopy {
         TargetLimits limits = TargetLimits.of(host.self().get());
         List<SlotOwner> masters = source.masters();
         located = source;
+        extraKeys.onLocated(masters.get(0).url());
         if (!job.has(ImportFlag.SCAN)) {
           report.resumes(this);
           replicate(source, limits, copied);
@@ -238,7 +239,7 @@ final class SourceCopy {
             new Shard.Options(job.selection(), limits.maxValueBytes(), false, 0),
             copied,
             report)
-        .deletingExtra(extraKeys.deletes());
+        .deletingExtra(extraKeys.deletes(), extraKeys.spared());
   }
 
   private KeptKeys keptKeysOf(LiveCopy copy) {

@@ -8,9 +8,11 @@ import io.cartwheel.server.client.Retries;
 import io.cartwheel.server.client.ServerInfo;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.client.SlotOwner;
+import io.cartwheel.server.migration.live.Capacity;
 import io.cartwheel.server.migration.live.ChangesLostException;
 import io.cartwheel.server.migration.live.CopyLoops;
 import io.cartwheel.server.migration.live.Resources;
+import io.cartwheel.server.migration.live.UnportableKeys;
 import io.cartwheel.server.migration.report.Report;
 import io.cartwheel.server.migration.sink.KeptKeys;
 import io.cartwheel.server.migration.sink.KeySink;
@@ -44,6 +46,7 @@ final class ExportSink implements KeySink {
   private final List<RedisConnection> masters = new ArrayList<>();
   private final Map<ServerUrl, ServerInfo> firstInfos = new HashMap<>();
   private final KeySink sink;
+  private final OverwriteGuard guard;
   private final Report report;
   private final TargetEvictions evictions;
   private @Nullable RedisConnection announcement;
@@ -56,12 +59,14 @@ final class ExportSink implements KeySink {
       RedisConnection node,
       TargetServers target,
       KeySink sink,
+      OverwriteGuard guard,
       Report report) {
     this.resources = resources;
     this.nodes = nodes;
     this.node = node;
     this.target = target;
     this.sink = sink;
+    this.guard = guard;
     this.report = report;
     this.evictions = new TargetEvictions(report);
   }
@@ -73,6 +78,7 @@ final class ExportSink implements KeySink {
       SourceNodes nodes,
       TargetServers target,
       Function<ServerUrl, KeptKeys> keptKeys,
+      Function<UnportableKeys, OverwriteGuard> guardOf,
       Report report)
       throws IOException {
     Resources resources = new Resources();
@@ -88,7 +94,10 @@ final class ExportSink implements KeySink {
           target.isCluster() ? new RedisClusterSink(target.masters(), sinks) : sinks.get(0);
 
       RedisConnection node = resources.add(RedisConnection.openKeptAlive(nodes.current()));
-      ExportSink opened = new ExportSink(resources, nodes, node, target, sink, report);
+      OverwriteGuard guard =
+          guardOf.apply(
+              UnportableKeys.open(target.firstMaster(), Capacity.of(nodes.current()), resources));
+      ExportSink opened = new ExportSink(resources, nodes, node, target, sink, guard, report);
       for (SlotOwner master : target.masters()) {
         opened.masters.add(resources.add(RedisConnection.openKeptAlive(master.url())));
       }
@@ -171,7 +180,12 @@ final class ExportSink implements KeySink {
 
   @Override
   public void write(RdbRecord.Key key, OnConflict onConflict) throws IOException {
-    checked().write(key, onConflict);
+    guard.write(key, onConflict, checked());
+  }
+
+  @Override
+  public void expectOverwrites(int database, List<byte[]> names) throws IOException {
+    guard.expect(database, names);
   }
 
   @Override

@@ -12,6 +12,8 @@ import io.cartwheel.server.migration.live.KeptKeyCheck;
 import io.cartwheel.server.migration.live.KeyName;
 import io.cartwheel.server.migration.live.LiveCopy;
 import io.cartwheel.server.migration.live.SampleCheck;
+import io.cartwheel.server.migration.live.SparedKeys;
+import io.cartwheel.server.migration.live.UnportableKeys;
 import io.cartwheel.server.migration.report.FailureText;
 import io.cartwheel.server.migration.report.Problem;
 import io.cartwheel.server.migration.report.Report;
@@ -53,6 +55,7 @@ public final class RedisExport {
   private final SourceNodes nodes;
   private final TargetServers target;
   private final ExportPolicy policy;
+  private final SparedKeys spared;
 
   /** Null unless the export follows. */
   private final @Nullable ForeignKeys foreign;
@@ -76,6 +79,7 @@ public final class RedisExport {
     this.nodes = new SourceNodes(options.copy.source(), report);
     this.target = new TargetServers(options.redis);
     this.policy = new ExportPolicy(options.copy, nodes, target, options.isForced, report);
+    this.spared = new SparedKeys(report);
     this.foreign = options.copy.follows() ? new ForeignKeys(new CopiedKeys(true), report) : null;
   }
 
@@ -138,10 +142,10 @@ public final class RedisExport {
         started.withGuards(
             foreign,
             SampleCheck.ofExport(target.firstMaster(), options.copy.reading(), foreign, report)
-                .deletingExtra(options.copy.deletesExtra()));
+                .deletingExtra(options.copy.deletesExtra(), spared));
       }
       copy = started;
-      started.run(() -> ExportSink.open(nodes, target, this::keptKeysOf, report));
+      started.run(() -> ExportSink.open(nodes, target, this::keptKeysOf, this::guardOf, report));
       return true;
     } catch (IOException e) {
       if (policy.scansEnded() > scansBefore) {
@@ -151,6 +155,10 @@ public final class RedisExport {
       onFailure(e);
       return false;
     }
+  }
+
+  private OverwriteGuard guardOf(UnportableKeys unportable) {
+    return new OverwriteGuard(unportable, spared, options.copy.deletesExtra(), report);
   }
 
   private KeptKeys keptKeysOf(ServerUrl master) {

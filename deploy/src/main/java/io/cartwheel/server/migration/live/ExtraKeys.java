@@ -3,11 +3,13 @@ package io.cartwheel.server.migration.live;
 import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.LinkException;
 import io.cartwheel.server.client.ServerUrl;
+import io.cartwheel.server.migration.live.UnportableKeys.Finding;
 import io.cartwheel.server.migration.report.FailureText;
 import io.cartwheel.server.migration.report.Report;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -68,13 +70,44 @@ public final class ExtraKeys {
     try (KeyListing listing =
         new KeyListing(target.get(), reading, database -> true, "deleting", copy.progress())) {
       for (Shard.Page page = listing.next(); page != null; page = listing.next()) {
-        for (byte[] name : copy.source().absent(page.database(), page.names())) {
+        List<byte[]> absent = copy.source().absent(page.database(), page.names());
+        copy.transfer().expectOverwrites(page.database(), absent);
+        for (byte[] name : absent) {
           copy.transfer().delete(page.database(), name);
         }
         copy.between().run();
       }
     }
     copy.transfer().flush();
+  }
+
+  /** As {@link #delete}, except for the keys that a source with this capacity cannot hold. */
+  void deletePortable(FullCopy copy, Capacity source, SparedKeys spared) throws IOException {
+    try (Resources resources = new Resources()) {
+      UnportableKeys unportable = UnportableKeys.open(target.get(), source, resources);
+      FullCopy.Source deletable =
+          (database, names) ->
+              portableAmong(database, copy.source().absent(database, names), unportable, spared);
+      delete(
+          new FullCopy(copy.keys(), deletable, copy.transfer(), copy.between(), copy.progress()));
+    }
+  }
+
+  private static List<byte[]> portableAmong(
+      int database, List<byte[]> names, UnportableKeys unportable, SparedKeys spared)
+      throws IOException {
+    Map<KeyName, Finding> small = unportable.inspectSmall(database, names);
+    List<byte[]> portable = new ArrayList<>();
+    for (byte[] name : names) {
+      KeyName key = KeyName.of(database, name);
+      Finding finding = small.containsKey(key) ? small.get(key) : unportable.inspect(key);
+      if (finding.verdict() == UnportableKeys.Verdict.PORTABLE) {
+        portable.add(name);
+      } else {
+        spared.add(key, finding.why());
+      }
+    }
+    return portable;
   }
 
   /** A search that either side refuses gives a warning too, and does not fail the migration. */

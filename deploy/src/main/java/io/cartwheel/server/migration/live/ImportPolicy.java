@@ -25,6 +25,10 @@ public final class ImportPolicy {
   private final boolean deletes;
   private final DeletionGuard guard;
   private final Report report;
+  private final SparedKeys spared;
+
+  /** Null for a file, which can hold any key. */
+  private volatile @Nullable Capacity capacity;
 
   public ImportPolicy(ExtraKeys extra, OnExtra onExtra, Report report) {
     this.extra = extra;
@@ -32,6 +36,7 @@ public final class ImportPolicy {
     // Each full copy of an import counts its written keys anew, so they tell nothing of growth.
     this.guard = new DeletionGuard(onExtra == OnExtra.FORCE, () -> 0);
     this.report = report;
+    this.spared = new SparedKeys(report);
   }
 
   /** Fails if the guard would refuse the deletion, so that nothing is written either. */
@@ -46,6 +51,17 @@ public final class ImportPolicy {
     if (!deletes) {
       extra.survey();
     }
+  }
+
+  /** Learns which keys a running source cannot hold, so that those are not deleted. */
+  public void onLocated(ServerUrl source) throws IOException {
+    if (deletes) {
+      capacity = Capacity.of(source);
+    }
+  }
+
+  public SparedKeys spared() {
+    return spared;
   }
 
   public boolean deletes() {
@@ -65,10 +81,13 @@ public final class ImportPolicy {
       report.warn("extra keys are not deleted after a problem; solve it, and import again");
     } else {
       String refusal = refusalOf(source, copy.between());
-      if (refusal == null) {
-        extra.delete(copy);
-      } else {
+      Capacity ofSource = capacity;
+      if (refusal != null) {
         report.add(Problem.general(Problem.Reason.INCOMPLETE, refusal));
+      } else if (ofSource != null) {
+        extra.deletePortable(copy, ofSource, spared);
+      } else {
+        extra.delete(copy);
       }
     }
   }

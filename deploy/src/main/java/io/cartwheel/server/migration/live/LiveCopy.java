@@ -325,6 +325,13 @@ public final class LiveCopy {
   private KeyVisitor visitor(Transfer transfer, OnConflict onConflict) {
     return new KeyVisitor() {
       @Override
+      public void beforeBatch(int database, List<byte[]> names) throws IOException {
+        if (onConflict != OnConflict.KEEP) {
+          transfer.expectOverwrites(database, names);
+        }
+      }
+
+      @Override
       public void visit(RdbRecord.Key key) throws IOException {
         if (foreign != null) {
           foreign.copy(

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -68,6 +69,7 @@ public final class SampleCheck {
   private final CopiedKeys copied;
   private final Report report;
   private boolean deletesExtra;
+  private Predicate<KeyName> isSpared = key -> false;
 
   private SampleCheck(
       boolean isImport,
@@ -97,8 +99,11 @@ public final class SampleCheck {
     return new SampleCheck(false, redis, reading, foreign, report);
   }
 
-  /** Sets whether the migration has deleted extra keys, so that any such key is a problem. */
-  public SampleCheck deletingExtra(boolean deletes) {
+  /**
+   * Sets whether the migration has deleted extra keys, so that any but a spared one is a problem.
+   */
+  public SampleCheck deletingExtra(boolean deletes, SparedKeys spared) {
+    isSpared = spared::contains;
     deletesExtra = deletes;
     return this;
   }
@@ -176,6 +181,7 @@ public final class SampleCheck {
         List<KeyName> keys =
             choose(
                     listed.stream()
+                        .filter(isSpared.negate())
                         .filter(
                             key ->
                                 !sampled.contains(key) && (deletesExtra || copied.mayContain(key)))
@@ -282,6 +288,7 @@ public final class SampleCheck {
 
     private boolean isExplained(KeyName key, Difference difference) throws IOException {
       if ((foreign.isConflict(key) && difference.target.exists())
+          || (isSpared.test(key) && !difference.source.exists())
           || (isImport
               && difference.target.exists()
               && askTarget(key, "IMPORTER", "MARKED").equals(Reply.ZERO))) {

@@ -1,18 +1,15 @@
 package io.cartwheel.server.migration.live;
 
-import io.cartwheel.cluster.ring.Position;
 import io.cartwheel.resp.rdb.Part;
 import io.cartwheel.resp.rdb.Parts;
 import io.cartwheel.resp.rdb.RdbRecord;
 import io.cartwheel.resp.rdb.ValueKind;
 import io.cartwheel.server.client.ServerUrl;
-import io.cartwheel.server.client.SlotOwner;
 import io.cartwheel.server.migration.report.Problem;
 import io.cartwheel.server.migration.report.SkippedKeyException;
 import io.cartwheel.server.migration.sink.Selection;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -41,14 +38,12 @@ final class SampledServers {
   /** However many databases there are, each gets enough names for a sample of its own. */
   private static final int MIN_PAGE_KEYS = CopiedKeys.SAMPLED_PER_TYPE / LISTED_PAGES;
 
-  private record Master(BitSet slots, Shard shard) {}
-
   private record Place(Shard shard, int database) {}
 
-  private final List<Master> masters;
+  private final Masters masters;
   private long readBytes;
 
-  private SampledServers(List<Master> masters) {
+  private SampledServers(Masters masters) {
     this.masters = masters;
   }
 
@@ -57,25 +52,16 @@ final class SampledServers {
    */
   static SampledServers open(ServerUrl url, Shard.Options options, Resources resources)
       throws IOException {
-    List<Master> masters = new ArrayList<>();
-    Shard named = resources.add(Shard.open(url, options));
-    if (named.info().isRedisCluster()) {
-      for (SlotOwner owner : named.info().slotOwners()) {
-        masters.add(new Master(owner.slots(), resources.add(Shard.open(owner.url(), options))));
-      }
-    } else {
-      masters.add(new Master(SlotOwner.ofAll(url).slots(), named));
-    }
-    return new SampledServers(masters);
+    return new SampledServers(Masters.open(url, options, resources));
   }
 
   Shard first() {
-    return masters.get(0).shard;
+    return masters.all().get(0);
   }
 
   /** As {@link KeyCounts#byDatabase}. */
   SortedMap<Integer, Long> keyCounts(Selection selection) throws IOException {
-    return KeyCounts.byDatabase(masters.stream().map(Master::shard).toList(), selection);
+    return KeyCounts.byDatabase(masters.all(), selection);
   }
 
   /** About how much {@link #digests} has read in all. */
@@ -86,14 +72,13 @@ final class SampledServers {
   /** Some selected keys from the start of each database, by their types. */
   Map<ValueKind, List<KeyName>> listSome() throws IOException {
     List<Place> places = new ArrayList<>();
-    for (Master master : masters) {
+    for (Shard master : masters.all()) {
       master
-          .shard
           .keyCounts()
           .forEach(
               (database, keys) -> {
                 if (keys > 0) {
-                  places.add(new Place(master.shard, database));
+                  places.add(new Place(master, database));
                 }
               });
     }
@@ -132,10 +117,7 @@ final class SampledServers {
   }
 
   private Place placeOf(KeyName key) {
-    int slot = Position.slotOf(key.bytes());
-    return new Place(
-        masters.stream().filter(master -> master.slots.get(slot)).findFirst().orElseThrow().shard,
-        key.database());
+    return new Place(masters.ownerOf(key.bytes()), key.database());
   }
 
   private Digest digestOf(RdbRecord.Key key, long horizonMillis) throws IOException {

@@ -32,7 +32,7 @@ record ServerTraits(
   }
 
   /** Without arguments, a known command gets another error than an unknown one. */
-  private static boolean knows(RedisConnection connection, String command) throws IOException {
+  static boolean knows(RedisConnection connection, String command) throws IOException {
     return connection.ask(command) instanceof Reply.Error error
         && !error.text().startsWith("ERR unknown command");
   }

@@ -308,8 +308,9 @@ public final class Shard implements Closeable {
       int database, List<byte[]> names, KeyVisitor visitor, @Nullable List<byte[]> large)
       throws IOException {
     for (int from = 0; from < names.size(); from += BATCH_KEYS) {
-      reader.read(
-          database, names.subList(from, Math.min(names.size(), from + BATCH_KEYS)), visitor, large);
+      List<byte[]> batch = names.subList(from, Math.min(names.size(), from + BATCH_KEYS));
+      visitor.beforeBatch(database, batch);
+      reader.read(database, batch, visitor, large);
     }
   }
 

@@ -45,6 +45,9 @@ public final class Report {
   /** Warnings describe the source, so only a hostile file has more different ones. */
   private static final int MAX_WARNINGS = 100;
 
+  /** The spared keys that a status names, which leaves room for the other warnings. */
+  private static final int MAX_LISTED_SPARED_KEYS = 20;
+
   private final Consumer<Problem> onProblem;
   private final Consumer<String> onWarning;
   private final Set<Long> reported = new LinkedHashSet<>();
@@ -58,6 +61,7 @@ public final class Report {
   private Stage stage = new Stage("starting", 0, false);
   private long stageNanos = System.nanoTime();
   private long caughtUpNanos = System.nanoTime();
+  private long sparedKeys;
 
   /** Both listeners are told at once, on the caller's thread. */
   public Report(Consumer<Problem> onProblem, Consumer<String> onWarning) {
@@ -150,6 +154,19 @@ public final class Report {
     synchronized (this) {
       if (warnings.size() == MAX_WARNINGS || !warnings.add(text)) {
         return;
+      }
+    }
+    onWarning.accept(text);
+  }
+
+  /** Names a key that is not deleted. The listener hears of each, and a status lists the first. */
+  public void warnOfSparedKey(String text) {
+    synchronized (this) {
+      if (warnings.size() < MAX_WARNINGS) {
+        warnings.add(
+            ++sparedKeys <= MAX_LISTED_SPARED_KEYS
+                ? text
+                : "further keys are not deleted either; cartwheel import verify lists them");
       }
     }
     onWarning.accept(text);

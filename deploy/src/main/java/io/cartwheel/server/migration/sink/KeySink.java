@@ -3,6 +3,7 @@ package io.cartwheel.server.migration.sink;
 import io.cartwheel.resp.rdb.RdbRecord;
 import java.io.Closeable;
 import java.io.IOException;
+import java.util.List;
 
 /** Takes keys, and counts in a report what becomes of each. For one thread. */
 public interface KeySink extends Closeable {
@@ -13,6 +14,12 @@ public interface KeySink extends Closeable {
   void write(RdbRecord.Key key, OnConflict onConflict) throws IOException;
 
   void write(RdbRecord.Library library, OnConflict onConflict) throws IOException;
+
+  /**
+   * Announces the keys that may be replaced or deleted next, so that a sink which inspects the
+   * target's keys first can do so in one batch. Without it the sink is only slower.
+   */
+  default void expectOverwrites(int database, List<byte[]> names) throws IOException {}
 
   /**
    * Whether the target records which keys came from this source. Then a second full copy tells them

@@ -72,6 +72,11 @@ public final class Transfer {
     sink.write(library, onConflict);
   }
 
+  /** As {@link KeySink#expectOverwrites}. */
+  public void expectOverwrites(int database, List<byte[]> names) throws IOException {
+    sink.expectOverwrites(database, names);
+  }
+
   /** As {@link KeySink#lacks}. */
   public boolean targetLacks(RdbRecord.Key key) throws IOException {
     return sink.lacks(key);
