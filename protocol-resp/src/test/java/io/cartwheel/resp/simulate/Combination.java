@@ -28,18 +28,38 @@ record Combination(long seed, Set<Feature> features, Consistency level, List<Set
           Feature.STALLS,
           Fault.BRIEF_STALLS);
 
-  /** Draws each feature by the toss of a coin. One seed in 25 has all of them, seed 0 included. */
+  /** Each adds much to the cost of a run. */
+  private static final Set<Feature> COSTLY =
+      EnumSet.range(Feature.MANY_MEMBERS, Feature.POWER_LOSS);
+
+  /**
+   * Draws each feature by the toss of a coin, and a costly one by two. One seed in 25 has all of
+   * them, seed 0 included.
+   */
   static Combination of(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     Set<Feature> features = EnumSet.allOf(Feature.class);
     features.removeIf(feature -> seed % 25 != 0 && random.nextBoolean());
+    features.removeAll(COSTLY);
     Consistency higher =
         random.nextBoolean() ? Consistency.TRANSACTIONAL : Consistency.LINEARIZABLE;
+    return of(seed, features, higher, random);
+  }
+
+  /** For a test that needs these features at the level {@code transactional}, and no others. */
+  static Combination transactional(long seed, Feature... others) {
+    Set<Feature> features = EnumSet.of(Feature.LEVELS, others);
+    return of(seed, features, Consistency.TRANSACTIONAL, new SplittableRandom(seed));
+  }
+
+  private static Combination of(
+      long seed, Set<Feature> features, Consistency higher, SplittableRandom random) {
     List<Setup> sites = new ArrayList<>(List.of(site(0, seed, features, random)));
     if (features.contains(Feature.SITES)) {
       Set<Feature> there = EnumSet.copyOf(features);
       there.removeIf(feature -> random.nextBoolean());
       there.remove(Feature.SITES);
+      there.remove(Feature.MANY_MEMBERS);
       sites.add(site(1, seed, there, random));
     }
     return new Combination(
@@ -57,7 +77,9 @@ record Combination(long seed, Set<Feature> features, Consistency level, List<Set
         Setup.N
             + (faults.contains(Fault.LEAVE) ? 1 : 0)
             + (faults.contains(Fault.KEYSPACES) ? 1 : 0);
-    if (nodes == Setup.N && features.contains(Feature.RACKS)) {
+    if (features.contains(Feature.MANY_MEMBERS)) {
+      nodes = random.nextInt(5, 8);
+    } else if (nodes == Setup.N && features.contains(Feature.RACKS)) {
       nodes += random.nextInt(1, 3);
     }
     return new Setup(seed, nodes, random.nextInt(1, 3), faults, random.nextBoolean(), number);

@@ -51,6 +51,7 @@ final class CombinedRun {
 
   private final Combination combination;
   private final Simulation first;
+  private final Hardships hardships;
   private final List<Integer> databases;
 
   /** Only the last of the databases has the cache, so the same keys in the other one must stay. */
@@ -62,6 +63,7 @@ final class CombinedRun {
     combination.sites().stream()
         .skip(1)
         .forEachOrdered(setup -> new Simulation(setup, directory, verbose, first));
+    this.hardships = new Hardships(combination, first);
     this.databases = combination.has(Feature.DATABASES) ? List.of(0, SECOND_DATABASE) : List.of(0);
     this.cachedDatabase = databases.get(databases.size() - 1);
   }
@@ -95,6 +97,7 @@ final class CombinedRun {
         .filter(refusal -> combination.features().containsAll(refusal.features))
         .forEach(refusal -> refusal.demandAt(last));
 
+    hardships.begin();
     WorkloadRun.runPhases(first, workloads(), FAULTY_MILLIS);
     first.sites.forEach(site -> site.gateways.checkEmpty());
 
@@ -111,6 +114,7 @@ final class CombinedRun {
     }
     Set<Feature> happened = EnumSet.allOf(Feature.class);
     happened.removeIf(feature -> !combination.has(feature) || !hasHappened(feature));
+    happened.addAll(hardships.runPhases());
     LastingPhase.run(first);
     return new Result(first.report(), happened);
   }
@@ -118,6 +122,7 @@ final class CombinedRun {
   private void start(Simulation site) {
     for (SimulatedNode node : site.nodes) {
       node.useTinyBlocks();
+      hardships.prepare(node);
       node.machine = combination.sharesMachines() ? node.name : "";
       node.hasSitePort = combination.has(Feature.SITES);
       node.rack = combination.has(Feature.RACKS) ? "rack" + site.nodes.indexOf(node) % RACKS : "";
@@ -233,6 +238,8 @@ final class CombinedRun {
       case KEYSPACE_CHANGES -> hasSeen("changes of keyspaces");
       case RESTARTS -> hasSeen("restarts");
       case DAMAGED_DISKS -> hasSeen("salvages");
+      case MANY_MEMBERS -> first.nodes.size() >= 5;
+      case DISTANCE, FULL_HINTS, LARGE_KEYS, POWER_LOSS -> false; // Their phases come later.
       case GATEWAYS -> hasSeen("replies of gateways");
       case STALLS -> hasSeen("stalls");
     };

@@ -247,6 +247,12 @@ class CommandSimulationTest {
   }
 
   @ParameterizedTest
+  @EnumSource(AdmittedRefusal.class)
+  void admittedRefusal_quotesTheManual(AdmittedRefusal refusal) throws IOException {
+    assertSays(refusal.page, refusal.sentence);
+  }
+
+  @ParameterizedTest
   @EnumSource(Excuse.class)
   void excuse_quotesTheManual(Excuse excuse) throws IOException {
     assertSays(excuse.page, excuse.sentence);

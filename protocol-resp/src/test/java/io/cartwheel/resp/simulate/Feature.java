@@ -24,6 +24,16 @@ enum Feature {
   RESTARTS,
   /** A salvage has lost rows. */
   DAMAGED_DISKS,
+  /** The first site has five to seven members. */
+  MANY_MEMBERS,
+  /** Machines are up to 30 ms apart, and have competed for a hot key. */
+  DISTANCE,
+  /** Hints were dropped for lack of room while a member was impaired. */
+  FULL_HINTS,
+  /** A key beyond a transaction's memory was changed while a member was impaired. */
+  LARGE_KEYS,
+  /** All machines have lost power, and some disk a part of its log. */
+  POWER_LOSS,
   /** Gateways have served clients. With restarts, they are killed too. */
   GATEWAYS,
   /** Nodes have stalled, too briefly to count as failed. */

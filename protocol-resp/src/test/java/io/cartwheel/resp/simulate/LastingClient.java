@@ -1,6 +1,5 @@
 package io.cartwheel.resp.simulate;
 
-import io.cartwheel.cluster.kit.LastingFault;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -34,19 +33,20 @@ final class LastingClient {
 
   private final Simulation simulation;
   private final Connection connection;
-  private final LastingFault fault;
+  private final boolean isIntermittent;
   private final long faultNanos;
   private final String name;
   private final List<Step> steps = new ArrayList<>();
 
   /**
+   * @param isIntermittent whether the faulty node fails again and again
    * @param faultNanos when the fault began
    */
-  LastingClient(Connection connection, String name, LastingFault fault, long faultNanos) {
+  LastingClient(Connection connection, String name, boolean isIntermittent, long faultNanos) {
     this.simulation = connection.simulation;
     this.connection = connection;
     this.name = name;
-    this.fault = fault;
+    this.isIntermittent = isIntermittent;
     this.faultNanos = faultNanos;
   }
 
@@ -123,8 +123,7 @@ final class LastingClient {
     if (call.isAcknowledged()) {
       return simulation.excuses(call, Excuse.FALLBACKS);
     }
-    boolean meetsFailover =
-        fault == LastingFault.SHORT_PAUSES || call.beganNanos - faultNanos < DETECTION_NANOS;
+    boolean meetsFailover = isIntermittent || call.beganNanos - faultNanos < DETECTION_NANOS;
     return call.isUnknown()
         && !step.isRetried
         && meetsFailover

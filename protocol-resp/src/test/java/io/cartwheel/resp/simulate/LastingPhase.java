@@ -60,10 +60,7 @@ final class LastingPhase {
       struck.awaitConvergence();
     }
     for (Simulation site : first.sites) {
-      if (site.setup.hasAny(Fault.KEYSPACES)) {
-        // With N = R = 2, which the operator may have left, a scan needs every owner.
-        site.setKeyspace(SessionWorkload.SESSIONS, "N", 3, "R", 2, "W", 2);
-      }
+      restoreQuorums(site);
       site.setKeyspace(
           LastingClient.CACHE,
           "CONSISTENCY",
@@ -74,6 +71,13 @@ final class LastingPhase {
           CACHE_BYTES);
     }
     demand(oracle()::replicaOutOfSync);
+  }
+
+  /** With N = R = 2, which the operator may have left, a scan needs every owner. */
+  static void restoreQuorums(Simulation site) {
+    if (site.setup.hasAny(Fault.KEYSPACES)) {
+      site.setKeyspace(SessionWorkload.SESSIONS, "N", 3, "R", 2, "W", 2);
+    }
   }
 
   private void inject() {
@@ -96,10 +100,12 @@ final class LastingPhase {
 
   private void serve() {
     long faultNanos = first.time.monotonicNanos();
+    boolean isIntermittent = fault == LastingFault.SHORT_PAUSES;
     List<LastingClient> clients = new ArrayList<>();
     for (int i = 0; i < CLIENTS; i++) {
       clients.add(
-          new LastingClient(connect(any(first.writableSites())), "c" + i, fault, faultNanos));
+          new LastingClient(
+              connect(any(first.writableSites())), "c" + i, isIntermittent, faultNanos));
       clients.get(i).start();
       first.time.advanceMillis(CLIENT_GAP_MILLIS);
     }

@@ -50,7 +50,7 @@ record LinkedSites(Simulation first, Simulation second) {
     assertEquals(contents(first), contents(second), "the keys of database " + first.database);
   }
 
-  private static Map<String, List<String>> contents(Simulation site) {
+  static Map<String, List<String>> contents(Simulation site) {
     List<String> keys = site.query("KEYS", "*").texts();
     List<Call> types = all(site, keys.stream().map(key -> new Call("TYPE", key)).toList());
     List<Call> reads = new ArrayList<>();
@@ -64,7 +64,7 @@ record LinkedSites(Simulation first, Simulation second) {
     return contents;
   }
 
-  private static List<Call> all(Simulation site, List<Call> calls) {
+  static List<Call> all(Simulation site, List<Call> calls) {
     if (!calls.isEmpty()) {
       site.query(calls);
     }
