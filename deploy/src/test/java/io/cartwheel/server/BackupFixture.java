@@ -34,6 +34,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.DoubleConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -53,6 +54,7 @@ abstract class BackupFixture {
   @TempDir Path temporary;
   private final List<AutoCloseable> opened = new ArrayList<>();
   final List<String> notes = new ArrayList<>();
+  final Set<String> stages = ConcurrentHashMap.newKeySet();
   DoubleConsumer onRestoring = fraction -> {};
   DoubleConsumer onCopying = fraction -> {};
 
@@ -62,6 +64,7 @@ abstract class BackupFixture {
       new Listener() {
         @Override
         public void onProgress(String stage, double fraction, long keys) {
+          stages.add(stage);
           if (stage.equals("restoring")) {
             onRestoring.accept(fraction);
           } else if (stage.equals("copying")) {
@@ -111,6 +114,16 @@ abstract class BackupFixture {
 
   Path directory() {
     return temporary.resolve("backups");
+  }
+
+  /** Fills the directory with the backups that an earlier release has made. */
+  void copyReleased(String resource) throws IOException {
+    Path released = Path.of("src/test/resources", resource);
+    try (Stream<Path> files = Files.walk(released)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, directory().resolve(released.relativize(file)));
+      }
+    }
   }
 
   Repository open(Store.Use use) throws IOException {

@@ -34,12 +34,7 @@ class ReleasedBackupTest extends BackupFixture {
 
   @Test
   void releasedBackup_restores_andIsPrunedWithTheLaterOnesOfItsCluster() throws IOException {
-    Path released = Path.of("src/test/resources/released-backup");
-    try (Stream<Path> files = Files.walk(released)) {
-      for (Path file : files.toList()) {
-        Files.copy(file, directory().resolve(released.relativize(file)));
-      }
-    }
+    copyReleased("released-backup");
     RedisConnection node = node();
 
     restore(node, Mode.EMPTY);

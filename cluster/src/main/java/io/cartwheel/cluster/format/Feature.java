@@ -209,6 +209,9 @@ public enum Feature {
 
   /** Heartbeats tell in which partitions, and from which time, writes may be in transit. */
   TRANSIT_REPORTS(8),
+
+  /** Every coordinator lets a restore write as many siblings as a merge can leave. */
+  RESTORED_SIBLINGS(8),
   ;
 
   private final int version;

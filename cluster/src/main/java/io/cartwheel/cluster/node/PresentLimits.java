@@ -7,9 +7,6 @@ import org.jspecify.annotations.NullMarked;
 /** Holds a node's {@link ClusterLimits} in the forms that its shards read. Safe for all threads. */
 @NullMarked
 final class PresentLimits {
-  /** A row has room for two values and this much. Two such rows fit into any message. */
-  private static final int BESIDE_VALUES_BYTES = 1 << 19;
-
   private volatile RowLimits rows;
   private volatile int maxValueBytes;
 
@@ -28,7 +25,7 @@ final class PresentLimits {
     rows =
         new RowLimits(
             limits.siblings(),
-            2L * limits.maxValueBytes() + BESIDE_VALUES_BYTES,
+            ClusterLimits.rowLimitBytes(limits.maxValueBytes()),
             limits.clockToleranceMillis(),
             NodeSettings.Repair.maxRowAgeMillis(limits.reapFloorMillis()));
   }

@@ -47,6 +47,12 @@ public enum Trait {
   /** The result is the key's previous value, so the update also counts as a read of the key. */
   ANSWERS_VALUE(Inherited.NEVER),
 
+  /**
+   * The update brings back a sibling that a merge had made. Merges know no limit on the number of
+   * siblings, so the row need only fit into a message.
+   */
+  RESTORES_SIBLING(Inherited.NEVER),
+
   /** The update may not share a request with other commands on its key. */
   UNBATCHED(Inherited.FROM_ANY);
 

@@ -12,4 +12,12 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record ClusterLimits(
-    int maxValueBytes, int siblings, long clockToleranceMillis, long reapFloorMillis) {}
+    int maxValueBytes, int siblings, long clockToleranceMillis, long reapFloorMillis) {
+  /** A row has room for two values and this much. Two such rows fit into any message. */
+  private static final int BESIDE_VALUES_BYTES = 1 << 19;
+
+  /** How long clients' writes can make a row of several siblings. */
+  public static long rowLimitBytes(long maxValueBytes) {
+    return 2 * maxValueBytes + BESIDE_VALUES_BYTES;
+  }
+}

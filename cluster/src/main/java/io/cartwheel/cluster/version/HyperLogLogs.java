@@ -108,7 +108,7 @@ public final class HyperLogLogs {
         row.siblings().stream()
             .filter(one -> isAddedTo(one) && one.isLive(nowMillis) && !isReplaced(one, row))
             .toList();
-    byte[] union = parts.size() < 2 ? null : unionOf(parts);
+    byte[] union = parts.size() < 2 ? null : unionOf(parts.stream().map(Sibling::value).toList());
     if (union == null) {
       return newest;
     }
@@ -150,10 +150,11 @@ public final class HyperLogLogs {
                         > part.impliedDerivation().valueTime());
   }
 
-  private static byte @Nullable [] unionOf(List<Sibling> parts) {
+  /** The union of one or more strings; null unless all are intact HyperLogLogs. */
+  public static byte @Nullable [] unionOf(List<byte[]> parts) {
     byte[] highest = new byte[REGISTERS];
-    for (Sibling part : parts) {
-      byte[] ranks = ranks(part.value());
+    for (byte[] part : parts) {
+      byte[] ranks = hasHeader(part) ? ranks(part) : null;
       if (ranks == null) {
         return null;
       }
@@ -161,7 +162,7 @@ public final class HyperLogLogs {
         highest[register] = (byte) Math.max(highest[register], ranks[register]);
       }
     }
-    byte[] union = dense(parts.get(0).value(), highest);
+    byte[] union = dense(parts.get(0), highest);
     invalidateEstimate(union);
     return union;
   }

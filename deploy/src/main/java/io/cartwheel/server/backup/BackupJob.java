@@ -4,7 +4,6 @@ import io.cartwheel.cluster.environment.Backoff;
 import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.node.SnapshotAdmin;
-import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.version.MalformedException;
 import io.cartwheel.server.backup.store.Store;
 import io.cartwheel.server.client.Retries;
@@ -117,14 +116,10 @@ public final class BackupJob {
     try (Manifest.Writer manifest = repository.begin(id, format);
         SegmentEncoder encoder =
             new SegmentEncoder(chunks, manifest, previousSegments(ring, format), listener)) {
+      Segmenter segmenter = new Segmenter(format, encoder::add);
       KeyAssembler keys =
           new KeyAssembler(
-              new Keyspaces(
-                  KeyspaceLine.parse(definitions.keyspaces()).stream()
-                      .map(KeyspaceLine::forReading)
-                      .toList()),
-              snapshot.timeMillis(),
-              new Segmenter(format, encoder::add));
+              KeyspaceLine.keyspacesOf(definitions.keyspaces()), snapshot.timeMillis(), segmenter);
       snapshot.read(
           dispensable,
           listener::note,
@@ -147,6 +142,7 @@ public final class BackupJob {
               snapshot.pauseMillis(),
               counts,
               chunks.addedBytes()),
+          segmenter.largest(),
           stored);
     }
     repository.commit(id, format);

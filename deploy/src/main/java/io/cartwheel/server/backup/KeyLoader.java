@@ -1,12 +1,10 @@
 package io.cartwheel.server.backup;
 
-import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.resp.command.backup.KeyPart;
 import io.cartwheel.server.backup.RestoreOptions.Mode;
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.ServerClock;
 import java.io.IOException;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the keys of a backup from a position on, by commands or in {@link PageWindows}. Writing a
@@ -16,7 +14,9 @@ final class KeyLoader {
   private final PositionStore positions;
   private final LoadConnections connections;
   private final PageWindows pages;
-  private final RestoreOptions options;
+  private final BackupSelection selection;
+  private final SiblingChoice siblings;
+  private final Overwriter overwriter;
   private final RestorePosition start;
   private final Mode mode;
 
@@ -32,80 +32,125 @@ final class KeyLoader {
   /** Whether commands have begun the key at hand. A page with its last part would overtake them. */
   private boolean isWithinKey;
 
-  private @Nullable Overwriter overwriter;
+  /** Whether the segment at hand has a selected record. */
+  private boolean hasRecords;
+
+  /** How many keys were written without some of their siblings. */
+  private long reducedKeys;
 
   KeyLoader(
       PositionStore positions,
       LoadConnections connections,
       PageWindows pages,
-      RestoreOptions options,
-      RestorePosition start) {
+      BackupSelection selection,
+      RestorePosition start)
+      throws IOException {
+    RedisConnection target = positions.target();
+    ServerClock clock = ServerClock.of(target);
     this.positions = positions;
     this.connections = connections;
     this.pages = pages;
-    this.options = options;
+    this.selection = selection;
     this.start = start;
     this.mode = start.run().mode();
     this.position = start;
     this.ownsKey = start.ownsKey();
+    this.siblings =
+        new SiblingChoice(
+            KeyspaceLine.keyspacesOf(selection.definitions().keyspaces()),
+            KeyspaceLine.keyspacesOf(target),
+            TargetLimits.of(target),
+            clock.askedMillis());
+    this.overwriter = new Overwriter(connections, siblings, clock::nowMillis);
   }
 
-  Counts load(SegmentReader segments, FlushWatch flushes, Listener listener) throws IOException {
-    RedisConnection target = positions.target();
-    if (mode == Mode.OVERWRITE) {
-      overwriter =
-          new Overwriter(
-              connections, KeyspaceLine.keyspacesOf(target), ServerClock.of(target)::nowMillis);
+  Counts load(UnfitKeys unfit, FlushWatch flushes, Listener listener) throws IOException {
+    SegmentRange range = selection.segments().range();
+    selection
+        .segments()
+        .forEachFrom(
+            start.chunk(),
+            (chunk, records) -> {
+              hasRecords = false;
+              RecordGroup.forEach(
+                  records,
+                  selection.options(),
+                  (record, group) -> {
+                    if (chunk > start.chunk() || record >= start.record()) {
+                      StoredPart first = group.first();
+                      load(group, unfit.include(first.database(), first.key()), chunk, record);
+                      hasRecords = true;
+                    }
+                  });
+              endSegment(chunk, range);
+              flushes.pollIfDue(positions.target());
+              listener.onProgress(
+                  "restoring", range.fractionAfter(chunk), connections.counts().written());
+              return true;
+            });
+    if (reducedKeys > 0) {
+      listener.note("keys whose hidden siblings were left out: " + reducedKeys);
     }
-    SegmentRange range = segments.range();
-    segments.forEachFrom(
-        start.chunk(),
-        (index, records) -> {
-          endSegment(index, load(index, records), range);
-          flushes.pollIfDue(target);
-          listener.onProgress(
-              "restoring", range.fractionAfter(index), connections.counts().written());
-          return true;
-        });
     return connections.counts();
   }
 
-  private void endSegment(long index, boolean hasAny, SegmentRange range) throws IOException {
+  private void endSegment(long index, SegmentRange range) throws IOException {
     RestorePosition.Window window = pages.window();
     if (window != null && index + 1 < Math.min(range.end(), window.segments().end())) {
       positions.loadOwn();
-    } else if (window != null || (hasAny && (overwriter == null || !overwriter.holdsParts()))) {
+    } else if (window != null || hasRecords) {
       pages.finish();
       store(index + 1, 0);
     }
   }
 
-  /** Returns whether any record was selected. */
-  private boolean load(long chunk, ByteReader records) throws IOException {
-    boolean hasAny = false;
-    for (int record = 0; records.remaining() > 0; record++) {
-      StoredPart stored = StoredPart.read(records);
-      if ((chunk > start.chunk() || record >= start.record())
-          && options.selects(stored.database(), stored.key())) {
-        KeyPart part = KeyPart.decode(stored.part());
-        if (mode == Mode.MERGE) {
-          merge(stored, part, chunk, record);
-        } else if (overwriter != null) {
-          ownsKey = overwriter.write(stored, part, ownsKey);
-        } else {
-          if (!hasAny && pages.window() == null && pages.tryOpen(chunk)) {
-            positions.store(position.withWindow(pages.window()));
-          }
-          replace(stored, part);
-        }
-        hasAny = true;
+  private void load(RecordGroup stored, boolean isUnfit, long chunk, int record)
+      throws IOException {
+    if ((mode == Mode.EMPTY || mode == Mode.REPLACE)
+        && !hasRecords
+        && pages.window() == null
+        && pages.tryOpen(chunk)) {
+      positions.store(position.withWindow(pages.window()));
+    }
+    RecordGroup group = siblings.of(stored);
+    if (isUnfit || siblings.isExpiredAndUnfit(group)) {
+      leaveOut(group, isUnfit);
+      return;
+    }
+    reducedKeys += group.parts().size() < stored.parts().size() ? 1 : 0;
+    if (mode == Mode.OVERWRITE) {
+      ownsKey = overwriter.write(group, ownsKey);
+      return;
+    }
+    for (int i = 0; i < group.parts().size(); i++) {
+      if (mode == Mode.MERGE) {
+        merge(group.records().get(i), group.parts().get(i), chunk, record);
+      } else {
+        replace(group.records().get(i), group.parts().get(i), stored.hasSiblings());
       }
     }
-    return hasAny;
   }
 
-  private void replace(StoredPart stored, KeyPart part) throws IOException {
-    if (isWithinKey || !pages.trySend(stored, part)) {
+  private void leaveOut(RecordGroup group, boolean isUnfit) {
+    if (!group.last().isLast()) {
+      return;
+    }
+    ownsKey = false;
+    skipsKey = false;
+    isWithinKey = false;
+    if (isUnfit) {
+      connections.countUnfit(group.first());
+    } else {
+      connections.countExpired();
+    }
+  }
+
+  /**
+   * @param hadSiblings such a key takes commands, because a window is settled with the backup's own
+   *     records
+   */
+  private void replace(StoredPart stored, KeyPart part, boolean hadSiblings) throws IOException {
+    if (isWithinKey || hadSiblings || !pages.trySend(stored, part)) {
       connections.send(stored, part.isLast(), "REPLACE");
     }
     isWithinKey = !part.isLast();
@@ -137,6 +182,11 @@ final class KeyLoader {
 
   private void store(long chunk, int record) throws IOException {
     connections.drain();
+    if (connections.isWithinFailedKey()) {
+      // A restore that resumed here would count the key as written.
+      positions.loadOwn();
+      return;
+    }
     position = start.at(chunk, record, ownsKey, connections.counts());
     positions.store(position);
   }

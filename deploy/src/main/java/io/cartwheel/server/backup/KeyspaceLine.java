@@ -32,9 +32,12 @@ record KeyspaceLine(Map<String, String> pairs) {
 
   /** The keyspaces of a running cluster, each {@link #forReading}. */
   static Keyspaces keyspacesOf(RedisConnection node) throws IOException {
-    String lines = Replies.text(Retries.call(node, "RING", "KEYSPACE", "LIST"));
-    return new Keyspaces(
-        parse(lines.lines().toList()).stream().map(KeyspaceLine::forReading).toList());
+    return keyspacesOf(
+        Replies.text(Retries.call(node, "RING", "KEYSPACE", "LIST")).lines().toList());
+  }
+
+  static Keyspaces keyspacesOf(List<String> lines) {
+    return new Keyspaces(parse(lines).stream().map(KeyspaceLine::forReading).toList());
   }
 
   private String get(String name) {
@@ -97,10 +100,10 @@ record KeyspaceLine(Map<String, String> pairs) {
     return words;
   }
 
-  /** Only as much of it as decides what a key shows, and whether a flush deletes it. */
-  Keyspace forReading() {
-    Map<String, String> flush = new HashMap<>(pairs);
-    flush.keySet().retainAll(Set.of(KeyspaceOptions.FLUSH));
+  /** Only as much of it as decides what a key shows and takes, and whether a flush deletes it. */
+  private Keyspace forReading() {
+    Map<String, String> options = new HashMap<>(pairs);
+    options.keySet().retainAll(Set.of(KeyspaceOptions.FLUSH, KeyspaceOptions.CONSISTENCY));
     return new Keyspace(
             isOfAllDatabases() ? Database.ALL : Integer.parseInt(get("db")),
             prefix(),
@@ -110,6 +113,6 @@ record KeyspaceLine(Map<String, String> pairs) {
             Keyspace.Conflicts.valueOf(get("conflicts").toUpperCase(Locale.ROOT)),
             0,
             Keyspace.Fsync.NO)
-        .with(KeyspaceOptions.DEFAULTS.with(flush));
+        .with(KeyspaceOptions.DEFAULTS.with(options));
   }
 }

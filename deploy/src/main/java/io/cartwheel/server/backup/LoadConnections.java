@@ -1,6 +1,6 @@
 package io.cartwheel.server.backup;
 
-import io.cartwheel.resp.command.Args;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.LinkException;
@@ -13,14 +13,16 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Pipelines the writes of a restore over several connections, because a node serves each connection
- * on one event loop. All parts of a key take the same connection, which keeps them in order. For
- * one thread.
+ * on one event loop. All parts of a key take the same connection, which keeps them in order. An
+ * error that is peculiar to a key is reported and counted; any other is thrown. For one thread.
  */
 final class LoadConnections implements Closeable {
   private static final int CONNECTIONS = 4;
@@ -33,10 +35,29 @@ final class LoadConnections implements Closeable {
   private static final int PIECE_BYTES = 1_024;
 
   private static final int MAX_PIECES = 256;
-  private static final int SHOWN_KEY_BYTES = 100;
+
+  /** How the errors begin for a write that was planned for an eventual key, and meets another. */
+  private static final List<String> LEVEL_CHANGED =
+      List.of("ERR CONTEXT needs a keyspace", "ERR a write in doubt cannot be repeated");
+
+  /** What the answer to a command says about its key. */
+  private enum Role {
+    /** Nothing: the command is a SELECT. */
+    SELECTS,
+    /** Further parts of the key follow. */
+    CONTINUES,
+    /** It decides how the key is counted. */
+    COMPLETES,
+    /** The whole key has been counted as written, and is written again. */
+    REPEATS
+  }
 
   /** A command whose answer is outstanding. */
-  private record Sent(byte[] key, boolean completesKey) {}
+  private record Sent(int database, byte[] name, Role role) {
+    Key key() {
+      return new Key(database, name);
+    }
+  }
 
   private static final class Link {
     final RedisConnection connection;
@@ -50,12 +71,18 @@ final class LoadConnections implements Closeable {
 
   private final ServerUrl url;
   private final List<Link> links = new ArrayList<>();
+  private final Listener listener;
+
+  /** The keys of which a part has failed, until the answer to their last part. */
+  private final Set<Key> failing = new HashSet<>();
+
   private int windowCommands;
   private long windowBytes;
   private Counts counts;
   private @Nullable IOException failure;
 
-  LoadConnections(ServerUrl url, Counts before) {
+  LoadConnections(ServerUrl url, Counts before, Listener listener) {
+    this.listener = listener;
     this.url = url;
     this.counts = before;
   }
@@ -85,14 +112,47 @@ final class LoadConnections implements Closeable {
     return Replies.number(Retries.call(link.connection, "EXISTS", stored.key())) != 0;
   }
 
+  /** Counts and names a key that is not sent, because the target would refuse it. */
+  void countUnfit(StoredPart stored) {
+    counts = counts.plusFailed(false);
+    listener.note(
+        StoredPart.nameOf(stored.toKey()) + " was not restored: it does not fit the target");
+  }
+
+  /** Whether a key of which parts are still to come has failed, by the answers read so far. */
+  boolean isWithinFailedKey() {
+    return !failing.isEmpty();
+  }
+
+  /** Drops the further parts of a key once one is known to have failed. */
   void send(StoredPart stored, boolean completesKey, String onConflict) throws IOException {
+    if (failing.isEmpty() || !failing.contains(stored.toKey())) {
+      send(stored, completesKey ? Role.COMPLETES : Role.CONTINUES, onConflict);
+    } else if (completesKey) {
+      drain();
+      failing.remove(stored.toKey());
+      counts = counts.plusFailed(false);
+    }
+  }
+
+  /** Overwrites a whole key that has been counted as written. */
+  void sendAgain(StoredPart stored) throws IOException {
+    send(stored, Role.REPEATS, "REPLACE");
+  }
+
+  /** The length of the arguments into which a record's part is cut. */
+  static int pieceBytes(StoredPart stored) {
+    return Math.max(PIECE_BYTES, stored.part().length / MAX_PIECES);
+  }
+
+  private void send(StoredPart stored, Role role, String onConflict) throws IOException {
     List<Object> words = new ArrayList<>(List.of("RESTORER", "LOAD", stored.key(), onConflict));
     byte[] bytes = stored.part();
-    int pieceBytes = Math.max(PIECE_BYTES, bytes.length / MAX_PIECES);
+    int pieceBytes = pieceBytes(stored);
     for (int at = 0; at < bytes.length; at += pieceBytes) {
       words.add(Arrays.copyOfRange(bytes, at, Math.min(bytes.length, at + pieceBytes)));
     }
-    send(linkFor(stored), words, new Sent(stored.key(), completesKey));
+    send(linkFor(stored), words, new Sent(stored.database(), stored.key(), role));
     windowBytes += stored.key().length + bytes.length;
     if (windowCommands >= WINDOW_COMMANDS || windowBytes >= WINDOW_BYTES) {
       drain();
@@ -106,7 +166,10 @@ final class LoadConnections implements Closeable {
     }
     Link link = links.get(Math.floorMod(Arrays.hashCode(stored.key()), CONNECTIONS));
     if (stored.database() != link.database) {
-      send(link, List.of("SELECT", stored.database()), new Sent(stored.key(), false));
+      send(
+          link,
+          List.of("SELECT", stored.database()),
+          new Sent(stored.database(), stored.key(), Role.SELECTS));
       link.database = stored.database();
     }
     return link;
@@ -150,11 +213,32 @@ final class LoadConnections implements Closeable {
 
   private void onAnswer(Sent sent, Reply reply) throws IOException {
     if (reply instanceof Reply.Error error) {
-      String shown = Args.text(sent.key, SHOWN_KEY_BYTES).replaceAll("[^ -~]", "?");
-      fail(new ErrorReplyException(error.text() + " (key '" + shown + "')"));
-    } else if (sent.completesKey) {
-      counts = counts.plus(Replies.text(reply));
+      onError(sent, new ErrorReplyException(error.text()));
     }
+    if (sent.role == Role.COMPLETES || sent.role == Role.REPEATS) {
+      if (!failing.isEmpty() && failing.remove(sent.key())) {
+        counts = counts.plusFailed(sent.role == Role.REPEATS);
+      } else if (sent.role == Role.COMPLETES && !(reply instanceof Reply.Error)) {
+        counts = counts.plus(Replies.text(reply));
+      }
+    }
+  }
+
+  private void onError(Sent sent, ErrorReplyException error) {
+    String name = StoredPart.nameOf(sent.key());
+    if (LEVEL_CHANGED.stream().anyMatch(error.text()::startsWith)) {
+      // The next attempt reads the keyspaces again.
+      fail(new ErrorReplyException("TRYAGAIN the consistency level of " + name + " is changing"));
+    } else if (sent.role == Role.SELECTS || !concernsOneKey(error)) {
+      fail(new ErrorReplyException(error.text() + " (" + name + ")"));
+    } else if (failing.add(sent.key())) {
+      listener.note(name + " was not restored, or only in part: " + error.text());
+    }
+  }
+
+  /** A restore's user has the right to all keys, so it can only have lost that to a command. */
+  static boolean concernsOneKey(ErrorReplyException error) {
+    return error.concernsOneKey() && !error.code().equals("NOPERM");
   }
 
   private void onBroken(Link link, LinkException cause) {

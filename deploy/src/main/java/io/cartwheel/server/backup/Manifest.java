@@ -42,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  * @param id the backup's name in its repository
  * @param file a local copy
  * @param clusterId empty in a backup of release 1.0.0
+ * @param largest the greatest of each size among its keys; null in a backup of 1.6.0 or earlier
  * @param definitions the chunk with the {@link Definitions}
  * @param bytes of all its chunks
  */
@@ -50,6 +51,7 @@ public record Manifest(
     Path file,
     String clusterId,
     Facts facts,
+    @Nullable KeySizes largest,
     Chunk definitions,
     long segments,
     long bytes) {
@@ -168,7 +170,8 @@ public record Manifest(
       return chunk.sha256() + " " + chunk.bytes();
     }
 
-    void finish(String clusterId, Facts facts, Chunk definitions) throws IOException {
+    void finish(String clusterId, Facts facts, KeySizes largest, Chunk definitions)
+        throws IOException {
       line("definitions " + text(definitions));
       // Also in format 1: release 1.0.0 ignores a line that it does not know.
       line("cluster-id " + clusterId);
@@ -178,6 +181,7 @@ public record Manifest(
       line("absent-nodes " + facts.absentNodes);
       line("pause-ms " + facts.pauseMillis);
       line("added-bytes " + facts.addedBytes);
+      line("largest " + largest.text());
       for (Map.Entry<Integer, Long> database : facts.keys.entrySet()) {
         line("keys " + database.getKey() + " " + database.getValue());
       }
@@ -265,8 +269,9 @@ public record Manifest(
             Long.parseLong(fields.getOrDefault("added-bytes", "")));
     Chunk definitions = chunk(format, fields.getOrDefault("definitions", ""));
     String clusterId = fields.getOrDefault("cluster-id", "");
+    KeySizes largest = KeySizes.parse(fields.getOrDefault("largest", ""));
     return new Manifest(
-        id, file, clusterId, facts, definitions, segments, bytes + definitions.bytes());
+        id, file, clusterId, facts, largest, definitions, segments, bytes + definitions.bytes());
   }
 
   /** Null if the line is of another kind. */

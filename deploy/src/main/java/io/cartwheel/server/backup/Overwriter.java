@@ -1,13 +1,7 @@
 package io.cartwheel.server.backup;
 
-import io.cartwheel.cluster.ring.Key;
-import io.cartwheel.cluster.ring.Keyspace;
-import io.cartwheel.cluster.ring.Keyspaces;
-import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.backup.KeyPart;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
@@ -16,84 +10,54 @@ import java.util.function.LongSupplier;
  */
 final class Overwriter {
   private final LoadConnections connections;
-  private final Keyspaces keyspaces;
+  private final SiblingChoice siblings;
   private final LongSupplier nowMillis;
 
-  /** The siblings of the string at hand, which the last of them can hide. */
-  private final List<StoredPart> siblings = new ArrayList<>();
-
-  private boolean hasLiveSibling;
-
   /**
-   * @param keyspaces the target's
    * @param nowMillis the target's time
    */
-  Overwriter(LoadConnections connections, Keyspaces keyspaces, LongSupplier nowMillis) {
+  Overwriter(LoadConnections connections, SiblingChoice siblings, LongSupplier nowMillis) {
     this.connections = connections;
-    this.keyspaces = keyspaces;
+    this.siblings = siblings;
     this.nowMillis = nowMillis;
-  }
-
-  /** Whether it holds parts back, so that the restore cannot resume after the latest one. */
-  boolean holdsParts() {
-    return !siblings.isEmpty();
   }
 
   /**
    * @param hasBegun whether an earlier part of this key has replaced the target's value
-   * @return the same for the next part
+   * @return the same for the next group
    */
-  boolean write(StoredPart stored, KeyPart part, boolean hasBegun) throws IOException {
-    if (part.isValue()) {
-      addSibling(stored, part);
-      return false;
-    } else if (!hasBegun && !hasLiveElement(part)) {
-      if (part.isLast()) {
+  boolean write(RecordGroup group, boolean hasBegun) throws IOException {
+    if (!hasBegun && !showsAnything(group)) {
+      if (group.last().isLast()) {
         connections.countExpired();
       }
       return false;
     }
-    connections.send(
-        hasBegun || part.isFirst() ? stored : asFirst(stored, part), part.isLast(), "REPLACE");
-    return !part.isLast();
-  }
-
-  private void addSibling(StoredPart stored, KeyPart part) throws IOException {
-    boolean isLive = isLive(part.expiryMillis());
-    siblings.add(stored);
-    hasLiveSibling |= isLive;
-    if (!part.isLast()) {
-      return;
-    }
-    if (isLive || (hasLiveSibling && showsSiblings(stored))) {
-      for (int i = 0; i < siblings.size(); i++) {
-        connections.send(siblings.get(i), i == siblings.size() - 1, "REPLACE");
+    for (int i = 0; i < group.parts().size(); i++) {
+      StoredPart stored = group.records().get(i);
+      KeyPart part = group.parts().get(i);
+      boolean begins = i == 0 && !hasBegun;
+      connections.send(
+          begins && !part.isFirst() ? stored.with(part.placed(true, part.isLast())) : stored,
+          part.isLast(),
+          "REPLACE");
+      if (begins && !part.isLast()) {
+        // If this part fails, the further ones must not be added to the target's own value.
+        connections.drain();
       }
-    } else {
-      connections.countExpired();
     }
-    siblings.clear();
-    hasLiveSibling = false;
+    return !group.last().isLast();
   }
 
-  private boolean showsSiblings(StoredPart stored) {
-    return keyspaces.of(new Key(stored.database(), stored.key())).conflicts()
-        == Keyspace.Conflicts.SIBLINGS;
-  }
-
-  private boolean hasLiveElement(KeyPart part) {
-    return isLive(part.expiryMillis())
-        && part.elements().stream().anyMatch(element -> isLive(element.expiryMillis()));
-  }
-
-  private boolean isLive(long expiryMillis) {
-    return expiryMillis == Sibling.NO_EXPIRY || expiryMillis > nowMillis.getAsLong();
-  }
-
-  private static StoredPart asFirst(StoredPart stored, KeyPart part) {
-    KeyPart first =
-        new KeyPart(
-            part.type(), true, part.isLast(), part.expiryMillis(), part.value(), part.elements());
-    return new StoredPart(stored.database(), stored.key(), first.encode());
+  private boolean showsAnything(RecordGroup group) {
+    long now = nowMillis.getAsLong();
+    KeyPart last = group.last();
+    if (group.hasSiblings() && siblings.showsSiblings(group)) {
+      return !group.hasExpired(now);
+    }
+    return RecordGroup.isLive(last.expiryMillis(), now)
+        && (last.isValue()
+            || last.elements().stream()
+                .anyMatch(one -> RecordGroup.isLive(one.expiryMillis(), now)));
   }
 }

@@ -3,7 +3,6 @@ package io.cartwheel.server.backup;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.FirstWrite;
 import io.cartwheel.cluster.version.ByteWriter;
-import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.backup.KeyPart;
 import io.cartwheel.server.backup.RestorePosition.Window;
 import io.cartwheel.server.client.RedisConnection;
@@ -112,7 +111,7 @@ final class PageWindows implements OwnerPages.Outcomes, Closeable {
   }
 
   private static boolean isLive(long expiryMillis, FirstWrite write) {
-    return expiryMillis == Sibling.NO_EXPIRY || expiryMillis > write.millis();
+    return RecordGroup.isLive(expiryMillis, write.millis());
   }
 
   @Override
@@ -129,7 +128,7 @@ final class PageWindows implements OwnerPages.Outcomes, Closeable {
 
   @Override
   public void onConflict(StoredPart key) throws IOException {
-    commands.send(key, false, "REPLACE");
+    commands.sendAgain(key);
   }
 
   /** Ends the open window, if any, once its keys are at all owners or among the commands. */

@@ -43,15 +43,19 @@ public final class RestoreJob {
   }
 
   /**
-   * Changes nothing in the target unless the backup is whole and fits it. A part returns when all
-   * parts are complete, with the sum of their counts.
+   * Changes nothing in the target unless the backup is whole and passes the {@link RestorePlan}.
+   * Keys that the target refuses are named to the listener, and counted as failed. A part returns
+   * when all parts are complete, with the sum of their counts.
    */
   public Counts run(String backup) throws IOException {
     BackupSelection selection = BackupSelection.verified(repository, backup, options, listener);
     RestorePosition start;
+    UnfitKeys unfit;
     try (RedisConnection target = RedisConnection.open(url)) {
       PositionStore positions = new PositionStore(target, part, id);
-      start = new RestorePlan(selection, positions, listener).make();
+      RestorePlan.Start plan = new RestorePlan(selection, positions, listener).make();
+      start = plan.position();
+      unfit = plan.unfit();
       if (part.isFirst() || start.run().session() != null) {
         positions.takeOver(start);
       }
@@ -60,7 +64,7 @@ public final class RestoreJob {
     FlushWatch flushes = selection.ofAllParts().newFlushWatch(listener);
     RestorePosition end;
     try {
-      end = persist(selection, start, flushes);
+      end = persist(selection, unfit, start, flushes);
     } catch (PositionStore.TakenOverException e) {
       throw e;
     } catch (IOException | MalformedException e) {
@@ -81,17 +85,24 @@ public final class RestoreJob {
     return end.counts();
   }
 
-  /** Makes the checks of {@link #run} and lists its changes of definitions, but writes nothing. */
-  public void dryRun(String backup) throws IOException {
+  /**
+   * Makes the checks of {@link #run} and lists its changes of definitions, but writes nothing.
+   * Returns how many keys the restore would leave out, because they do not fit the target.
+   */
+  public int dryRun(String backup) throws IOException {
     BackupSelection selection = BackupSelection.verified(repository, backup, options, listener);
     try (RedisConnection target = RedisConnection.open(url)) {
-      new RestorePlan(selection, new PositionStore(target, part, id), listener).make();
+      return new RestorePlan(selection, new PositionStore(target, part, id), listener)
+          .make()
+          .unfit()
+          .count();
     }
   }
 
   /** Goes on from the stored position after each failure that may pass, while that advances. */
   private RestorePosition persist(
-      BackupSelection selection, RestorePosition start, FlushWatch flushes) throws IOException {
+      BackupSelection selection, UnfitKeys unfit, RestorePosition start, FlushWatch flushes)
+      throws IOException {
     Retries retries = new Retries();
     @Nullable RestorePosition last = null;
     while (true) {
@@ -105,7 +116,7 @@ public final class RestoreJob {
         RestorePosition position = positions.loadOwn();
         retries = position.withWindow(null).equals(last) ? retries : new Retries();
         last = position.withWindow(null);
-        return new Attempt(selection, positions, parts, flushes).from(position);
+        return new Attempt(selection, unfit, positions, parts, flushes).from(position);
       } catch (LinkException | ErrorReplyException | RetryException e) {
         if (e instanceof ErrorReplyException error && !error.isTransient()) {
           throw e;
@@ -119,6 +130,7 @@ public final class RestoreJob {
   /** The steps of a restore, on one connection to the target. */
   private final class Attempt {
     private final BackupSelection selection;
+    private final UnfitKeys unfit;
     private final PositionStore positions;
     private final RestoreParts parts;
     private final FlushWatch flushes;
@@ -126,10 +138,12 @@ public final class RestoreJob {
 
     Attempt(
         BackupSelection selection,
+        UnfitKeys unfit,
         PositionStore positions,
         RestoreParts parts,
         FlushWatch flushes) {
       this.selection = selection;
+      this.unfit = unfit;
       this.positions = positions;
       this.parts = parts;
       this.flushes = flushes;
@@ -150,10 +164,11 @@ public final class RestoreJob {
         positions.store(position);
       }
       if (position.chunk() == RestorePosition.PREPARING) {
-        if (position.run().mode() == Mode.REPLACE) {
-          new TargetKeys(target, options).delete(positions, listener);
-        }
-        position = position.at(0, 0, false, Counts.NONE);
+        long undeleted =
+            position.run().mode() == Mode.REPLACE
+                ? new TargetKeys(target, options).delete(positions, unfit, listener)
+                : 0;
+        position = position.at(0, 0, false, new Counts(0, 0, 0, undeleted));
         positions.store(position);
       }
       flushes.poll(target);
@@ -191,11 +206,11 @@ public final class RestoreJob {
     }
 
     private Counts loadKeys(RestorePosition position) throws IOException {
-      try (LoadConnections connections = new LoadConnections(url, position.counts());
+      try (LoadConnections connections = new LoadConnections(url, position.counts(), listener);
           PageWindows pages = new PageWindows(target, connections, choice)) {
         try {
-          return new KeyLoader(positions, connections, pages, options, position)
-              .load(selection.segments(), flushes, listener);
+          return new KeyLoader(positions, connections, pages, selection, position)
+              .load(unfit, flushes, listener);
         } catch (RetryException e) {
           choice.useCommands(String.valueOf(e.getMessage()));
           connections.drain(); // So that no command of this attempt overtakes the next.

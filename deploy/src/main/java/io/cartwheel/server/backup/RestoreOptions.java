@@ -12,6 +12,7 @@ import java.util.SortedSet;
  * @param skipped the definitions to leave as they are
  * @param resumes whether it continues an interrupted restore
  * @param part of the ring, if several processes share the restore
+ * @param skipsUnfit whether it deletes or overwrites keys although some of the backup do not fit
  */
 public record RestoreOptions(
     Mode mode,
@@ -19,7 +20,8 @@ public record RestoreOptions(
     SortedSet<Integer> databases,
     Set<Kind> skipped,
     boolean resumes,
-    RingPart part) {
+    RingPart part,
+    boolean skipsUnfit) {
   /** What becomes of the keys that the target has, as far as they are selected. */
   public enum Mode {
     /** There must be none. */
@@ -29,7 +31,11 @@ public record RestoreOptions(
     /** Those that the backup has are replaced, and the others stay. */
     OVERWRITE,
     /** They are deleted first. */
-    REPLACE
+    REPLACE;
+
+    boolean destroysKeys() {
+      return this == OVERWRITE || this == REPLACE;
+    }
   }
 
   /** The kinds of {@link Definitions}. */
@@ -46,8 +52,19 @@ public record RestoreOptions(
     this(mode, prefix, databases, skipped, resumes, RingPart.WHOLE);
   }
 
+  /** The options of a restore that destroys no keys unless all of the backup's fit. */
+  public RestoreOptions(
+      Mode mode,
+      byte[] prefix,
+      SortedSet<Integer> databases,
+      Set<Kind> skipped,
+      boolean resumes,
+      RingPart part) {
+    this(mode, prefix, databases, skipped, resumes, part, false);
+  }
+
   public RestoreOptions forPart(RingPart other) {
-    return new RestoreOptions(mode, prefix, databases, skipped, resumes, other);
+    return new RestoreOptions(mode, prefix, databases, skipped, resumes, other, skipsUnfit);
   }
 
   /**

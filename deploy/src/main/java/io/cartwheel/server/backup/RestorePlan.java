@@ -29,8 +29,11 @@ final class RestorePlan {
     this.listener = listener;
   }
 
-  /** Tells the listener what is going to change, and returns where to start. */
-  RestorePosition make() throws IOException {
+  /** Where the restore starts, and which keys it leaves out. */
+  record Start(RestorePosition position, UnfitKeys unfit) {}
+
+  /** Tells the listener what is going to change. */
+  Start make() throws IOException {
     if (!options.selectsAll() && selection.first(any -> true) == null) {
       listener.note(
           "warning: the selection by --prefix and --db matches no key of "
@@ -40,6 +43,7 @@ final class RestorePlan {
     RestorePosition start = start(selection.job(), selection.newFlushWatch(listener));
     Run run = start.run();
     requireWritable(run);
+    UnfitKeys unfit = new TargetCheck(selection, target, listener).run(start);
     if (run.mode() == Mode.OVERWRITE) {
       listener.note(
           "warning: counters and fencing tokens go back to their values in the backup, so their numbers can be handed out twice");
@@ -56,7 +60,7 @@ final class RestorePlan {
         lines.forEach(line -> listener.note("  " + line));
       }
     }
-    return start;
+    return new Start(start, unfit);
   }
 
   private void requireWritable(Run run) throws IOException {

@@ -37,7 +37,8 @@ record RestorePosition(
               + " written=(\\d{1,18}) kept=(\\d{1,18}) expired=(\\d{1,18})"
               + "(?: began=(\\d{1,18}))?"
               + "(?: session=(\\S+) started=(true|false))?"
-              + "(?: window=(\\d{1,18})-(\\d{1,18}) write=(\\d{1,18})@(\\d{1,18}))?");
+              + "(?: window=(\\d{1,18})-(\\d{1,18}) write=(\\d{1,18})@(\\d{1,18}))?"
+              + "(?: failed=(\\d{1,18}))?");
 
   /**
    * The invocation that owns the position, and what it was asked to do.
@@ -130,7 +131,11 @@ record RestorePosition(
         number(text, 5),
         (int) number(text, 6),
         Boolean.parseBoolean(text.group(7)),
-        new Counts(number(text, 8), number(text, 9), number(text, 10)),
+        new Counts(
+            number(text, 8),
+            number(text, 9),
+            number(text, 10),
+            text.group(18) == null ? 0 : number(text, 18)),
         text.group(14) == null
             ? null
             : new Window(
@@ -166,6 +171,7 @@ record RestorePosition(
           " window=%s-%s write=%s@%s"
               .formatted(range.first(), range.end(), window.write.id(), window.write.millis());
     }
-    return text;
+    // Earlier releases cannot read this field, and so cannot finish without reporting those keys.
+    return counts.failed() == 0 ? text : text + " failed=" + counts.failed();
   }
 }

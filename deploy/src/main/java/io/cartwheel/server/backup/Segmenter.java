@@ -34,6 +34,8 @@ final class Segmenter {
   private final Sink sink;
   private final ByteWriter content = new ByteWriter();
   private Boundary start = Boundary.FIRST;
+  private KeySizes ofKey = KeySizes.NONE;
+  private KeySizes largest = KeySizes.NONE;
 
   Segmenter(int format, Sink sink) {
     this.rangeMask = -1L << (Long.SIZE - (format == 1 ? 8 : 6));
@@ -59,7 +61,10 @@ final class Segmenter {
       flush();
       start = new Boundary(key.position(), ~key.hash());
     }
-    new StoredPart(key.database(), key.bytes(), part.encode()).write(content);
+    StoredPart stored = new StoredPart(key.database(), key.bytes(), part.encode());
+    stored.write(content);
+    ofKey = (part.isFirst() ? KeySizes.NONE : ofKey).plus(stored, part);
+    largest = largest.max(ofKey);
     // A restore resumes at the start of a segment, and would add a further sibling twice.
     boolean mayEnd = part.isLast() || !part.isValue();
     if (mayEnd && (cut != null || content.size() >= MAX_BYTES)) {
@@ -67,6 +72,11 @@ final class Segmenter {
       // A forced cut moves with each change before it, so it is named by counting.
       start = cut != null ? cut : new Boundary(start.position(), start.hash() + 1);
     }
+  }
+
+  /** The greatest of each size among the keys so far. */
+  KeySizes largest() {
+    return largest;
   }
 
   void flush() throws IOException {

@@ -1,11 +1,13 @@
 package io.cartwheel.server.backup;
 
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Position;
 import io.cartwheel.cluster.site.ReadOnlyKeys;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.resp.command.walk.KeyspaceScan;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.server.backup.PositionStore.TakenOverException;
+import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.Replies;
 import io.cartwheel.server.client.Retries;
@@ -13,6 +15,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -56,18 +59,49 @@ final class TargetKeys {
     return refusals.isEmpty() ? null : refusals.get(0);
   }
 
-  /** Leaves tombstones, as any delete does; the restore's writes supersede them. */
-  void delete(PositionStore positions, Listener listener) throws IOException {
+  /**
+   * Leaves tombstones, as any delete does; the restore's writes supersede them. Names the keys that
+   * the target refuses to delete, and returns their number without the unfit ones, which fail
+   * anyway.
+   */
+  long delete(PositionStore positions, UnfitKeys unfit, Listener listener) throws IOException {
     long[] deleted = {0};
+    long[] failed = {0};
     scan(
         (database, keys) -> {
           if (!keys.isEmpty()) {
-            unlink(keys, positions);
+            unlinkEach(
+                keys,
+                positions,
+                (key, error) -> {
+                  listener.note(
+                      StoredPart.nameOf(new Key(database, key)) + " was not deleted: " + error);
+                  failed[0] += unfit.include(database, key) ? 0 : 1;
+                });
             deleted[0] += keys.size();
             listener.onProgress("deleting", Double.NaN, deleted[0]);
           }
           return true;
         });
+    return failed[0];
+  }
+
+  /** Halves a batch that is refused, until it has found the keys that are the cause. */
+  private void unlinkEach(
+      List<byte[]> keys, PositionStore positions, BiConsumer<byte[], String> onRefused)
+      throws IOException {
+    try {
+      unlink(keys, positions);
+    } catch (ErrorReplyException e) {
+      if (!LoadConnections.concernsOneKey(e)) {
+        throw e;
+      } else if (keys.size() == 1) {
+        onRefused.accept(keys.get(0), e.text());
+      } else {
+        unlinkEach(keys.subList(0, keys.size() / 2), positions, onRefused);
+        unlinkEach(keys.subList(keys.size() / 2, keys.size()), positions, onRefused);
+      }
+    }
   }
 
   /**

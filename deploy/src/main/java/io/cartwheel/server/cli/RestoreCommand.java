@@ -114,9 +114,15 @@ final class RestoreCommand implements Callable<Integer> {
   private List<Kind> skipped = new ArrayList<>();
 
   @Option(
+      names = "--skip-unfit",
+      description =
+          "With --replace or --overwrite, go on although some keys are beyond the target's limits.")
+  private boolean skipsUnfit;
+
+  @Option(
       names = "--dry-run",
       description =
-          "Write nothing; check the backup, and list the changes of users, functions and keyspaces.")
+          "Write nothing; check that the backup is whole and fits the target, and list the changes of users, functions and keyspaces.")
   private boolean isDryRun;
 
   static final class KindName implements ITypeConverter<Kind> {
@@ -177,7 +183,8 @@ final class RestoreCommand implements Callable<Integer> {
             new TreeSet<>(databases),
             Set.copyOf(skipped),
             resumes,
-            part);
+            part,
+            skipsUnfit);
     BackupOutput output = new BackupOutput();
     if (prefix.endsWith("*")) {
       output.note("warning: --prefix is no pattern, so its * matches only a *");
@@ -195,9 +202,12 @@ final class RestoreCommand implements Callable<Integer> {
       }
       RestoreJob job = new RestoreJob(repository, target, options, output);
       if (isDryRun) {
-        job.dryRun(found);
+        int unfit = job.dryRun(found);
         output.print("backup: " + found);
         output.print("dry run: nothing was changed");
+        if (unfit > 0) {
+          throw new IOException(format("keys that do not fit the target: %,d", unfit));
+        }
         return 0;
       }
       Counts counts = job.run(found);
@@ -211,6 +221,13 @@ final class RestoreCommand implements Callable<Integer> {
       }
       if (counts.expired() > 0) {
         output.print(format("keys left out, because they have expired: %,d", counts.expired()));
+      }
+      if (counts.failed() > 0) {
+        throw new IOException(
+            format(
+                "keys that failed: %,d; %s has named each. Remove the cause, and restore them with --prefix",
+                counts.failed(),
+                !part.isWhole() ? "its part" : resumes ? "this or an earlier run" : "this run"));
       }
       return 0;
     } catch (IOException e) {

@@ -65,6 +65,7 @@ class SegmentEncoderTest {
         manifest.finish(
             "1",
             new Manifest.Facts(Instant.EPOCH, "test", 2, "", 0, new TreeMap<>(), 0),
+            KeySizes.NONE,
             chunks.put(FORMAT, new byte[1]));
       }
       repository.commit(id, FORMAT);

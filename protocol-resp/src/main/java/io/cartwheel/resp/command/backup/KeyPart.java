@@ -38,6 +38,23 @@ public record KeyPart(
     return KeyType.layoutOf(type) == KeyType.Layout.VALUE;
   }
 
+  /**
+   * The length that max-value-size must allow. A stream's elements do not count: they have a form
+   * of their own, which can be longer than what a client sent.
+   */
+  public int longestValue() {
+    int longest = value.length;
+    for (Element element : type == Sibling.STREAM ? List.<Element>of() : elements) {
+      longest = Math.max(longest, element.value().length);
+    }
+    return longest;
+  }
+
+  /** The same contents at another place among the parts of its key. */
+  public KeyPart placed(boolean first, boolean last) {
+    return new KeyPart(type, first, last, expiryMillis, value, elements);
+  }
+
   public byte[] encode() {
     ByteWriter out =
         new ByteWriter(value.length + 32)

@@ -40,14 +40,18 @@ record LoadUpdate(KeyPart part, boolean keepsExisting) implements CommandUpdate 
 
   /** A further sibling is a write that has seen nothing. */
   Plan.Write on(Key key) {
-    boolean isSibling = part.isValue() && !part.isFirst();
-    return new Plan.Write(List.of(key), this, isSibling ? VersionVector.EMPTY : null, 0);
+    return new Plan.Write(List.of(key), this, isFurtherSibling() ? VersionVector.EMPTY : null, 0);
+  }
+
+  private boolean isFurtherSibling() {
+    return part.isValue() && !part.isFirst();
   }
 
   @Override
   public Traits traits() {
     return Traits.of(part.isValue() && !keepsExisting ? Access.OVERWRITE : Access.READ_MODIFY_WRITE)
         .with(Trait.USES_ELEMENTS, !part.isValue())
+        .with(Trait.RESTORES_SIBLING, isFurtherSibling())
         .with(Trait.UNBATCHED);
   }
 

@@ -1,15 +1,12 @@
 package io.cartwheel.resp.command.backup;
 
-import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.version.ByteWriter;
-import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.type.DataType;
 import io.cartwheel.resp.command.type.DataTypes;
 import io.cartwheel.resp.command.type.ValueType;
 import io.cartwheel.resp.protocol.Reply;
-import java.util.List;
 import java.util.Objects;
 
 /** Joins and checks the parts of keys that a restore sends, by command or in pages. */
@@ -38,7 +35,7 @@ final class PartInput {
   }
 
   static void requireStorable(KeyPart part, Call call) throws ReplyException {
-    if (longestValue(part) > call.maxValueSizeBytes()) {
+    if (part.longestValue() > call.maxValueSizeBytes()) {
       throw new ReplyException(Reply.err("a value is longer than max-value-size"));
     }
     DataType type = Objects.requireNonNull(DataTypes.ofCode(part.type()));
@@ -47,14 +44,5 @@ final class PartInput {
       throw new ReplyException(
           Reply.err("this is no part of a backup: a malformed " + single.noun()));
     }
-  }
-
-  /** A stream's elements have a form of their own, which can be longer than what a client sent. */
-  private static int longestValue(KeyPart part) {
-    int longest = part.value().length;
-    for (Element element : part.type() == Sibling.STREAM ? List.<Element>of() : part.elements()) {
-      longest = Math.max(longest, element.value().length);
-    }
-    return longest;
   }
 }

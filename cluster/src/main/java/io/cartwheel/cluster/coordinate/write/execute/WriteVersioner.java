@@ -308,7 +308,7 @@ final class WriteVersioner {
         touched[k] = true;
       } else if (!leavesAsItIs(write, changes.change(k), k)) {
         reportExpiry(pending, changes, k);
-        int inTheWay = stampKey(write, changes.change(k), k, changes.nowMillis());
+        int inTheWay = stampKey(pending, changes.change(k), k, changes.nowMillis());
         if (inTheWay > 0) {
           return AttemptResult.of(Outcome.TOO_MANY_SIBLINGS, inTheWay, 0);
         }
@@ -349,7 +349,8 @@ final class WriteVersioner {
   }
 
   /** Returns 0, or as {@link #siblingsInTheWay} if it has changed nothing. */
-  private int stampKey(Write write, Update.Change change, int k, long nowMillis) {
+  private int stampKey(PendingWrite pending, Update.Change change, int k, long nowMillis) {
+    Write write = pending.write();
     DotAllocator.NewValue value = newValue(write, change, k);
     if (value.isTombstone() && isDeleted(write, k)) {
       // There is nothing to stamp, but perhaps only this node knows what deleted it.
@@ -357,7 +358,8 @@ final class WriteVersioner {
     }
     VersionVector past = write.kind() == Kind.CONTEXT ? write.past() : pastOf(write, k);
     boolean coversAll = past == known[k].context() || past.covers(known[k].context());
-    int inTheWay = coversAll ? 0 : siblingsInTheWay(known[k].discard(past), value, k, nowMillis);
+    int inTheWay =
+        coversAll ? 0 : siblingsInTheWay(pending, known[k].discard(past), value, k, nowMillis);
     if (inTheWay > 0) {
       return inTheWay;
     }
@@ -381,8 +383,13 @@ final class WriteVersioner {
    * token would pile them up, and bytes, because a row that no message can carry cannot be
    * replicated.
    */
-  private int siblingsInTheWay(Row beside, DotAllocator.NewValue value, int k, long nowMillis) {
+  private int siblingsInTheWay(
+      PendingWrite pending, Row beside, DotAllocator.NewValue value, int k, long nowMillis) {
     int siblings = beside.count();
+    if (pending.requester().update().traits().has(Trait.RESTORES_SIBLING)) {
+      long rowBytes = KeyedRow.sizeOf(pending.entries().get(k), beside) + value.valueBytes();
+      return rowBytes > ports.settings.writeLimitBytes() ? siblings : 0;
+    }
     if (!value.isTombstone() && beside.liveCount(nowMillis) + 1 > ports.settings.siblingLimit()) {
       return known[k].liveCount(nowMillis);
     }

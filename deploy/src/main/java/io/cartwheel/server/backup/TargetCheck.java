@@ -1,0 +1,111 @@
+package io.cartwheel.server.backup;
+
+import io.cartwheel.cluster.ring.Consistency;
+import io.cartwheel.cluster.ring.Keyspace;
+import io.cartwheel.cluster.ring.Keyspaces;
+import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.server.backup.RestoreOptions.Kind;
+import io.cartwheel.server.backup.RestoreOptions.Mode;
+import io.cartwheel.server.backup.RestorePosition.Run;
+import io.cartwheel.server.client.RedisConnection;
+import io.cartwheel.server.client.Replies;
+import io.cartwheel.server.client.Retries;
+import io.cartwheel.server.client.ServerClock;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+
+/** Finds what a target would refuse of a backup's keys and definitions. It writes nothing. */
+final class TargetCheck {
+  private final BackupSelection selection;
+  private final RestoreOptions options;
+  private final RedisConnection target;
+  private final Listener listener;
+
+  TargetCheck(BackupSelection selection, RedisConnection target, Listener listener) {
+    this.selection = selection;
+    this.options = selection.options();
+    this.target = target;
+    this.listener = listener;
+  }
+
+  /**
+   * Returns the keys to leave out. It fails instead if the restore would destroy data that it
+   * cannot replace, or would stop at a definition.
+   */
+  UnfitKeys run(RestorePosition start) throws IOException {
+    Run run = start.run();
+    boolean isBeginning = start.chunk() == RestorePosition.PREPARING;
+    boolean defines = isBeginning && !run.isStarted() && options.selectsAll();
+    Definitions definitions = selection.definitions();
+    TargetLimits limits = TargetLimits.of(target);
+    requireRightToLoad();
+    if (defines && !run.skipped().contains(Kind.FUNCTIONS)) {
+      requireShort("a library", definitions.libraries(), "functions", limits);
+    }
+    if (defines && !run.skipped().contains(Kind.SCRIPTS)) {
+      requireShort("a script", definitions.scripts(), "scripts", limits);
+    }
+    Keyspaces source = KeyspaceLine.keyspacesOf(definitions.keyspaces());
+    Keyspaces present = KeyspaceLine.keyspacesOf(target);
+    Keyspaces planned =
+        defines && !run.skipped().contains(Kind.KEYSPACES)
+            ? run.mode() == Mode.MERGE ? overlaid(source, present) : overlaid(present, source)
+            : present;
+    if (present.anyKey(planned, (from, to) -> to.isLinearizable() && !from.isLinearizable())) {
+      requireFitForLinearizable();
+    }
+    long nowMillis = ServerClock.of(target).askedMillis();
+    UnfitKeys unfit =
+        UnfitKeys.find(selection, new SiblingChoice(source, planned, limits, nowMillis), listener);
+    if (unfit.count() > 0 && isBeginning && run.mode().destroysKeys() && !options.skipsUnfit()) {
+      throw new IOException(
+          "nothing was restored, because %s the target; --skip-unfit restores the others"
+              .formatted(
+                  unfit.count() == 1 ? "1 key does not fit" : unfit.count() + " keys do not fit"));
+    }
+    return unfit;
+  }
+
+  private static Keyspaces overlaid(Keyspaces lower, Keyspaces upper) {
+    Keyspaces all = lower;
+    for (Keyspace keyspace : upper.all()) {
+      all = all.with(keyspace);
+    }
+    return all;
+  }
+
+  /** A node checks the user's rights before it refuses the empty part. */
+  private void requireRightToLoad() throws IOException {
+    if (target.ask("RESTORER", "LOAD", options.prefix(), "KEEP", "") instanceof Reply.Error e
+        && e.text().startsWith("NOPERM")) {
+      throw new IOException("nothing was restored, because the target answers: " + e.text());
+    }
+  }
+
+  private static void requireShort(String what, List<byte[]> all, String kind, TargetLimits limits)
+      throws IOException {
+    int longest = all.stream().mapToInt(code -> code.length).max().orElse(0);
+    if (longest > limits.maxValueBytes()) {
+      throw refused(what + " needs a max-value-size of " + longest, kind);
+    }
+  }
+
+  /** Only the engine of the node at hand is known here. The cluster checks all at the change. */
+  private void requireFitForLinearizable() throws IOException {
+    List<Map<String, String>> members =
+        Replies.pairs(Replies.text(Retries.call(target, "RING", "NODES")));
+    Reply engine = Replies.items(Retries.call(target, "CONFIG", "GET", "storage.engine"), 2).get(1);
+    if (Replies.text(engine).equals("memory")
+        && members.stream().anyMatch(member -> "yes".equals(member.get("self")))) {
+      throw refused(Consistency.NOT_DURABLE, "keyspaces");
+    } else if (members.size() < Consistency.STRICT_COPIES) {
+      throw refused(Consistency.TOO_FEW_MEMBERS, "keyspaces");
+    }
+  }
+
+  private static IOException refused(String reason, String kind) {
+    return new IOException(
+        "nothing was restored, because %s; --skip %s leaves them out".formatted(reason, kind));
+  }
+}
