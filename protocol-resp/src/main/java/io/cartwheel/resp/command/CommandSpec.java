@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * @param arity as in Redis: exact, or minus the least number of words
  * @param flags Redis's words: write, readonly, fast, loading, stale, noscript, no_auth, admin...
  * @param isWrite whether write is among them
- * @param valueWords a call of at least so many words may be answered with the values of its keys
- * @param hasUnboundedReply whether its reply can be far longer than those values
+ * @param replyLength how long its reply can be
+ * @param hasUnboundedReply whether its reply can be far longer than the values of its keys
  * @param firstKey index of the first key, 0 for none
  * @param lastKey index of the last, negative counted from the end
  * @param keyStep from key to key
@@ -47,7 +47,7 @@ public record CommandSpec(
     int arity,
     Set<String> flags,
     boolean isWrite,
-    int valueWords,
+    ReplyLength replyLength,
     boolean hasUnboundedReply,
     int firstKey,
     int lastKey,
@@ -148,9 +148,9 @@ public record CommandSpec(
     return keySpecs.isEmpty() ? Set.of() : keySpecs.get(0).flags();
   }
 
-  /** Whether a call of this many words may be answered with the values of its keys. */
-  public boolean answersValues(int argc) {
-    return argc >= valueWords;
+  /** Whether this call's reply may be as long as stored data. */
+  public boolean mayHaveLongReply(byte[][] argv) {
+    return replyLength.mayBeLong(argv);
   }
 
   /** What a call of this command wants done; if its words are wrong, the answer that says so. */
@@ -191,12 +191,25 @@ public record CommandSpec(
 
   /** The same command, with its handler and those of its subcommands wrapped. */
   public CommandSpec withHandlers(UnaryOperator<Handler> wrap) {
+    return copy(
+        replyLength,
+        handler == null ? null : wrap.apply(handler),
+        subcommand -> subcommand.withHandlers(wrap));
+  }
+
+  /** The same command and subcommands, with the length of reply that each name maps to. */
+  public CommandSpec withReplyLengths(Function<String, ReplyLength> lengthOf) {
+    return copy(lengthOf.apply(name), handler, subcommand -> subcommand.withReplyLengths(lengthOf));
+  }
+
+  private CommandSpec copy(
+      ReplyLength length, @Nullable Handler newHandler, UnaryOperator<CommandSpec> change) {
     return new CommandSpec(
         name,
         arity,
         flags,
         isWrite,
-        valueWords,
+        length,
         hasUnboundedReply,
         firstKey,
         lastKey,
@@ -208,8 +221,8 @@ public record CommandSpec(
         aclCategories,
         tips,
         docs,
-        handler == null ? null : wrap.apply(handler),
-        subcommands.stream().map(subcommand -> subcommand.withHandlers(wrap)).toList());
+        newHandler,
+        subcommands.stream().map(change).toList());
   }
 
   /** Where the {@link #namedKeys} are among the words. */
@@ -405,7 +418,7 @@ public record CommandSpec(
           arity,
           flags,
           flags.contains("write"),
-          valueWords(),
+          ReplyLength.ANY,
           hasUnboundedReply,
           firstKey,
           lastKey,
@@ -426,15 +439,6 @@ public record CommandSpec(
         return Order.KEYS;
       }
       return allCategories().contains("admin") ? Order.ADMIN : Order.LOCAL;
-    }
-
-    /** A SET reads its key only if it has options. */
-    private int valueWords() {
-      Set<String> keyFlags = keySpecs.isEmpty() ? Set.of() : keySpecs.get(0).flags();
-      if (!keyFlags.contains("access")) {
-        return Integer.MAX_VALUE;
-      }
-      return keyFlags.contains(VARIABLE_FLAGS) ? 4 : 0;
     }
 
     /** In order, as COMMAND shows them, but looked up by hash: that happens for every command. */

@@ -48,6 +48,7 @@ public final class FrontMetrics {
           counter(
               "connections.abandoned",
               "connections whose commands were dropped because their clients gave up"),
+          counter("connections.stuck", "times that a defect left a command waiting for nothing"),
           gauge("flush.running", "FLUSHALL and FLUSHDB commands that run at this node"),
           gauge("flush.partitions-left", "partitions that this node's flushes have yet to finish"),
           counter("flush.keys", "keys that this node's flushes have deleted"),
@@ -72,6 +73,7 @@ public final class FrontMetrics {
   public final Counter connectionsEvicted;
   public final Counter connectionsShed;
   public final Counter connectionsAbandoned;
+  public final Counter connectionsStuck;
   public final Counter flushes;
   public final Counter flushPartitionsLeft;
   public final Counter flushedKeys;
@@ -105,6 +107,7 @@ public final class FrontMetrics {
     connectionsEvicted = registry.counter("connections.evicted");
     connectionsShed = registry.counter("connections.shed");
     connectionsAbandoned = registry.counter("connections.abandoned");
+    connectionsStuck = registry.counter("connections.stuck");
     flushes = registry.counter("flush.running");
     flushPartitionsLeft = registry.counter("flush.partitions-left");
     flushedKeys = registry.counter("flush.keys");

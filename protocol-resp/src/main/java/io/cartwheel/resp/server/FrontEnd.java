@@ -57,7 +57,6 @@ public final class FrontEnd {
   /** A command that has had no answer for this long is logged: the deadlines are far shorter. */
   private static final long SLOW_MILLIS = 60_000;
 
-  private final ServerLimits limits;
   private final SessionRegistry registry;
   private final ClientIds ids;
   private final ClientCensus census;
@@ -72,7 +71,6 @@ public final class FrontEnd {
       CommandTable commands,
       List<? extends ChannelLoop> loops,
       ServerLimits limits) {
-    this.limits = limits;
     ClientBudget budget =
         new ClientBudget(backend.config()::clientsMaxMemoryBytes, backend.memory());
     Pause pause = new Pause(backend.clock());
@@ -218,7 +216,7 @@ public final class FrontEnd {
             ids.next(),
             text(channel, channel.remoteAddress()),
             text(channel, channel.localAddress()));
-    Session session = new Session(channel, scheduler, face, limits, identity);
+    Session session = new Session(channel, scheduler, face, identity);
     registry.add(session);
     scheduler.add(session);
     channel.pipeline().addLast(new SessionHandler(session, scheduler, registry));

@@ -19,10 +19,9 @@ import io.cartwheel.resp.server.dispatch.SessionIntake;
 import io.cartwheel.resp.server.dispatch.SessionReplies;
 import io.cartwheel.resp.server.dispatch.SessionShedding;
 import io.cartwheel.resp.server.flow.ClientMemory;
-import io.cartwheel.resp.server.flow.ReadGate;
-import io.cartwheel.resp.server.flow.ServerLimits;
 import io.cartwheel.resp.server.flow.SessionBudget;
 import io.cartwheel.resp.server.flow.SessionScheduler;
+import io.cartwheel.resp.server.flow.Wakeup;
 import io.cartwheel.resp.server.io.SessionInput;
 import io.cartwheel.resp.server.io.SessionOutput;
 import io.cartwheel.resp.server.io.SessionWatchdog;
@@ -62,6 +61,10 @@ final class Session implements SessionTurn.Host {
   private final SessionWatchdog watch;
   private final SessionMemory memory;
   private final SessionTurn turn;
+  private final StuckDetector stuck;
+
+  /** What the last turn has named. */
+  private Wakeup awaited = Wakeup.INPUT;
 
   /** Whether it is having its turn. */
   private boolean running;
@@ -86,7 +89,6 @@ final class Session implements SessionTurn.Host {
       Channel channel,
       SessionScheduler scheduler,
       NodeServices services,
-      ServerLimits limits,
       ClientState.Identity identity) {
     this.channel = channel;
     this.scheduler = scheduler;
@@ -118,7 +120,9 @@ final class Session implements SessionTurn.Host {
         new SessionMemory(
             budget,
             new SessionMemory.Parts(client, input, intake.paused(), replies, pushes, output));
-    this.turn = new SessionTurn(this, scheduler, new ReadGate(limits), intake, commands, memory);
+    this.turn =
+        new SessionTurn(this, scheduler, intake, commands, memory, new ReplyCredit(memory, watch));
+    this.stuck = new StuckDetector(memory.parts, commands);
   }
 
   private long incompleteBytes() {
@@ -324,8 +328,8 @@ final class Session implements SessionTurn.Host {
     await();
   }
 
-  /** Closes the connection at once because others need its memory. From any thread. */
-  void evict() {
+  @Override
+  public void evict() {
     metrics.connectionsEvicted.inc();
     breakOff("takes " + takenBytes() + " bytes and memory is short (clients.max-memory)");
   }
@@ -388,7 +392,8 @@ final class Session implements SessionTurn.Host {
     running = true;
     mayBeLate &= input.isParsed();
     try {
-      waiting = turn.run(most);
+      awaited = turn.run(most);
+      waiting = awaited.isQueued();
       if (gone) {
         drop();
       }
@@ -474,6 +479,7 @@ final class Session implements SessionTurn.Host {
   @Override
   public void onSecond(long slowMillis) {
     commands.reportSlow(slowMillis);
+    rescueIfStuck();
     boolean hasCommands = replies.first() != null;
     String reason = watch.onSecond(hasCommands, client.isSubscribed());
     memory.onSecond(watch.silentMillis());
@@ -494,6 +500,23 @@ final class Session implements SessionTurn.Host {
             && watch.silentMillis() >= idleTimeoutMillis;
     if (isIdle || (closing && watch.secondsStill() > CLOSE_SECONDS)) {
       disconnect();
+    }
+  }
+
+  /** Another turn mends a lost wake-up. Otherwise a close spares the client an endless wait. */
+  private void rescueIfStuck() {
+    int seconds = stuck.onSecond(awaited, waiting);
+    if (seconds == 1) {
+      metrics.connectionsStuck.inc();
+      LOG.error(
+          "client {} is stuck, which is a defect: it waits for {} with {} commands unanswered",
+          client.identity.address(),
+          awaited,
+          replies.count());
+      waiting = true;
+      scheduler.await(this);
+    } else if (seconds > 1) {
+      breakOff("is still stuck");
     }
   }
 }

@@ -85,9 +85,14 @@ final class SessionMemory {
     return budget.isDebtor() && incompleteBytes() == 0;
   }
 
+  /** Whether the session may add to so many bytes of replies. */
+  boolean mayHold(long replyBytes) {
+    return budget.mayGrow(replyBytes);
+  }
+
   /** A debtor begins no further request before it has repaid. */
-  boolean mayParse(long outputBytes) {
-    if (!budget.mayGrow(outputBytes)) {
+  boolean mayParse() {
+    if (!mayHold(parts.output.waitingBytes() + parts.replies.replyBytes())) {
       return false;
     } else if (hasUsedOverdraft()) {
       count();

@@ -1,6 +1,7 @@
 package io.cartwheel.resp.server;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.memory.NodeMemory;
@@ -12,6 +13,7 @@ import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.CommandSpec.Order;
 import io.cartwheel.resp.command.CommandTable;
 import io.cartwheel.resp.command.Handler;
+import io.cartwheel.resp.command.ReplyLength;
 import io.cartwheel.resp.command.ServerFacts;
 import io.cartwheel.resp.command.ServerMode;
 import io.cartwheel.resp.command.catalogue.Commands;
@@ -124,18 +126,18 @@ final class TestServer implements AutoCloseable {
 
   private List<CommandSpec> commands(CommandTable table) {
     List<CommandSpec> all = new ArrayList<>(Commands.table().all());
-    all.add(CommandSpec.command("hold", 2).flags("write").key("RW").build("", this::hold));
-    all.add(
-        CommandSpec.command("holdmany", -2)
-            .flags("write")
-            .keys(1, -1, 1, "RW")
-            .build("", this::hold));
-    all.add(CommandSpec.command("peek", 2).flags("readonly").key("RO").build("", this::hold));
-    all.add(CommandSpec.command("holdall", 1).order(Order.ALL).build("", this::hold));
+    all.add(holding(CommandSpec.command("hold", 2).flags("write").key("RW")));
+    all.add(holding(CommandSpec.command("holdmany", -2).flags("write").keys(1, -1, 1, "RW")));
+    all.add(holding(CommandSpec.command("peek", 2).flags("readonly").key("RO")));
+    all.add(holding(CommandSpec.command("holdall", 1).order(Order.ALL)));
     all.add(CommandSpec.command("boom", 1).build("", TestServer::boom));
     all.add(CommandSpec.command("later", 1).build("", TestServer::later));
     all.add(CommandSpec.command("big", 2).build("", Handler.local(TestServer::big)));
     return all;
+  }
+
+  private CommandSpec holding(CommandSpec.Builder command) {
+    return command.build("", this::hold).withReplyLengths(name -> ReplyLength.SHORT);
   }
 
   /** A call that waits for its answer. */
@@ -205,6 +207,7 @@ final class TestServer implements AutoCloseable {
       if (broken.get() != null) {
         throw new AssertionError("a loop broke", broken.get());
       }
+      assertEquals(0, metrics.counter("connections.stuck").getCount(), "stuck connections");
       awaitMemoryReleased();
     } finally {
       loops.close();

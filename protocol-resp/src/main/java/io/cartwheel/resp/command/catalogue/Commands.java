@@ -75,6 +75,7 @@ public final class Commands {
     all.addAll(ServerCommands.specs());
     all.addAll(ClusterCommands.specs());
     all.addAll(RingCommands.specs());
+    all.replaceAll(ShortReplies::mark);
     return all;
   }
 

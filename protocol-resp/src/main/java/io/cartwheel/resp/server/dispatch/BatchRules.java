@@ -87,10 +87,11 @@ final class BatchRules {
   }
 
   /** The oldest command, and those after it that could run with it. */
-  static List<PendingCall> candidates(PendingCall oldest, SessionReplies replies) {
+  static List<PendingCall> candidates(
+      PendingCall oldest, SessionReplies replies, ValueEstimate estimate) {
     List<PendingCall> calls = new ArrayList<>(List.of(oldest));
-    long valueBytes = replies.hasReadValues() ? replies.recentBytes() : 0;
-    long replyBytes = replies.untakenBytes() + replies.replyBytes();
+    long valueBytes = estimate.recentBytesOr(0);
+    long replyBytes = replies.backlogBytes();
     long bytes = oldest.bytes;
     for (Ticket next = oldest.next; next != null && !next.hasBegun; next = next.next) {
       PendingCall call = (PendingCall) next;

@@ -61,6 +61,9 @@ public interface Connection {
   /** Closes the connection at once, and logs why. From any thread. */
   void breakOff(String reason);
 
+  /** Closes the connection at once because memory is short. From any thread. */
+  void evict();
+
   /** What it takes of the node's memory. From any thread, each number as of some moment. */
   ClientMemory memory();
 }

@@ -2,15 +2,21 @@ package io.cartwheel.resp.server.dispatch;
 
 import io.cartwheel.resp.server.dispatch.PendingCall.State;
 import io.cartwheel.resp.server.flow.SessionBudget;
+import io.cartwheel.resp.server.flow.Wakeup;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The memory for one session's long replies, out of its {@link SessionBudget}. A read whose reply
- * does not fit runs again, and memory that becomes free meanwhile is reserved for it. On the
- * session's loop.
+ * does not fit runs again, and memory that becomes free meanwhile is reserved for it. A write, a
+ * script or an EXEC cannot run again, so it reserves memory before it begins. On the session's
+ * loop.
  */
 final class ReplyBudget {
   private final SessionBudget budget;
   private final SessionReplies replies;
+
+  /** The oldest command, while it queues for memory in order to begin. */
+  private @Nullable PendingCall queued;
 
   ReplyBudget(SessionBudget budget, SessionReplies replies) {
     this.budget = budget;
@@ -42,9 +48,39 @@ final class ReplyBudget {
     }
   }
 
+  /**
+   * Reserves memory for the expected reply of a command that cannot run again.
+   *
+   * @return what the command has to wait for; null if it may begin
+   */
+  @Nullable Wakeup reserveBeforeRun(PendingCall call, long expectedBytes) {
+    if (call == queued) {
+      return Wakeup.MEMORY;
+    }
+    long bytes = budget.reservationFor(expectedBytes);
+    boolean isAwaited = replies.isAwaited(call);
+    if (isAwaited ? budget.take(bytes, replies.wordBytes(), call) : budget.takeAhead(bytes)) {
+      promise(call, bytes);
+      return null;
+    }
+    queued = isAwaited ? call : queued;
+    return isAwaited ? Wakeup.MEMORY : Wakeup.REPLY;
+  }
+
+  /** Whether the call will be told when there is memory for it. */
+  boolean isQueued(PendingCall call) {
+    return call == queued || call.state() == State.AWAITING_MEMORY;
+  }
+
+  /** Whether a reply has so far exceeded its reservation that keeping it would risk the heap. */
+  boolean isOverrunBy(PendingCall call, long bytes) {
+    return bytes > call.budgetBytes && budget.isOverrunWith(bytes);
+  }
+
   /** Room has been taken for a command that had found none; it is reserved. */
   void onFound(PendingCall call, long bytes) {
     budget.onTaken(bytes);
+    queued = call == queued ? null : queued;
     if (call.state() == State.AWAITING_MEMORY) {
       call.moveTo(State.POSTPONED);
     }
@@ -66,6 +102,7 @@ final class ReplyBudget {
   void forget(PendingCall call) {
     release(call);
     budget.forget(call);
+    queued = call == queued ? null : queued;
   }
 
   private void promise(PendingCall call, long bytes) {

@@ -30,17 +30,18 @@ final class RunningCalls implements PendingCall.Host {
   final PlanExecutor executor;
   final CommandObserver observer;
   final SessionShedding shedding;
+  final ValueEstimate estimate = new ValueEstimate();
+  final ReplyBudget budget;
 
   private final Connection connection;
   private final SessionScheduler scheduler;
   private final CommandOrder order;
   private final SessionReplies replies;
-  private final ReplyBudget budget;
   private final Threshold longReplyBytes;
   private final CollectedReplies collected;
 
-  /** How many of the calls may be answered with values. */
-  private int values;
+  /** How many of the calls may have long replies. */
+  private int longReplies;
 
   private boolean isDropped;
 
@@ -72,8 +73,8 @@ final class RunningCalls implements PendingCall.Host {
     this.collected = new CollectedReplies(connection, budget, replies);
   }
 
-  int values() {
-    return values;
+  int longReplies() {
+    return longReplies;
   }
 
   /** Whether the client is gone, so that no further call begins. */
@@ -87,7 +88,7 @@ final class RunningCalls implements PendingCall.Host {
     if (call.travels()) {
       scheduler.begin(call.weight(), call.longBytes(), call.begunNanos);
     }
-    values += call.answersValues ? 1 : 0;
+    longReplies += call.mayHaveLongReply ? 1 : 0;
     observer.onBegun(call);
   }
 
@@ -99,7 +100,7 @@ final class RunningCalls implements PendingCall.Host {
   /** The batch has not run the call. */
   void leaveBatch(PendingCall call) {
     call.moveTo(State.WAITING);
-    values -= call.answersValues ? 1 : 0;
+    longReplies -= call.mayHaveLongReply ? 1 : 0;
     if (!isDropped) {
       order.leaveBatch(call);
     }
@@ -174,6 +175,9 @@ final class RunningCalls implements PendingCall.Host {
       }
       return;
     }
+    if (!isRepeatable && !isDropped && !client.isNoEvict() && budget.isOverrunBy(call, bytes)) {
+      connection.evict();
+    }
     if (call.isItem() && reply instanceof Reply.Error error && !isDropped) {
       connection.breakOff("was promised more values than could be read: " + error.text());
     }
@@ -207,7 +211,7 @@ final class RunningCalls implements PendingCall.Host {
       postpone(call, longReplyBytes.value());
     } else {
       leaveWindow(call, scheduler.time.nanos());
-      values -= call.answersValues ? 1 : 0;
+      longReplies -= call.mayHaveLongReply ? 1 : 0;
       budget.release(call);
       call.answerBy(items);
     }
@@ -244,7 +248,7 @@ final class RunningCalls implements PendingCall.Host {
   }
 
   private void onMemory(PendingCall call, long bytes) {
-    if (isTooLate(call)) {
+    if (isTooLate(call) || shedding.isCancelled(call)) {
       budget.refuse(bytes);
     } else {
       budget.onFound(call, bytes);
@@ -296,9 +300,9 @@ final class RunningCalls implements PendingCall.Host {
   }
 
   private void onValue(PendingCall call, long bytes) {
+    longReplies -= call.mayHaveLongReply ? 1 : 0;
     if (call.answersValues) {
-      values--;
-      replies.onValue(bytes);
+      estimate.onReply(call, bytes);
       scheduler.onValue(bytes);
     }
   }

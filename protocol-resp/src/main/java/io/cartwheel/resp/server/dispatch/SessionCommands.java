@@ -9,6 +9,9 @@ import io.cartwheel.resp.server.dispatch.PendingCall.State;
 import io.cartwheel.resp.server.flow.ReadGate;
 import io.cartwheel.resp.server.flow.SessionBudget;
 import io.cartwheel.resp.server.flow.SessionScheduler;
+import io.cartwheel.resp.server.flow.SessionThreshold;
+import io.cartwheel.resp.server.flow.Wakeup;
+import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
@@ -67,7 +70,7 @@ public final class SessionCommands {
     return running.shedding;
   }
 
-  /** The next command that may begin, or null. */
+  /** The oldest call that waits for no other one, or null. */
   public @Nullable PendingCall peek() {
     PendingCall first = replies.first();
     boolean again =
@@ -104,6 +107,7 @@ public final class SessionCommands {
 
   /** Passes over the command that {@link #peek} has returned, because it is cancelled. */
   public void skip(PendingCall next) {
+    running.budget.forget(next);
     if (!tracked.remove(next)) {
       order.poll();
     }
@@ -135,8 +139,8 @@ public final class SessionCommands {
     if (!(order.hasWaiting() || next.order() == Order.SCRIPT) || !mayLeadBatch(next)) {
       return false;
     }
-    batch =
-        ConnectionBatch.of(running, scheduler, BatchRules.candidates(next, replies), onBatchEnded);
+    List<PendingCall> candidates = BatchRules.candidates(next, replies, running.estimate);
+    batch = ConnectionBatch.of(running, scheduler, candidates, onBatchEnded);
     if (batch == null) {
       return false;
     }
@@ -175,27 +179,55 @@ public final class SessionCommands {
   }
 
   /**
-   * Whether this command may begin, given the values that it may answer with. The one that the
-   * client waits for is held back only by replies that the client has yet to take.
+   * Applies back-pressure to a call whose reply may be long. The oldest one is held back only by
+   * replies that the client has yet to take, and by other clients' memory.
+   *
+   * @return what the call has to wait for; null if it may begin
    */
-  public boolean mayBegin(PendingCall next, ReadGate gate) {
+  public @Nullable Wakeup backPressure(PendingCall next, ReadGate gate) {
+    ValueEstimate estimate = running.estimate;
     if (next.item != null && next.item.whole().pages() != null) {
-      next.movedBytes = Math.max(Plan.Pages.PAGE_BYTES, replies.recentBytes());
-      return true;
+      next.movedBytes = Math.max(Plan.Pages.PAGE_BYTES, estimate.recentBytes());
+      return null;
     }
-    if (!next.answersValues) {
-      return true;
+    if (!next.mayHaveLongReply) {
+      return null;
     }
-    // A crowd of new clients often wants the same large value.
-    long expectedBytes =
-        replies.hasReadValues() ? replies.recentBytes() : scheduler.recentValueBytes();
-    next.movedBytes = Math.max(next.bytes, expectedBytes);
+    long expectedBytes = 0;
+    if (next.answersValues) {
+      // A crowd of new clients often wants the same large value.
+      expectedBytes = estimate.recentBytesOr(scheduler.recentValueBytes());
+      next.movedBytes = Math.max(next.bytes, expectedBytes);
+    }
     if (next.isItem() || next.budgetBytes > 0) {
-      return true;
+      return null;
     }
-    boolean isFirst = next == replies.first();
-    long outputBytes = replies.untakenBytes() + (isFirst ? 0 : replies.replyBytes());
-    return gate.admitsValue(outputBytes, isFirst ? 0 : running.values(), replies.recentBytes());
+    boolean isAdmitted =
+        next == replies.first()
+            ? gate.admitsValue(replies.untakenBytes(), 0, estimate.recentBytes())
+            : gate.admitsValue(
+                replies.backlogBytes(), running.longReplies(), estimate.cautiousBytes(next));
+    if (!isAdmitted) {
+      return Wakeup.REPLY;
+    }
+    // A blocked command would keep its reservation for as long as its client likes.
+    boolean reserves =
+        !next.isRead()
+            && !next.mayBlock()
+            && scheduler
+                .thresholds
+                .get(SessionThreshold.LONG_REPLY_BYTES)
+                .isExceededBy(expectedBytes);
+    return reserves ? running.budget.reserveBeforeRun(next, expectedBytes) : null;
+  }
+
+  /** Whether the oldest unanswered call waits for the cluster or for memory, not for a turn. */
+  public boolean isOldestUnderWay() {
+    PendingCall first = replies.first();
+    return first != null
+        && (first.state().isRunning()
+            || running.budget.isQueued(first)
+            || (first.state() == State.TRACKING && !tracked.contains(first)));
   }
 
   /** Whether the oldest command's reply is made by items. */
@@ -210,11 +242,12 @@ public final class SessionCommands {
    */
   public boolean nextItem(ReadGate gate) {
     PendingCall owner = replies.byItems();
-    if (owner == null) {
+    if (owner == null || item != null) {
       return false;
     }
     if (owner.items().hasNext()) {
-      if (!gate.admitsValue(replies.untakenBytes(), replies.items(), replies.recentBytes())) {
+      if (!gate.admitsValue(
+          replies.untakenBytes(), replies.items(), running.estimate.recentBytes())) {
         return false;
       }
       item = replies.enterItem();

@@ -14,14 +14,8 @@ import org.jspecify.annotations.Nullable;
  * except for the numbers.
  */
 public final class SessionReplies {
-  /** A new client's values are assumed to be this large, until some have been read. */
-  private static final int UNKNOWN_BYTES = 64 * 1024;
-
   /** A client that has left no more than this untaken is keeping up. */
   private static final int NEARLY_NOTHING_BYTES = 64 * 1024;
-
-  /** One large reply is forgotten after a few dozen small ones. */
-  private static final int FORGET_SHARE = 8;
 
   private final SessionOutput output;
   private final ArrayDeque<PendingCall> pending = new ArrayDeque<>();
@@ -34,6 +28,7 @@ public final class SessionReplies {
 
   private final ArrayDeque<Between> between = new ArrayDeque<>(1);
   private long entered;
+  private long sent;
   private long bursts;
 
   /** The burst of the oldest reply that has not left. */
@@ -44,8 +39,7 @@ public final class SessionReplies {
 
   private long wordBytes;
   private long replyBytes;
-  private boolean anyValue;
-  private long recentBytes = UNKNOWN_BYTES;
+  private long creditBytes;
   private boolean off;
   private boolean skipNext;
 
@@ -99,14 +93,9 @@ public final class SessionReplies {
     replyBytes += bytes;
   }
 
-  /** One value has been read, or several, of this length together. */
-  void onValue(long bytes) {
-    recentBytes = anyValue ? Math.max(bytes, recentBytes - recentBytes / FORGET_SHARE) : bytes;
-    anyValue = true;
-  }
-
-  /** Hands over all replies that wait for no earlier one. */
-  public void send() {
+  /** Hands over all replies that wait for no earlier one; returns whether there were any. */
+  public boolean send() {
+    long sentBefore = sent;
     PendingCall first = first();
     for (; first != null && first.reply != null; first = first()) {
       (first.isItem() ? items : pending).poll();
@@ -120,6 +109,7 @@ public final class SessionReplies {
       }
       // A command that has waited is in the old generation, and would get its reply promoted too.
       first.reply = null;
+      sent++;
       sendBetween();
     }
     // A later burst may come from another user of a shared connection, so no reply waits for it.
@@ -127,6 +117,7 @@ public final class SessionReplies {
         first != null
             && first.state().isRunning()
             && (first.isItem() || first.burst == unsentBurst));
+    return sent != sentBefore;
   }
 
   /** What is pushed from now on leaves after the reply to this command. */
@@ -217,12 +208,22 @@ public final class SessionReplies {
 
   /** Whether this is the oldest command, and the client has taken the replies before it. */
   boolean isAwaited(PendingCall call) {
-    return first() == call && output.waitingBytes() <= NEARLY_NOTHING_BYTES;
+    return first() == call && untakenBytes() <= NEARLY_NOTHING_BYTES;
   }
 
-  /** How many bytes have been handed over and not taken. */
+  /** So many bytes of replies may stay unread without holding back any command. */
+  public void setCredit(long bytes) {
+    creditBytes = bytes;
+  }
+
+  /** How many bytes beyond the credit have been handed over and not taken. */
   long untakenBytes() {
-    return output.waitingBytes();
+    return Math.max(0, output.waitingBytes() - creditBytes);
+  }
+
+  /** The same, together with the replies that wait for earlier ones. */
+  public long backlogBytes() {
+    return Math.max(0, output.waitingBytes() + replyBytes - creditBytes);
   }
 
   /** Whether part of an array has been handed over, so that nothing else may come now. */
@@ -247,6 +248,11 @@ public final class SessionReplies {
     return entered;
   }
 
+  /** How many replies and items have ever been handed over. */
+  public long sent() {
+    return sent;
+  }
+
   public int count() {
     return pending.size();
   }
@@ -259,14 +265,5 @@ public final class SessionReplies {
   /** How many bytes the replies take that wait for earlier ones. */
   public long replyBytes() {
     return replyBytes;
-  }
-
-  /** About how large the larger of the latest replies with values were. */
-  long recentBytes() {
-    return recentBytes;
-  }
-
-  boolean hasReadValues() {
-    return anyValue;
   }
 }

@@ -116,9 +116,13 @@ public final class SessionShedding {
     }
   }
 
+  boolean isCancelled(PendingCall call) {
+    return call.number >= firstCancelled;
+  }
+
   public Verdict judge(PendingCall call) {
     boolean isAbandoned = client.caller().isAbandoned();
-    if (call.number >= firstCancelled) {
+    if (isCancelled(call)) {
       return Verdict.SKIP;
     } else if (isAbandoned && call.isUntouched()) {
       refuse(call, Failures.ABANDONED);

@@ -100,6 +100,11 @@ public final class ClientBudget implements ClientsMemory {
     return ownBytes <= LITTLE_BYTES || ownBytes < GREED * (maxBytes() - takenBytes.get());
   }
 
+  /** Whether more is taken than the limit and the overdraft for the longest MULTI together. */
+  boolean isOverrun() {
+    return takenBytes.get() - maxBytes() > maxBytes() / 2;
+  }
+
   /** This much more has been taken, whether or not there was room; given back if it is negative. */
   @Override
   public void count(long changeBytes) {

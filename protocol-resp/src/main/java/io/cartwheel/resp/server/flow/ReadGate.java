@@ -1,6 +1,7 @@
 package io.cartwheel.resp.server.flow;
 
 import io.cartwheel.cluster.threshold.Threshold;
+import io.cartwheel.cluster.threshold.Thresholds;
 
 /**
  * Decides how far ahead of one client this node works. No more commands are parsed while too many
@@ -8,7 +9,7 @@ import io.cartwheel.cluster.threshold.Threshold;
  * take; what it sends then waits as it came. And no more values are read ahead than a few of the
  * latest size. Immutable.
  */
-public record ReadGate(ServerLimits limits) {
+public record ReadGate(Thresholds<SessionThreshold> thresholds) {
   /** How many large values are read at once, if they fit. */
   private static final int FEW_VALUES = 4;
 
@@ -43,6 +44,6 @@ public record ReadGate(ServerLimits limits) {
   }
 
   private Threshold threshold(SessionThreshold name) {
-    return limits.thresholds().get(name);
+    return thresholds.get(name);
   }
 }

@@ -11,6 +11,12 @@ public final class SessionBudget {
   /** A connection that holds less is not in the way of others while it waits. */
   private static final int HOLDING_BYTES = 32 * 1024;
 
+  /** No estimate reserves more than one part in this many of the clients' memory. */
+  private static final int RESERVED_SHARE = 8;
+
+  /** A connection that holds less than one part in this many is not the cause of an overrun. */
+  private static final int HARMLESS_SHARE = 64;
+
   private final SessionScheduler scheduler;
   private final LongSupplier incompleteBytes;
   private final Taker onTurn;
@@ -98,6 +104,18 @@ public final class SessionBudget {
     boolean found = scheduler.budget.takeAhead(bytes);
     takenBytes += found ? bytes : 0;
     return found;
+  }
+
+  /** How much to reserve for a reply of this estimated length. */
+  public long reservationFor(long expectedBytes) {
+    return Math.min(expectedBytes, scheduler.budget.maxBytes() / RESERVED_SHARE);
+  }
+
+  /** Whether so many more bytes would add noticeably to an {@link ClientBudget#isOverrun}. */
+  public boolean isOverrunWith(long bytes) {
+    return bytes > HOLDING_BYTES
+        && takenBytes + bytes > scheduler.budget.maxBytes() / HARMLESS_SHARE
+        && scheduler.budget.isOverrun();
   }
 
   /** There is room now for what had found none. */

@@ -190,6 +190,11 @@ public final class SessionInput implements ClientBudget.Taker {
     return readBytes;
   }
 
+  /** How many bytes have ever become words of commands. */
+  public long parsedBytes() {
+    return readBytes - queryBytes();
+  }
+
   /** How many bytes have arrived that are not yet a word of a command. */
   public long queryBytes() {
     return decoder.queryBytes() + backlog.bytes();

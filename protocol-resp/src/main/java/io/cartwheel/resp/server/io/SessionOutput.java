@@ -129,6 +129,11 @@ public final class SessionOutput {
     return queueBytes > 0;
   }
 
+  /** As {@link SendProgress#probeIdleMillis}. */
+  long probeIdleMillis() {
+    return SendProgress.probeIdleMillis(channel);
+  }
+
   /** How many bytes have ever left, exactly. */
   public long sentBytes() {
     ChannelOutboundBuffer queue = channel.unsafe().outboundBuffer();

@@ -34,7 +34,7 @@ public final class SessionWatchdog {
 
   /** Whether the client has taken nothing of its replies for a while. */
   public boolean isDeaf() {
-    return deaf;
+    return deaf && output.isStuck() && output.sentBytes() == sentAtTick;
   }
 
   /** For how long it has been the client's turn, without a byte from it or to it. */
@@ -66,6 +66,9 @@ public final class SessionWatchdog {
     secondsStill = isItsTurn && moved == movedAtSecond ? secondsStill + 1 : 0;
     secondsSilent = moved == movedAtSecond ? secondsSilent + 1 : 0;
     movedAtSecond = moved;
+    if (secondsStill > 0 && output.isStuck()) {
+      secondsStill = (int) Math.min(secondsStill, output.probeIdleMillis() / MILLIS_PER_SECOND);
+    }
     if (output.isStuck() && secondsStill * MILLIS_PER_SECOND >= config.stallTimeoutMillis()) {
       return "does not read: it has taken nothing for "
           + secondsStill

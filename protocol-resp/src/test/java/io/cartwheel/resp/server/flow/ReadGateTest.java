@@ -8,13 +8,11 @@ import org.junit.jupiter.api.Test;
 class ReadGateTest {
   private final ReadGate gate =
       new ReadGate(
-          ServerLimits.of(1_000)
-              .withThresholds(
-                  SessionThreshold.STANDARD
-                      .with(SessionThreshold.PENDING_COMMANDS, 8)
-                      .with(SessionThreshold.PENDING_BYTES, 1000)
-                      .with(SessionThreshold.UNTAKEN_BYTES, 100)
-                      .with(SessionThreshold.AHEAD_BYTES, 4000)));
+          SessionThreshold.STANDARD
+              .with(SessionThreshold.PENDING_COMMANDS, 8)
+              .with(SessionThreshold.PENDING_BYTES, 1000)
+              .with(SessionThreshold.UNTAKEN_BYTES, 100)
+              .with(SessionThreshold.AHEAD_BYTES, 4000));
 
   @Test
   void commandsAreParsed_upToEachLimit() {
