@@ -5,10 +5,14 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /** A connection to a Redis and one to a node, which get the same commands and must answer alike. */
 final class TwinConnection implements AutoCloseable {
+  private static final int LOGGED_CHARS = 2_000;
+
+  private final UnaryOperator<String[]> forRedis;
   private final RawClient redis;
   private final RawClient node;
   private final long begunMillis = System.currentTimeMillis();
@@ -17,6 +21,14 @@ final class TwinConnection implements AutoCloseable {
   private final List<String[]> queued = new ArrayList<>();
 
   TwinConnection(int redisPort, int nodePort) throws IOException {
+    this(redisPort, nodePort, UnaryOperator.identity());
+  }
+
+  /**
+   * @param forRedis replaces a command that this Redis lacks by one with the same reply
+   */
+  TwinConnection(int redisPort, int nodePort, UnaryOperator<String[]> forRedis) throws IOException {
+    this.forRedis = forRedis;
     redis = new RawClient(redisPort);
     // A busy cluster may take several request timeouts.
     node = new RawClient(nodePort, 180_000);
@@ -30,7 +42,22 @@ final class TwinConnection implements AutoCloseable {
    * @return whether all were alike; if not, the connection is of no further use
    */
   boolean agreeOn(List<String> commands, List<String> log) throws IOException {
-    List<String[]> words = commands.stream().map(Script::words).toList();
+    return agreeOn(commands, commands.stream().map(Script::words).toList(), log);
+  }
+
+  /** The same for commands that are too long for a script. */
+  boolean agreeOnWords(List<String[]> words, List<String> log) throws IOException {
+    return agreeOn(words.stream().map(one -> cut(String.join(" ", one))).toList(), words, log);
+  }
+
+  private static String cut(String text) {
+    return text.length() <= LOGGED_CHARS
+        ? text
+        : text.substring(0, LOGGED_CHARS) + "... (" + text.length() + " bytes)";
+  }
+
+  private boolean agreeOn(List<String> commands, List<String[]> words, List<String> log)
+      throws IOException {
     ByteArrayOutputStream frames = new ByteArrayOutputStream();
     words.forEach(command -> frames.writeBytes(RawClient.encode(command)));
 
@@ -39,10 +66,10 @@ final class TwinConnection implements AutoCloseable {
     for (int i = 0; i < words.size(); i++) {
       String theirs = references.get(i);
 
-      log.add(commands.get(i) + " => " + RawClient.shown(theirs));
+      log.add(commands.get(i) + " => " + cut(RawClient.shown(theirs)));
       String ours = node.read();
       if (!agree(words.get(i), theirs, ours)) {
-        log.add("but Cartwheel: " + RawClient.shown(ours));
+        log.add("but Cartwheel: " + cut(RawClient.shown(ours)));
         return false;
       } else if (theirs.equals("+QUEUED\r\n")) {
         queued.add(words.get(i));
@@ -59,7 +86,7 @@ final class TwinConnection implements AutoCloseable {
     synchronized (TwinConnection.class) {
       for (String[] command : commands) {
         // One at a time: Redis 7.4 drops the error of a failed AUTH if earlier replies are unsent.
-        replies.add(redis.call(command));
+        replies.add(redis.call(forRedis.apply(command)));
       }
     }
     return replies;

@@ -95,5 +95,6 @@ public final class LocalCluster implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+    StuckConnections.assertNoneIn(output());
   }
 }

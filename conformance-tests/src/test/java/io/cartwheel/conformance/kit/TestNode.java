@@ -358,6 +358,7 @@ public final class TestNode {
       fail("interrupted");
     }
     endWasSeen = true;
+    StuckConnections.assertNoneIn(log());
     return process.exitValue();
   }
 
