@@ -19,6 +19,7 @@ import io.cartwheel.cluster.ring.ClusterLimits;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.Promise;
 import io.cartwheel.cluster.shard.Ring;
+import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.shard.Shards;
 import io.cartwheel.cluster.state.NodeState;
 import io.cartwheel.cluster.transport.Network;
@@ -234,6 +235,11 @@ public final class Node {
   /** For tests, on the shard's loop. */
   RowStore rows(int shard) {
     return data.replica.rows(shard);
+  }
+
+  /** For tests, each on its loop. */
+  List<Shard> shards() {
+    return data.shards;
   }
 
   /** Which of its replicas are current; for tests, on the loop of the partition's shard. */

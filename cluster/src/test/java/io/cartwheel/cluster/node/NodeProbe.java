@@ -25,6 +25,14 @@ public final class NodeProbe {
     return left == 0 ? null : left + " requests, calls and writes of the coordinators";
   }
 
+  /** What the node holds for clients' requests, other than memory, in words; null for nothing. */
+  public static String holdings(Node node) {
+    if (!node.shards().stream().allMatch(shard -> shard.locks().isEmpty())) {
+      return "locks";
+    }
+    return leftovers(node);
+  }
+
   /** Who owns a key, as the node sees it. */
   public static Owners ownersOf(Node node, Key key) {
     Ownership ownership = node.ring().ownership();

@@ -19,6 +19,7 @@ final class Clients {
   private final SplittableRandom random;
   private final List<Client> all = new ArrayList<>();
   private boolean loadIsOn;
+  private boolean areAway;
 
   /** Each client takes part in one of so many bursts, on average. */
   int burstsPerTurn = 1;
@@ -74,6 +75,11 @@ final class Clients {
 
   void setLoad(boolean on) {
     loadIsOn = on;
+  }
+
+  /** While they are away, no client connects or begins an operation, not even a worker. */
+  void setAway(boolean away) {
+    areAway = away;
   }
 
   /** Whether no client but the workers waits for a reply. */
@@ -132,6 +138,10 @@ final class Clients {
     }
 
     private void begin() {
+      if (areAway) {
+        awaitBurst();
+        return;
+      }
       if (connection == null || !connection.isOpen()) {
         connection =
             connection != null && connection.givenUp != null

@@ -13,8 +13,10 @@ import java.util.SplittableRandom;
  *
  * @param level of all keys outside the keyspaces of {@link SessionWorkload}
  * @param sites one or two clusters
+ * @param sizes the thresholds that are tiny
  */
-record Combination(long seed, Set<Feature> features, Consistency level, List<Setup> sites) {
+record Combination(
+    long seed, Set<Feature> features, Consistency level, List<Setup> sites, Sizes sizes) {
   private static final Map<Feature, Fault> FAULTS =
       Map.of(
           Feature.MOVES,
@@ -63,7 +65,11 @@ record Combination(long seed, Set<Feature> features, Consistency level, List<Set
       sites.add(site(1, seed, there, random));
     }
     return new Combination(
-        seed, features, features.contains(Feature.LEVELS) ? higher : Consistency.EVENTUAL, sites);
+        seed,
+        features,
+        features.contains(Feature.LEVELS) ? higher : Consistency.EVENTUAL,
+        sites,
+        Sizes.draw(random));
   }
 
   private static Setup site(int number, long seed, Set<Feature> features, SplittableRandom random) {

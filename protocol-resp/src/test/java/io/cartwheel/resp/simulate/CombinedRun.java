@@ -12,6 +12,7 @@ import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -46,13 +47,15 @@ final class CombinedRun {
 
   /**
    * @param features those that have really happened
+   * @param crossed the thresholds whose other code path has run
    */
-  record Result(Simulation.Report report, Set<Feature> features) {}
+  record Result(Simulation.Report report, Set<Feature> features, Set<Enum<?>> crossed) {}
 
   private final Combination combination;
   private final Simulation first;
   private final Hardships hardships;
   private final List<Integer> databases;
+  private final Set<Enum<?>> crossed = ConcurrentHashMap.newKeySet();
 
   /** Only the last of the databases has the cache, so the same keys in the other one must stay. */
   private final int cachedDatabase;
@@ -98,6 +101,8 @@ final class CombinedRun {
         .forEach(refusal -> refusal.demandAt(last));
 
     hardships.begin();
+    ClientOracles.demandAnswers(first);
+    combination.sizes().watchLimits(first, crossed);
     WorkloadRun.runPhases(first, workloads(), FAULTY_MILLIS);
     first.sites.forEach(site -> site.gateways.checkEmpty());
 
@@ -115,14 +120,16 @@ final class CombinedRun {
     Set<Feature> happened = EnumSet.allOf(Feature.class);
     happened.removeIf(feature -> !combination.has(feature) || !hasHappened(feature));
     happened.addAll(hardships.runPhases());
+    ClientOracles.demandNothingLeft(first);
     LastingPhase.run(first);
-    return new Result(first.report(), happened);
+    return new Result(first.report(), happened, crossed);
   }
 
   private void start(Simulation site) {
     for (SimulatedNode node : site.nodes) {
       node.useTinyBlocks();
       hardships.prepare(node);
+      combination.sizes().applyTo(node, crossed::add);
       node.machine = combination.sharesMachines() ? node.name : "";
       node.hasSitePort = combination.has(Feature.SITES);
       node.rack = combination.has(Feature.RACKS) ? "rack" + site.nodes.indexOf(node) % RACKS : "";
@@ -156,6 +163,7 @@ final class CombinedRun {
         workloads.add(new InDatabase(database, WorkloadRun.WORKLOADS.get(name)));
       }
     }
+    workloads.add(new InDatabase(first.any(databases), MixedPipelineWorkload::new));
     boolean expires = combination.has(Feature.EXPIRY);
     for (int database : databases) {
       boolean evicts = combination.has(Feature.CACHES) && database == cachedDatabase;

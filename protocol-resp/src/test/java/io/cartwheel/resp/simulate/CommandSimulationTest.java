@@ -14,7 +14,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -142,6 +144,8 @@ class CommandSimulationTest {
   void combinedFeatures_keepTheGuarantees() throws IOException {
     Seeds seeds = Seeds.chosenOr(Tier.size(2, 100, 1_000));
     Pairs pairs = new Pairs();
+    Map<Enum<?>, Integer> crossings = new LinkedHashMap<>();
+    Sizes.ALL.forEach(threshold -> crossings.put(threshold, 0));
     try {
       seeds.run(
           "CommandSimulationTest#combined*",
@@ -149,13 +153,19 @@ class CommandSimulationTest {
           seed -> {
             CombinedRun.Result result = runCombined(seed, seeds.isSingle());
             pairs.add(result.features());
+            result.crossed().forEach(threshold -> crossings.merge(threshold, 1, Integer::sum));
             return result.report();
           });
     } finally {
       System.out.println(pairs);
+      System.out.println("runs that crossed each threshold: " + crossings);
     }
     if (seeds.count() >= Pairs.SEEDS_FOR_ALL) {
       assertEquals(List.of(), pairs.missing(), "pairs that no run has had");
+      assertEquals(
+          List.of(),
+          Sizes.ALL.stream().filter(threshold -> crossings.get(threshold) == 0).toList(),
+          "thresholds that no run has crossed");
     }
   }
 
@@ -256,6 +266,12 @@ class CommandSimulationTest {
   @EnumSource(Excuse.class)
   void excuse_quotesTheManual(Excuse excuse) throws IOException {
     assertSays(excuse.page, excuse.sentence);
+  }
+
+  @ParameterizedTest
+  @EnumSource(Disconnect.class)
+  void disconnect_quotesTheManual(Disconnect disconnect) throws IOException {
+    assertSays(disconnect.page, disconnect.sentence);
   }
 
   private static void assertSays(String page, String sentence) throws IOException {

@@ -4,21 +4,16 @@ import io.cartwheel.cluster.kit.FakeEventLoop;
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.protocol.ReplyReader;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
-import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import java.io.ByteArrayOutputStream;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.SocketAddress;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -40,12 +35,15 @@ final class Connection {
   private final SimulatedNode node;
   private final FakeEventLoop loop;
   private final long delayNanos;
-  private final ServerEnd channel = new ServerEnd();
+  private final SimulatedSocket channel;
   private final Queue<Pending> pending = new ArrayDeque<>();
   private final ByteArrayOutputStream received = new ByteArrayOutputStream();
   private final long shedBefore;
   private final long closedSubscribersBefore;
   private boolean open = true;
+
+  /** When it last got a byte, or began to wait. */
+  private long progressNanos;
 
   /** Takes the keys of each message of CLIENT TRACKING; none stands for all. */
   @Nullable Consumer<List<String>> onInvalidation;
@@ -75,16 +73,18 @@ final class Connection {
         database,
         simulation.random.nextLong(20_000, 300_000),
         simulation.random.nextInt(node.process().loops().size()),
-        false);
+        false,
+        SimulatedSocket::new);
   }
 
   /** With this delay in each direction, to the loop with this index. */
   Connection(Simulation simulation, SimulatedNode node, long delayNanos, int index) {
-    this(simulation, node, 0, delayNanos, index, false);
+    this(simulation, node, 0, delayNanos, index, false, SimulatedSocket::new);
   }
 
   static Connection toClusterPort(Simulation simulation, SimulatedNode node) {
-    return new Connection(simulation, node, 0, CostMeter.DELAY_NANOS, 0, true);
+    return new Connection(
+        simulation, node, 0, CostMeter.DELAY_NANOS, 0, true, SimulatedSocket::new);
   }
 
   private Connection(
@@ -93,7 +93,8 @@ final class Connection {
       int database,
       long delayNanos,
       int index,
-      boolean isClusterPort) {
+      boolean isClusterPort,
+      Function<SimulatedSocket.Link, SimulatedSocket> socket) {
     this.database = database;
     this.simulation = simulation;
     this.time = simulation.time;
@@ -104,15 +105,17 @@ final class Connection {
     SimulatedNode.ServerProcess process = node.process();
 
     this.loop = process.loops().get(index);
+    this.channel = socket.apply(new SimulatedSocket.Link(time, loop, delayNanos, this::onBytes));
+    simulation.connections.add(this);
     process.onKilled().add(() -> time.after(delayNanos, this::onBroken));
-    atServer(
+    channel.atServer(
         () -> {
           if (!process.frontEnd().open(channel, index, isClusterPort)) {
             throw new AssertionError(node + " refuses a connection");
           }
           channel
               .closeFuture()
-              .addListener(closed -> time.after(delayNanos, this::onClosedByServer));
+              .addListener(closed -> channel.afterLastByte(this::onClosedByServer));
         });
     send(new Call("HELLO", 3), () -> {});
     if (database != 0) {
@@ -124,8 +127,29 @@ final class Connection {
    * Another connection whose commands arrive in the same turns; this one if the node takes no more.
    */
   Connection neighbour() {
+    return Objects.requireNonNullElse(beside(SimulatedSocket::new), this);
+  }
+
+  /** Another connection to its node, over a {@link BoundedSocket}; null if that takes no more. */
+  @Nullable Connection bounded(int capacityBytes, BoundedSocket.Reader reader) {
+    return beside(link -> new BoundedSocket(link, capacityBytes, reader));
+  }
+
+  private @Nullable Connection beside(Function<SimulatedSocket.Link, SimulatedSocket> socket) {
     int index = node.takesClients() ? node.process().loops().indexOf(loop) : -1;
-    return index < 0 ? this : new Connection(simulation, node, database, delayNanos, index, false);
+    return index < 0
+        ? null
+        : new Connection(simulation, node, database, delayNanos, index, false, socket);
+  }
+
+  /** For how long no byte has come for the oldest command; 0 if there is none, or it may block. */
+  long unansweredNanos() {
+    return pending.isEmpty() || mayBeBlocked() ? 0 : time.monotonicNanos() - progressNanos;
+  }
+
+  private boolean mayBeBlocked() {
+    return !pending.isEmpty()
+        && pending.element().call.words.stream().anyMatch(BLOCKING.asMatchPredicate());
   }
 
   boolean isOpen() {
@@ -138,6 +162,7 @@ final class Connection {
 
   /** Sends the calls as one pipeline, and runs {@code then} when all have an outcome. */
   void send(List<Call> calls, Runnable then) {
+    progressNanos = pending.isEmpty() ? time.monotonicNanos() : progressNanos;
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     for (Call call : calls) {
       call.beganNanos = time.monotonicNanos();
@@ -147,12 +172,7 @@ final class Connection {
       bytes.writeBytes(call.encode());
     }
     if (open) {
-      atServer(
-          () -> {
-            if (channel.isOpen()) {
-              channel.writeInbound(Unpooled.wrappedBuffer(bytes.toByteArray()));
-            }
-          });
+      channel.sendToServer(bytes.toByteArray());
       if (patienceMillis > 0) {
         time.afterMillis(patienceMillis, () -> giveUpUnlessEnded(Call.last(calls)));
       }
@@ -171,22 +191,33 @@ final class Connection {
 
   /** Resets the connection, as when the client's process dies. */
   void reset() {
-    atServer(channel::close);
+    channel.atServer(channel::close);
     onBroken();
   }
 
   /** Says in good order that no more commands follow, as a client does that closes its socket. */
   void endOutput() {
-    atServer(() -> channel.pipeline().fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE));
+    channel.atServer(
+        () -> channel.pipeline().fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE));
     onBroken();
   }
 
-  private void atServer(Runnable task) {
-    time.after(delayNanos, () -> loop.execute(task));
+  /**
+   * Closes the socket while replies are due. The server sees the end of the input if it has read
+   * all before it, and then the reset with which the client's kernel answers further replies.
+   */
+  void leave() {
+    if (channel instanceof BoundedSocket socket && socket.isDrained()) {
+      endOutput();
+      time.after(2 * delayNanos, this::reset);
+    } else {
+      reset();
+    }
   }
 
   private void onBytes(byte[] bytes) {
     long allocated = CostMeter.allocated();
+    progressNanos = time.monotonicNanos();
     time.note(Arrays.hashCode(bytes));
     received.writeBytes(bytes);
     ReplyReader.Prefix prefix = ReplyReader.readPrefix(received.toByteArray());
@@ -211,25 +242,38 @@ final class Connection {
   }
 
   private void onClosedByServer() {
-    if (open && onMessage != null && node.total(CLOSED_SUBSCRIBERS) > closedSubscribersBefore) {
-      gapNanos = time.monotonicNanos();
-      onBroken();
+    if (!open) {
+      return;
     }
-    if (open && node.total("connections.shed") == shedBefore) {
-      throw new AssertionError(node + " has closed a connection that waits for " + pending);
-    }
+    Disconnect reason = reasonOfServer();
+    simulation.count("disconnects, " + reason);
+    gapNanos = reason == Disconnect.MISSED_MESSAGES ? (Long) time.monotonicNanos() : null;
     // A node that sends a client away has answered every command that it has begun, but for a
     // cancelled wait.
-    open = false;
-    boolean wasBlocked =
-        !pending.isEmpty()
-            && pending.element().call.words.stream().anyMatch(BLOCKING.asMatchPredicate());
-    endAll(wasBlocked ? Call.Outcome.UNKNOWN : Call.Outcome.REFUSED);
+    boolean hasNotBegun = reason == Disconnect.CUT_OFF && !mayBeBlocked();
+    close(hasNotBegun ? Call.Outcome.REFUSED : Call.Outcome.UNKNOWN);
+  }
+
+  private Disconnect reasonOfServer() {
+    Call oldest = pending.isEmpty() ? null : pending.element().call;
+    if (onMessage != null && node.total(CLOSED_SUBSCRIBERS) > closedSubscribersBefore) {
+      return Disconnect.MISSED_MESSAGES;
+    } else if (oldest != null && received.size() > 0 && simulation.mayLoseReply(oldest)) {
+      return oldest.words.get(0).equals("MGET") ? Disconnect.LOST_VALUES : Disconnect.LOST_PAGES;
+    } else if (node.total("connections.shed") > shedBefore) {
+      return Disconnect.CUT_OFF;
+    }
+    throw new AssertionError("the server has closed " + this);
   }
 
   private void onBroken() {
+    close(Call.Outcome.UNKNOWN);
+  }
+
+  private void close(Call.Outcome ofPending) {
     open = false;
-    endAll(Call.Outcome.UNKNOWN);
+    simulation.connections.remove(this);
+    endAll(ofPending);
   }
 
   private void endAll(Call.Outcome outcome) {
@@ -244,26 +288,10 @@ final class Connection {
     ended.then.run();
   }
 
-  private final class ServerEnd extends EmbeddedChannel {
-    private static final SocketAddress ADDRESS =
-        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-
-    @Override
-    protected void handleOutboundMessage(Object message) {
-      ByteBuf buffer = (ByteBuf) message;
-      byte[] bytes = ByteBufUtil.getBytes(buffer);
-      buffer.release();
-      time.after(delayNanos, () -> onBytes(bytes));
-    }
-
-    @Override
-    protected SocketAddress localAddress0() {
-      return ADDRESS;
-    }
-
-    @Override
-    protected SocketAddress remoteAddress0() {
-      return ADDRESS;
-    }
+  @Override
+  public String toString() {
+    List<String> names = pending.stream().map(next -> next.call.words.get(0)).toList();
+    return "the connection to %s that has waited for %s since %s s, and has %d bytes of it"
+        .formatted(node, names, progressNanos / 1e9, received.size());
   }
 }

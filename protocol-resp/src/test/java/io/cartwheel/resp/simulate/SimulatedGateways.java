@@ -59,7 +59,11 @@ final class SimulatedGateways {
   void startTwo() {
     for (int i = 0; i < 2; i++) {
       SimulatedNode gateway = add();
-      gateway.nodeLimits = simulation.nodes.get(0).nodeLimits;
+      SimulatedNode member = simulation.nodes.get(0);
+      gateway.nodeLimits = member.nodeLimits;
+      gateway.clusterThresholds = member.clusterThresholds;
+      gateway.sessionThresholds = member.sessionThresholds;
+      gateway.config.clientsMaxMemoryBytes = member.config.clientsMaxMemoryBytes;
       gateway.rack = simulation.nodes.get(i).rack;
       if (!simulation.nodes.get(i).machine.isEmpty()) {
         gateway.placeBeside(simulation.nodes.get(i));

@@ -235,8 +235,18 @@ final class SimulatedNode implements LastingFault.Host {
             // So that pages end within collections.
             .withPageBytes(1 << 10);
     nodeLimits =
-        new NodeSettings.Limits(16 << 20, 2, 100, PURGE_MILLIS, 1_000, 64L << 20)
-            .withBlocks(nodeLimits.blocks());
+        new NodeSettings.Limits(
+            16 << 20,
+            2,
+            100,
+            PURGE_MILLIS,
+            1_000,
+            64L << 20,
+            0,
+            256L << 20,
+            nodeLimits.transactionBytes(),
+            nodeLimits.packing(),
+            nodeLimits.blocks());
   }
 
   /** From its next start on, even short strings are edited by patches, and stored in blocks. */

@@ -10,6 +10,7 @@ import io.cartwheel.cluster.node.NodeProbe;
 import io.cartwheel.cluster.ring.Consistency;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -51,6 +52,9 @@ final class Simulation {
   final Operator operator;
   final PartialFailure partialFailure = new PartialFailure(this);
   final MachineOutages outages = new MachineOutages(this);
+
+  /** The open connections of all its clients. */
+  final Set<Connection> connections = new LinkedHashSet<>();
 
   /** All clusters of the run, this one included. They share time, network and counts. */
   final List<Simulation> sites;
@@ -419,6 +423,12 @@ final class Simulation {
     }
   }
 
+  /** Whether a fault or a move may have kept the rest of a long reply from its client. */
+  boolean mayLoseReply(Call call) {
+    return !call.healthy
+        && (setup.causesErrors() || hasLastingFault || setup.hasAny(Fault.LEAVE, Fault.KEYSPACES));
+  }
+
   /** The oracle for all commands: only faults cause errors, and only the documented ones. */
   void onEnded(SimulatedNode node, Call call) {
     log(() -> node + " " + call);
@@ -446,7 +456,7 @@ final class Simulation {
               || awaitsHints(call, text)
               || (call.expectedError != null && text.startsWith(call.expectedError))
               || (mayFail && FAULT_ERRORS.stream().anyMatch(text::startsWith));
-      if (text.matches("-[A-Z].*") && !isAllowed) {
+      if (text.startsWith("-") && !isAllowed && text.matches("-[A-Z].*")) {
         throw new AssertionError("unexpected error at " + node + ": " + call);
       }
     }

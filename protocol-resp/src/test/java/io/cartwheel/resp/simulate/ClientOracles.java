@@ -1,0 +1,68 @@
+package io.cartwheel.resp.simulate;
+
+import io.cartwheel.cluster.memory.MemoryUse;
+import io.cartwheel.cluster.node.NodeProbe;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** What every client may expect, and what it must not leave behind, whatever its workload. */
+@NullMarked
+final class ClientOracles {
+  /** Several times the longest that a request waits for a failed node. */
+  private static final long ANSWER_NANOS = 15_000_000_000L;
+
+  private static final int PERIOD_MILLIS = 1_000;
+
+  /** The other budgets outlast requests by design. */
+  private static final Set<MemoryUse> OF_REQUESTS =
+      EnumSet.complementOf(EnumSet.of(MemoryUse.ANSWERS, MemoryUse.TRACKING));
+
+  private ClientOracles() {}
+
+  /**
+   * From now on, each command that does not block must be answered. {@link Connection} judges a
+   * node that closes the connection instead.
+   */
+  static void demandAnswers(Simulation first) {
+    for (Connection connection : connections(first)) {
+      if (connection.unansweredNanos() > ANSWER_NANOS) {
+        throw new AssertionError("no answer on " + connection);
+      }
+    }
+    first.time.afterMillis(PERIOD_MILLIS, () -> demandAnswers(first));
+  }
+
+  /** All clients leave, blocked ones too. They return once no node holds anything for them. */
+  static void demandNothingLeft(Simulation first) {
+    first.sites.forEach(site -> site.clients.setAway(true));
+    connections(first).forEach(Connection::reset);
+    first.await(() -> "release of " + holdings(first), () -> holdings(first) == null);
+    first.sites.forEach(site -> site.clients.setAway(false));
+  }
+
+  private static List<Connection> connections(Simulation first) {
+    return first.sites.stream().flatMap(site -> site.connections.stream()).toList();
+  }
+
+  private static @Nullable String holdings(Simulation first) {
+    return first.sites.stream()
+        .flatMap(site -> site.allNodes().stream())
+        .flatMap(node -> holdings(node).map(held -> held + " at " + node))
+        .findFirst()
+        .orElse(null);
+  }
+
+  private static Stream<String> holdings(SimulatedNode node) {
+    Stream<String> memory =
+        OF_REQUESTS.stream()
+            .map(use -> "memory." + use.name().toLowerCase(Locale.ROOT) + ".used")
+            .filter(metric -> node.gauge(metric) != 0)
+            .map(metric -> node.gauge(metric) + " bytes of " + metric);
+    return Stream.concat(memory, Stream.ofNullable(NodeProbe.holdings(node.process().node())));
+  }
+}

@@ -1,0 +1,29 @@
+package io.cartwheel.resp.simulate;
+
+import org.jspecify.annotations.NullMarked;
+
+/** The reasons for which a node may close a connection, each with the sentence that admits it. */
+@NullMarked
+enum Disconnect {
+  CUT_OFF("reference/failover.md", "A node that is cut off sends its clients away."),
+  MISSED_MESSAGES(
+      "using/pubsub.md",
+      "A subscriber gets all that is published after its `SUBSCRIBE` was answered, or is [disconnected]"),
+  LOST_PAGES(
+      "using/collections.md",
+      "The connection is closed if the reply cannot be completed: the coordinator dies, the key"
+          + " moves to another node"),
+  LOST_VALUES(
+      "using/redis-differences.md",
+      "If a key fails after part of the reply has been sent, the connection is closed and the log says why.");
+
+  /** Relative to the directory of the manual. */
+  final String page;
+
+  final String sentence;
+
+  Disconnect(String page, String sentence) {
+    this.page = page;
+    this.sentence = sentence;
+  }
+}
