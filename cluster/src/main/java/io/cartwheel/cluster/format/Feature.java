@@ -212,6 +212,15 @@ public enum Feature {
 
   /** Every coordinator lets a restore write as many siblings as a merge can leave. */
   RESTORED_SIBLINGS(8),
+
+  /** Heartbeats tell which partitions a member has fetched, and whether its hints are full. */
+  HEARTBEAT_HOLDINGS(8),
+
+  /** Owners hold younger transactions off the keys of a plain read or write that waits. */
+  REQUEST_RANKS(8),
+
+  /** A gateway has a member wait for other sites. */
+  GATEWAY_SITE_WAIT(8),
   ;
 
   private final int version;

@@ -184,6 +184,7 @@ public sealed interface Message
           TransactionMessages.Fetch,
           ReservationMessages.ReserveKey,
           ReservationMessages.HoldKey,
+          ReservationMessages.KeepRank,
           TransactionMessages.Apply {}
 
   /** A request from another site; see {@link SiteMessages}. */

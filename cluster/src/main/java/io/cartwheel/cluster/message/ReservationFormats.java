@@ -2,6 +2,7 @@ package io.cartwheel.cluster.message;
 
 import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.ReservationMessages.HoldKey;
+import io.cartwheel.cluster.message.ReservationMessages.KeepRank;
 import io.cartwheel.cluster.message.ReservationMessages.ReserveKey;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -42,7 +43,24 @@ final class ReservationFormats {
                           Fields.key(in),
                           in.readLong(),
                           TransactionFormats.count(in)))
-              .since(Feature.KEY_RESERVATIONS));
+              .since(Feature.KEY_RESERVATIONS),
+          new Format<>(
+                  199,
+                  KeepRank.class,
+                  (out, m) -> {
+                    Fields.request(out, m);
+                    Fields.entries(out, m.keys());
+                    out.writeLong(m.age()).writeVarint(m.holdMillis());
+                  },
+                  in ->
+                      new KeepRank(
+                          in.readLong(),
+                          Fields.partition(in),
+                          in.readVarint(),
+                          in.readList(Fields::key),
+                          in.readLong(),
+                          TransactionFormats.count(in)))
+              .since(Feature.REQUEST_RANKS));
 
   private ReservationFormats() {}
 }

@@ -2,11 +2,12 @@ package io.cartwheel.cluster.message;
 
 import io.cartwheel.cluster.message.Message.TransactionRequest;
 import io.cartwheel.cluster.ring.Key;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Reservations keep younger transactions from locking a key for a moment. They are hints, so none
- * of these messages is repeated. A reservation is identified by its sender and its age.
+ * Reservations and ranks keep younger transactions from locking a key for a moment. They are hints,
+ * so any of these messages may be lost. Each is identified by its sender and its age.
  */
 @NullMarked
 public final class ReservationMessages {
@@ -27,6 +28,23 @@ public final class ReservationMessages {
     @Override
     public long batchedBytes() {
       return (long) HEADER_BYTES + key.bytes().length;
+    }
+  }
+
+  /**
+   * A plain read or write has been sent back from a lock. Its client's node asks each owner to hold
+   * younger attempts off its keys. There is no reply.
+   *
+   * @param age as {@link Attempt#age}
+   * @param holdMillis 0 gives the rank up
+   */
+  public record KeepRank(
+      long id, int partition, long epoch, List<Key> keys, long age, int holdMillis)
+      implements TransactionRequest {
+    @Override
+    public long batchedBytes() {
+      return HEADER_BYTES
+          + keys.stream().mapToLong(key -> (long) HEADER_BYTES + key.bytes().length).sum();
     }
   }
 

@@ -2,13 +2,17 @@ package io.cartwheel.cluster.coordinate.operation;
 
 import com.codahale.metrics.Histogram;
 import io.cartwheel.cluster.message.ForwardMessages;
+import io.cartwheel.cluster.message.ForwardMessages.Forwarded.Outcome;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.Update;
+import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A client's write or query, at the node that the client is connected to. Its coordinator may be
@@ -20,12 +24,18 @@ public abstract class UpdateCall<R> extends CoordinatorCall {
   protected final Update<R> update;
   private final Consumer<Result<R>> done;
 
+  /** Null until the request has been sent back from a lock. */
+  private @Nullable RequestRank rank;
+
   protected UpdateCall(
       RequestShard shard, Update<R> update, boolean isResendable, Consumer<Result<R>> done) {
     super(shard, shard.settings().requestTimeoutMillis(update.valueBytes()), isResendable);
     this.update = update;
     this.done = done;
   }
+
+  /** The request's keys. */
+  protected abstract List<? extends EntryId> entries();
 
   /** Where the time that the request has taken is recorded. */
   protected abstract Histogram latency();
@@ -70,6 +80,25 @@ public abstract class UpdateCall<R> extends CoordinatorCall {
     return how.isDone();
   }
 
+  @Override
+  protected void onRefused(AttemptResult how) {
+    if (how.outcome() == Outcome.LOCKED) {
+      if (rank == null) {
+        long timeoutMillis = shard.settings().requestTimeoutMillis(update.valueBytes());
+        rank = new RequestRank(shard, entries(), timeoutMillis);
+      }
+      rank.keep();
+    }
+    super.onRefused(how);
+  }
+
+  private void leave() {
+    end();
+    if (rank != null) {
+      rank.release();
+    }
+  }
+
   private void succeed(AttemptResult how, R result) {
     finish(how.toResult(result));
   }
@@ -84,12 +113,12 @@ public abstract class UpdateCall<R> extends CoordinatorCall {
 
   /** Ends this call without an answer; whoever takes the request over gives it to the result. */
   protected final Consumer<Result<R>> handOver() {
-    end();
+    leave();
     return done;
   }
 
   private void finish(Result<R> result) {
-    end();
+    leave();
     shard.onAnswered(latency(), shard.time().machineNanos() - deadline.begunMachineNanos());
     done.accept(result);
   }

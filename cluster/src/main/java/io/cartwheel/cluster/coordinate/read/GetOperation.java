@@ -3,6 +3,7 @@ package io.cartwheel.cluster.coordinate.read;
 import io.cartwheel.cluster.coordinate.operation.AttemptResult;
 import io.cartwheel.cluster.coordinate.operation.Deadline;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
+import io.cartwheel.cluster.coordinate.operation.RequestRank;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.message.MergeMessages;
@@ -49,6 +50,9 @@ public final class GetOperation {
 
   /** When the replicas were asked, see {@link ReadInstant}. */
   private long askedMillis = JUST_NOW;
+
+  /** Null until the read has been sent back from a lock. */
+  private @Nullable RequestRank rank;
 
   public GetOperation(RequestShard shard, GetRequest request, Consumer<Result<Reading>> done) {
     this.shard = shard;
@@ -166,7 +170,7 @@ public final class GetOperation {
   private void onGathered(RowQuorumRead gather, QuorumRead.End end) {
     switch (end) {
       case MOVED -> gather();
-      case LOCKED -> onLocked();
+      case LOCKED -> onLocked(gather.isBlocked());
       case TOO_FEW -> {
         shard.metrics().noQuorums.inc();
         int needed = gather.needed();
@@ -203,8 +207,15 @@ public final class GetOperation {
     }
   }
 
-  private void onLocked() {
+  private void onLocked(boolean isBlocked) {
     if (deadline.restartAfterLock()) {
+      if (rank == null) {
+        rank = new RequestRank(shard, List.of(entry), shard.settings().requestTimeoutMillis());
+      }
+      // A blocked lock does not end in its turn.
+      if (!isBlocked) {
+        rank.keep();
+      }
       gather();
     } else {
       finish(
@@ -238,6 +249,9 @@ public final class GetOperation {
   }
 
   private void finish(Result<Reading> result) {
+    if (rank != null) {
+      rank.release();
+    }
     shard.onAnswered(
         shard.metrics().getMicros, shard.time().machineNanos() - deadline.begunMachineNanos());
     done.accept(result);

@@ -12,6 +12,7 @@ import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.request.Coordinator.QueryRequest;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Quorum;
 import io.cartwheel.cluster.version.RequestId;
@@ -67,6 +68,11 @@ public final class QueryOperation<R> extends UpdateCall<R> {
   @Override
   protected KeyReplicas lookUp() {
     return KeyReplicas.narrowest(shard.ring(), request.keys());
+  }
+
+  @Override
+  protected List<? extends EntryId> entries() {
+    return request.keys();
   }
 
   @Override

@@ -17,6 +17,7 @@ import io.cartwheel.cluster.message.FetchMessages.FetchResult;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.ReadMessages;
 import io.cartwheel.cluster.message.ReservationMessages.HoldKey;
+import io.cartwheel.cluster.message.ReservationMessages.KeepRank;
 import io.cartwheel.cluster.message.ReservationMessages.ReserveKey;
 import io.cartwheel.cluster.message.TransactionMessages;
 import io.cartwheel.cluster.message.TransactionMessages.Apply;
@@ -55,6 +56,7 @@ public final class LockManager {
   private final ClaimRequest.Ports claims;
   private final ReservedKeys reserved;
   private final AbsentWaiters absent;
+  private final RankedRequests ranked;
 
   /**
    * @param replica answers reads
@@ -77,6 +79,7 @@ public final class LockManager {
     this.claims = new ClaimRequest.Ports(shard, holders, storage.reads());
     this.reserved = new ReservedKeys(shard);
     this.absent = new AbsentWaiters(shard, holders);
+    this.ranked = new RankedRequests(shard);
   }
 
   public void onRequest(NodeName from, Message.TransactionRequest request) {
@@ -106,6 +109,8 @@ public final class LockManager {
       reserved.onReserve(from, asked);
     } else if (request instanceof HoldKey told) {
       reserved.onHold(from, told);
+    } else if (request instanceof KeepRank told) {
+      ranked.onKeep(from, told);
     } else {
       merger.onApply(from, (Apply) request, reply -> shard.send(from, reply));
     }
@@ -198,6 +203,8 @@ public final class LockManager {
       await(request, lock.holder());
     } else if (lock == null && reserved.holdsOff(asked)) {
       reserved.defer(request, () -> contend(request));
+    } else if (lock == null && ranked.holdsOff(asked)) {
+      ranked.defer(request, () -> contend(request));
     } else if (lock == null && absent.holdsOff(asked)) {
       shard
           .loop()

@@ -14,10 +14,8 @@ import io.cartwheel.cluster.message.TransactionMessages.Wound;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.KeyLocks;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
@@ -63,18 +61,6 @@ final class ReservedKeys {
 
   private static final Comparator<Turn> BY_AGE =
       Comparator.<Turn>comparingLong(turn -> turn.age).thenComparing(turn -> turn.from);
-
-  /** A request for the lock that waits for the end of a turn. */
-  private static final class Deferred {
-    final long age;
-    final Runnable retry;
-    EventLoop.@Nullable Timer timer;
-
-    Deferred(long age, Runnable retry) {
-      this.age = age;
-      this.retry = retry;
-    }
-  }
 
   private final RequestShard shard;
 
@@ -134,7 +120,7 @@ final class ReservedKeys {
   private final class Line {
     private final Key key;
     private final TreeSet<Turn> waiting = new TreeSet<>(BY_AGE);
-    private final List<Deferred> deferred = new ArrayList<>();
+    private final DeferredRequests deferred = new DeferredRequests(shard);
     private @Nullable Turn current;
     private boolean isPaused;
 
@@ -179,17 +165,7 @@ final class ReservedKeys {
 
     void defer(LockRequest request, Runnable retry) {
       deferringSinceNanos = Math.min(deferringSinceNanos, shard.time().machineNanos());
-      Deferred waiter = new Deferred(request.asked.attempt().age(), retry);
-      deferred.add(waiter);
-      waiter.timer =
-          shard
-              .loop()
-              .schedule(
-                  request.leftMillis(shard),
-                  () -> {
-                    deferred.remove(waiter);
-                    request.refuse(new Message.Locked(request.asked.id()));
-                  });
+      deferred.add(request, retry);
     }
 
     private boolean isCurrent(Turn turn) {
@@ -280,13 +256,7 @@ final class ReservedKeys {
         pause();
       }
       deferringSinceNanos = NEVER;
-      List<Deferred> resumed = new ArrayList<>(deferred);
-      deferred.clear();
-      resumed.sort(Comparator.comparingLong(waiter -> waiter.age));
-      for (Deferred waiter : resumed) {
-        cancel(waiter.timer);
-        waiter.retry.run();
-      }
+      deferred.resume();
     }
 
     /** Turns that keep no writer waiting follow each other without a pause. */

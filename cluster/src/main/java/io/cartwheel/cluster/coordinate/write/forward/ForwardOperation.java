@@ -15,11 +15,13 @@ import io.cartwheel.cluster.message.ForwardMessages.Write;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.Quorum;
 import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.RequestId;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +68,11 @@ public final class ForwardOperation<R> extends UpdateCall<R> {
   @Override
   protected KeyReplicas lookUp() {
     return KeyReplicas.narrowest(shard.ring(), request.entries());
+  }
+
+  @Override
+  protected List<? extends EntryId> entries() {
+    return request.entries();
   }
 
   @Override
