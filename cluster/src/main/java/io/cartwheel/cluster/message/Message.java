@@ -21,6 +21,7 @@ public sealed interface Message
         Control,
         CacheMessage,
         SiteMessages.Flush,
+        SiteMessages.AwaitSites,
         SiteMessages.CheckEmpty,
         SiteMessages.Publish,
         SiteMessages.Report,
@@ -197,7 +198,8 @@ public sealed interface Message
   }
 
   /** The reply to one of the {@link SiteMessages}. */
-  sealed interface SiteReply extends Reply permits SiteMessages.Done, SiteMessages.EmptyChecked {}
+  sealed interface SiteReply extends Reply
+      permits SiteMessages.Done, SiteMessages.EmptyChecked, SiteMessages.SitesReached {}
 
   /** The reply to a transaction's message. */
   sealed interface TransactionReply extends Reply

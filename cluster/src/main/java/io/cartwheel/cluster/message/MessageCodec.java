@@ -50,6 +50,7 @@ public final class MessageCodec {
               SiteFormats.ALL,
               SiteFormats.OF_JOINS,
               SiteFormats.OF_FAULTS,
+              SiteFormats.OF_GATEWAYS,
               VoteFormats.ALL,
               DiskFormats.ALL,
               GatewayFormats.ALL,

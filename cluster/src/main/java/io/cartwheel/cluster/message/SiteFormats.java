@@ -96,6 +96,32 @@ final class SiteFormats {
                   in -> new SiteMessages.Horizon(in.readLong(), in.readLong(), in.readLong()))
               .since(Feature.PURGE_HORIZONS));
 
+  static final List<Format<?>> OF_GATEWAYS =
+      List.of(
+          new Format<>(
+                  206,
+                  SiteMessages.AwaitSites.class,
+                  (out, m) ->
+                      out.writeLong(m.id())
+                          .writeLong(m.waitId())
+                          .writeVarint(m.sites())
+                          .writeVarint(m.pollMillis()),
+                  in ->
+                      new SiteMessages.AwaitSites(
+                          in.readLong(),
+                          in.readLong(),
+                          in.readVarint(Integer.MAX_VALUE),
+                          in.readVarint(Integer.MAX_VALUE)))
+              .since(Feature.GATEWAY_SITE_WAIT),
+          new Format<>(
+                  207,
+                  SiteMessages.SitesReached.class,
+                  (out, m) -> out.writeLong(m.id()).writeVarint(m.sites()),
+                  in ->
+                      new SiteMessages.SitesReached(
+                          in.readLong(), in.readVarint(Integer.MAX_VALUE)))
+              .since(Feature.GATEWAY_SITE_WAIT));
+
   private SiteFormats() {}
 
   private static void writeFitness(ByteWriter out, SiteMessages.Fitness fitness) {

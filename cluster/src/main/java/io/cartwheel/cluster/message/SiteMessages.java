@@ -24,6 +24,16 @@ public final class SiteMessages {
   /** Asks a node of the same site to answer once its present requests are replicated. */
   public record Flush(long id) implements Message {}
 
+  /**
+   * A gateway asks a member how many sites have the writes from before a client's wait.
+   *
+   * @param waitId the same in all polls of one wait, so that they share a barrier
+   * @param pollMillis the member answers after so long, or once that many sites have the writes
+   */
+  public record AwaitSites(long id, long waitId, int sites, int pollMillis) implements Message {}
+
+  public record SitesReached(long id, int sites) implements Message.SiteReply {}
+
   /** Passes a published message on to the subscribers at another site. There is no answer. */
   public record Publish(long id, byte[] channel, byte[] payload, boolean sharded)
       implements Message {}

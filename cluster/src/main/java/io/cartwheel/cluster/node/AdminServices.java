@@ -6,7 +6,9 @@ import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.inspect.Inspector;
 import io.cartwheel.cluster.membership.Membership;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.shard.ShardService;
+import io.cartwheel.cluster.site.GatewaySiteWait;
 import io.cartwheel.cluster.site.SiteAdmin;
 import java.util.List;
 
@@ -71,7 +73,7 @@ final class AdminServices {
             control.ring,
             membership,
             state,
-            actions(control, services, upgrade),
+            actions(control, data.shards.get(0), services, upgrade),
             services.maintenance.handoff,
             services.maintenance.antiEntropy,
             inspector,
@@ -79,7 +81,8 @@ final class AdminServices {
             new NodeRing.Upkeep(data.reclaimer::compact, data.scrub::hurry));
   }
 
-  private NodeAdmin actions(ControlPlane control, NodeServices services, UpgradeAdmin upgrade) {
+  private NodeAdmin actions(
+      ControlPlane control, Shard first, NodeServices services, UpgradeAdmin upgrade) {
     NodeName self = control.self.name();
     EventLoop loop = control.ports.control();
     SiteAdmin sites = services.sites == null ? null : services.sites.admin();
@@ -94,6 +97,7 @@ final class AdminServices {
         drain,
         upgrade,
         sites,
+        control.self.isGateway() ? new GatewaySiteWait(first, control.siteView) : sites,
         services.requests.transactions,
         waiting);
   }

@@ -14,6 +14,7 @@ import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.Planner;
 import io.cartwheel.cluster.site.SiteAdmin;
+import io.cartwheel.cluster.site.SiteWait;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
@@ -31,6 +32,7 @@ record NodeAdmin(
     DrainAdmin drain,
     UpgradeAdmin upgrade,
     @Nullable SiteAdmin sites,
+    @Nullable SiteWait siteWait,
     Transactions transactions,
     WaitingWork waiting)
     implements RingAdmin {

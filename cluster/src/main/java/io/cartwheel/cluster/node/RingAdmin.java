@@ -6,6 +6,7 @@ import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.site.SiteAdmin;
+import io.cartwheel.cluster.site.SiteWait;
 import java.util.List;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +67,11 @@ public interface RingAdmin {
   /** The links to other sites; null if this node has no site port. */
   default @Nullable SiteAdmin sites() {
     return null;
+  }
+
+  /** Null at a member without a site port. */
+  default @Nullable SiteWait siteWait() {
+    return sites();
   }
 
   /** This node's part in backups. */

@@ -2,14 +2,13 @@ package io.cartwheel.cluster.site;
 
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What operators do with sites. A change reports null once this site has stored it, or else why it
  * was refused. Safe for use by all threads.
  */
-public interface SiteAdmin {
+public interface SiteAdmin extends SiteWait {
   /** A longer lag is worth an operator's attention. */
   long WORRYING_LAG_MILLIS = 30_000;
 
@@ -101,7 +100,4 @@ public interface SiteAdmin {
       @Nullable String name,
       boolean isForced,
       Consumer<@Nullable String> done);
-
-  /** Reports how many sites have all writes acknowledged here so far, once they are enough. */
-  void await(int sites, long timeoutMillis, IntConsumer done);
 }

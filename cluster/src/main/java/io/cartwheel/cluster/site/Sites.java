@@ -41,6 +41,7 @@ public final class Sites implements ShardService {
   private final List<SiteReceiver> receivers = new ArrayList<>();
   private final List<SiteFill> fills = new ArrayList<>();
   private final SiteBarriers barriers;
+  private final RelayedWaits relayedWaits;
   private final SiteTransitions transitions;
   private final HandOvers handOvers;
   private final HorizonWriter horizon;
@@ -67,6 +68,7 @@ public final class Sites implements ShardService {
     this.system = system;
     this.links = new SiteLinks(port, view, gate);
     this.barriers = new SiteBarriers(first, view);
+    this.relayedWaits = new RelayedWaits(first, barriers);
     this.transitions = new SiteTransitions(first.ring(), view, system, links);
     this.handOvers = new HandOvers(view, system, barriers);
     this.horizon = new HorizonWriter(shards.get(0), view, system);
@@ -239,6 +241,8 @@ public final class Sites implements ShardService {
       view.reports().onRelayed(fitness.watermarks());
     } else if (message instanceof SiteMessages.CheckEmpty asked) {
       join.onCheckEmpty(from, asked);
+    } else if (message instanceof SiteMessages.AwaitSites asked) {
+      relayedWaits.onPoll(from, asked);
     } else if (message instanceof Flush flush && first.ring().isActive(Feature.SITES)) {
       AtomicInteger left = new AtomicInteger(shards.size());
       for (ShardPorts ports : shards) {

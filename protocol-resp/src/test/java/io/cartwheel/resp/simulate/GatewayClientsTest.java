@@ -326,17 +326,4 @@ class GatewayClientsTest extends GatewayFixture {
     assertEquals("*3 $7 message $1 c $1 m", subscriber.reply());
     assertFalse(subscriber.hasReply());
   }
-
-  private Simulation linkSecondSite() {
-    Simulation second =
-        new Simulation(new Setup(1, 3, 1, Set.of(), true, 1), directory, false, simulation);
-    for (Simulation site : simulation.sites) {
-      site.nodes.forEach(node -> node.hasSitePort = true);
-      site.startAt(Consistency.EVENTUAL);
-      site.setKeyspace("h:", "CONFLICTS", "newest");
-    }
-    new LinkedSites(simulation, second).link();
-    pass(2_000);
-    return second;
-  }
 }

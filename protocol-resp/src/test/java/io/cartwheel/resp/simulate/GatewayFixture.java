@@ -55,6 +55,20 @@ abstract class GatewayFixture {
     return gateway;
   }
 
+  /** After {@link #prepare}: starts these members and three others as two linked sites. */
+  Simulation linkSecondSite() {
+    Simulation second =
+        new Simulation(new Setup(1, 3, 1, Set.of(), true, 1), directory, false, simulation);
+    for (Simulation site : simulation.sites) {
+      site.nodes.forEach(node -> node.hasSitePort = true);
+      site.startAt(Consistency.EVENTUAL);
+      site.setKeyspace("h:", "CONFLICTS", "newest");
+    }
+    new LinkedSites(simulation, second).link();
+    pass(2_000);
+    return second;
+  }
+
   /** The key's owners, its usual coordinator first. */
   List<SimulatedNode> ownersOf(String key) {
     return NodeProbe.ownersOf(

@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command.ring;
 
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.ring.ClusterIdentity;
@@ -9,9 +10,11 @@ import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.cluster.site.ReadOnlyKeys;
 import io.cartwheel.cluster.site.Site;
 import io.cartwheel.cluster.site.SiteAdmin;
+import io.cartwheel.cluster.site.SiteWait;
 import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
+import io.cartwheel.resp.command.FeatureGate;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
@@ -63,11 +66,10 @@ final class SiteCommand {
 
   private static Plan plan(Call call) throws ReplyException {
     require(call.argc() > 2);
-    SiteAdmin admin = call.services().ring().admin().sites();
-    if (admin == null) {
-      throw new ReplyException(
-          Reply.err("this node has no site port; set site.name and site.port"));
+    if (Args.is(call.arg(2), "WAIT")) {
+      return await(call, requirePort(call.services().ring().admin().siteWait()));
     }
+    SiteAdmin admin = requirePort(call.services().ring().admin().sites());
     return switch (Args.text(call.arg(2)).toUpperCase(Locale.ROOT)) {
       case "STATUS" -> {
         require(call.argc() == 3);
@@ -81,9 +83,16 @@ final class SiteCommand {
         yield new Plan.Task(done -> admin.remove(name, isForced, answer(done, Reply.OK)));
       }
       case "HOME" -> home(call, admin);
-      case "WAIT" -> await(call, admin);
       default -> throw syntaxError();
     };
+  }
+
+  private static <T> T requirePort(@Nullable T service) throws ReplyException {
+    if (service == null) {
+      throw new ReplyException(
+          Reply.err("this node has no site port; set site.name and site.port"));
+    }
+    return service;
   }
 
   private static Plan add(Call call, SiteAdmin admin) throws ReplyException {
@@ -161,8 +170,11 @@ final class SiteCommand {
         });
   }
 
-  private static Plan await(Call call, SiteAdmin admin) throws ReplyException {
+  private static Plan await(Call call, SiteWait wait) throws ReplyException {
     require(call.argc() == 5);
+    if (call.services().ring().isGateway()) {
+      FeatureGate.require(Feature.GATEWAY_SITE_WAIT, call);
+    }
     int count =
         (int)
             Math.min(
@@ -171,7 +183,7 @@ final class SiteCommand {
     long millis = asked == 0 ? MAX_WAIT_MILLIS : Math.min(asked, MAX_WAIT_MILLIS);
     return new Plan.Waiting(
         new Plan.Task(
-            done -> admin.await(count, millis, sites -> done.accept(Reply.integer(sites)))),
+            done -> wait.await(count, millis, sites -> done.accept(Reply.integer(sites)))),
         Plan.answering(Reply.ZERO));
   }
 

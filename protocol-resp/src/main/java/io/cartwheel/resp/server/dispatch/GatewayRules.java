@@ -58,7 +58,10 @@ final class GatewayRules {
   static Reply.@Nullable Error refusal(
       Services node, CommandSpec spec, byte[][] argv, Authorization.Stage stage) {
     RingView ring = node.ring();
-    if (ring.isGateway() && !spec.hasKeys() && needsMember(spec.name(), argv)) {
+    if (ring.isGateway()
+        && !spec.hasKeys()
+        && needsMember(spec.name(), argv)
+        && !awaitsSites(spec.name(), argv)) {
       return new Reply.Error(
           "ERR this is a gateway; send '" + spec.name() + "' to a member" + exampleOfMember(node));
     }
@@ -78,6 +81,11 @@ final class GatewayRules {
     return NEED_MEMBER.contains(bar < 0 ? name : name.substring(0, bar))
         && !REPORTS.contains(name)
         && !listsKeyspaces;
+  }
+
+  /** A gateway passes this wait on to a member, as long as it has a lease. */
+  private static boolean awaitsSites(String name, byte[][] argv) {
+    return name.equals("ring|site") && argv.length > 2 && Args.is(argv[2], "wait");
   }
 
   private static String exampleOfMember(Services node) {
