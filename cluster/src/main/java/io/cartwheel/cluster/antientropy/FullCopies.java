@@ -225,6 +225,11 @@ public final class FullCopies implements Refills {
     return cursorsOf(partition).values().stream().mapToDouble(Cursor::shareLeft).min().orElse(1);
   }
 
+  /** Whether the replica is not empty, or its stream from another owner has reached the end. */
+  boolean hasFetched(int partition) {
+    return !isEmpty(partition) || (isOwn(partition) && shareToFetch(partition) == 0);
+  }
+
   /** What the next process should know, once all that is committed by now is on the disk. */
   SortedMap<Integer, StoredCursors.Entry> toStore() {
     SortedMap<Integer, StoredCursors.Entry> entries = new TreeMap<>();

@@ -57,6 +57,18 @@ public final class ReplicaSyncState implements InSyncState {
     return !isEmptied || unfilled.get() == 0;
   }
 
+  /** As {@link io.cartwheel.cluster.shard.PeerHealth#hasFetched}; from any thread. */
+  public boolean hasFetched(int partition) {
+    return of(partition).fetched().get(partition);
+  }
+
+  /** All such partitions, as the bitmap of a heartbeat; from any thread. */
+  public byte[] fetched() {
+    BitSet all = new BitSet();
+    shards.forEach(shard -> all.or(shard.fetched()));
+    return all.toByteArray();
+  }
+
   /** The only partitions that lacked rows when this process started; null without a salvage. */
   public @Nullable List<Integer> salvaged() {
     return salvaged;

@@ -150,6 +150,16 @@ final class MemberHealth implements PeerHealth {
   }
 
   @Override
+  public boolean hasFullHints(NodeName node) {
+    return membership.heartbeats().hasFullHints(node);
+  }
+
+  @Override
+  public boolean hasFetched(NodeName owner, int partition) {
+    return membership.heartbeats().hasFetched(owner, partition);
+  }
+
+  @Override
   public boolean isStopping(NodeName node) {
     return membership.heartbeats().reports().isStopping(node) || isDrained(node);
   }

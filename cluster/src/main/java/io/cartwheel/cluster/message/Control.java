@@ -241,6 +241,7 @@ public sealed interface Control extends Message {
    * @param intake what it is fetching; from cluster version 3 on
    * @param counter in place of a {@link TellCounter}; null if there is no new value
    * @param isStalled whether its engine has stopped taking writes; from cluster version 4 on
+   * @param holdings null before cluster version 8
    */
   record Heartbeat(
       NodeName from,
@@ -259,7 +260,8 @@ public sealed interface Control extends Message {
       byte[] unscanned,
       Intake intake,
       @Nullable DiskCounter counter,
-      boolean isStalled)
+      boolean isStalled,
+      @Nullable Holdings holdings)
       implements Control {
     /** Of a node without a table. */
     public Heartbeat(
@@ -290,9 +292,19 @@ public sealed interface Control extends Message {
           new byte[0],
           Intake.NONE,
           null,
-          false);
+          false,
+          null);
     }
   }
+
+  /**
+   * What the sender of a heartbeat stores.
+   *
+   * @param fetched the partitions that it keeps and need not fetch. A list of the missing ones
+   *     would be empty at a member that has yet to learn of its new partitions
+   * @param hasFullHints whether it refuses rows that it would keep only for others
+   */
+  record Holdings(byte[] fetched, boolean hasFullHints) {}
 
   /**
    * What the sender's clocks said when a heartbeat left, and which heartbeat of the receiver it

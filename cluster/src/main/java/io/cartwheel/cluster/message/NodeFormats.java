@@ -45,10 +45,12 @@ final class NodeFormats {
   private static final int FETCHING = 4;
   private static final int COUNTED = 8;
   private static final int STALLED = 16;
+  private static final int HOLDING = 32;
 
   // Those that each cluster version allows.
   private static final int FLAGS_OF_3 = IN_SYNC | SCANNING | FETCHING | COUNTED;
   private static final int FLAGS_OF_4 = FLAGS_OF_3 | STALLED;
+  private static final int FLAGS_OF_8 = FLAGS_OF_4 | HOLDING;
 
   private static final byte[] NO_PARTITIONS = {};
 
@@ -185,6 +187,12 @@ final class NodeFormats {
                   (out, m) -> writeHeartbeat(out, m, FLAGS_OF_4),
                   in -> readHeartbeat(in, FLAGS_OF_4))
               .since(Feature.HEARTBEAT_STALL),
+          new Format<>(
+                  189,
+                  Heartbeat.class,
+                  (out, m) -> writeHeartbeat(out, m, FLAGS_OF_8),
+                  in -> readHeartbeat(in, FLAGS_OF_8))
+              .since(Feature.HEARTBEAT_HOLDINGS),
           new Format<>(
               31,
               AskEntry.class,
@@ -343,6 +351,7 @@ final class NodeFormats {
     boolean withUnscanned = (allowedFlags & SCANNING) != 0 && m.unscanned().length > 0;
     boolean withIntake = (allowedFlags & FETCHING) != 0 && !m.intake().equals(Intake.NONE);
     Control.DiskCounter counter = (allowedFlags & COUNTED) != 0 ? m.counter() : null;
+    Control.Holdings holdings = (allowedFlags & HOLDING) != 0 ? m.holdings() : null;
     RingCodec.writeName(out, m.from());
     out.writeLong(m.losses()).writeBytes(m.hintsForYou()).writeBytes(m.handingOn());
     out.writeBoolean(m.diskLow()).writeBoolean(m.stopping()).writeLong(m.ring());
@@ -358,7 +367,8 @@ final class NodeFormats {
             | (withUnscanned ? SCANNING : 0)
             | (withIntake ? FETCHING : 0)
             | (counter != null ? COUNTED : 0)
-            | (m.isStalled() ? allowedFlags & STALLED : 0));
+            | (m.isStalled() ? allowedFlags & STALLED : 0)
+            | (holdings != null ? HOLDING : 0));
     if (withUnscanned) {
       out.writeBytes(m.unscanned());
     }
@@ -368,6 +378,9 @@ final class NodeFormats {
     }
     if (counter != null) {
       Control.DiskCounter.write(out, counter);
+    }
+    if (holdings != null) {
+      out.writeBytes(holdings.fetched()).writeBoolean(holdings.hasFullHints());
     }
   }
 
@@ -392,6 +405,7 @@ final class NodeFormats {
             ? new Intake(in.readLong(), in.readLong(), in.readLong(), in.readLong())
             : Intake.NONE,
         (flags & COUNTED) != 0 ? Control.DiskCounter.read(in) : null,
-        (flags & STALLED) != 0);
+        (flags & STALLED) != 0,
+        (flags & HOLDING) != 0 ? new Control.Holdings(in.readBytes(), in.readBoolean()) : null);
   }
 }

@@ -79,6 +79,8 @@ final class LocalData {
     metrics.register(NodeMetrics.NOT_CURRENT, (Gauge<Integer>) freshness::notCurrent);
     membership.heartbeats().reportSync(freshness::areAllCurrent);
     membership.heartbeats().reportLostLocks(freshness::hasLostLocks);
+    membership.heartbeats().reportFetched(freshness::fetched, freshness::hasFetched);
+    membership.heartbeats().reportFullHints(hints::isFull);
     this.replica = replica(disk, shards, hints);
     reclaimer.yieldTo(this::rowReads);
     if (control.ring.table() == null && !control.store.isFilled() && control.lostRows == null) {

@@ -70,6 +70,17 @@ record NodeAdmin(
   }
 
   @Override
+  public int unconfirmedOf(NodeName member) {
+    PartitionTable table = membership.view().table();
+    int count = 0;
+    for (int p = 0; table != null && p < table.partitions(); p++) {
+      boolean isOwner = table.entry(p).isOwner(member);
+      count += isOwner && !membership.heartbeats().hasFetched(member, p) ? 1 : 0;
+    }
+    return count;
+  }
+
+  @Override
   public @Nullable Ownership planned() {
     PartitionTable table = membership.view().table();
     List<Member> lasting =

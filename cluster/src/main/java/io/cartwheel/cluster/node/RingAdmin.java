@@ -52,6 +52,9 @@ public interface RingAdmin {
   /** What a member has last said that it is fetching, in moves or refills. */
   Intake intakeOf(NodeName member);
 
+  /** How many partitions a member owns that it has not reported as fetched. */
+  int unconfirmedOf(NodeName member);
+
   /** Who owns what, and is to own what once this is committed; null while there is no table. */
   @Nullable Ownership planned();
 

@@ -265,18 +265,23 @@ public final class OwnerChoice {
 
   /**
    * The owner that counts a partition's keys: the first reachable one of the least {@link
-   * #countPenalty}; or null. A fallback has no count.
+   * #countPenalty}; or null. A fallback has no count, and an owner that is being refilled has too
+   * low a count, so it is chosen only if no other can be reached.
    *
    * @param isExcluded nodes that have failed to give a count
    * @param silent nodes that have not answered within a timeout
    */
   public @Nullable NodeName keyCounter(
       Owners owners, Predicate<NodeName> isExcluded, Set<NodeName> silent) {
+    Predicate<NodeName> hasAllKeys =
+        owner -> health.isReachable(owner) && health.hasFetched(owner, owners.partition());
+    Predicate<NodeName> mayCount =
+        owners.committed().stream().anyMatch(hasAllKeys) ? hasAllKeys : health::isReachable;
     NodeName best = null;
     int least = Integer.MAX_VALUE;
     for (int i = 0; i < owners.copies() && least > 0; i++) {
       NodeName owner = owners.committed().get(i);
-      if (health.isReachable(owner) && !isExcluded.test(owner)) {
+      if (mayCount.test(owner) && !isExcluded.test(owner)) {
         int penalty = countPenalty(owner, silent);
         if (penalty < least) {
           best = owner;

@@ -149,6 +149,19 @@ public interface PeerHealth {
   /** Whether a node last said that its storage engine has made no progress for seconds. */
   boolean isStalled(NodeName node);
 
+  /** Whether a node last said that it has no room for rows that it would keep only for others. */
+  default boolean hasFullHints(NodeName node) {
+    return false;
+  }
+
+  /**
+   * Whether an owner last said that it has the partition's rows, apart from writes that it may have
+   * missed. False during a refill, and for an owner that has said nothing since it became one.
+   */
+  default boolean hasFetched(NodeName owner, int partition) {
+    return true;
+  }
+
   /** Whether a node misses writes although it may be reachable, because of its disk. */
   default boolean isImpaired(NodeName node) {
     return isDiskLow(node) || isStalled(node);

@@ -35,7 +35,13 @@ record Moves(String sum, List<String> fetching) {
    */
   String stage() {
     return sum.replaceAll(" seconds\\S*", "")
-        + fetching.stream().map(line -> number(line, "partitions-left")).toList();
+        + fetching.stream()
+            .map(line -> number(line, "partitions-left") + " " + isUnreachable(line))
+            .toList();
+  }
+
+  private static boolean isUnreachable(String line) {
+    return line.contains(" reachable=no");
   }
 
   /** A bar for the ring's changes, and a line for each node that is fetching. */
@@ -67,9 +73,16 @@ record Moves(String sum, List<String> fetching) {
 
   private static String intake(String line) {
     long bytes = number(line, "bytes");
+    String member = Replies.pairs(line).get(0).get("fetching");
+    if (isUnreachable(line)) {
+      return "waiting for %s, which is unreachable, and has not confirmed %s of its partitions"
+          .formatted(member, number(line, "partitions-left"));
+    } else if (bytes + number(line, "bytes-left") == 0) {
+      return "%s has %s partitions to fetch".formatted(member, number(line, "partitions-left"));
+    }
     return "%s has fetched %s of about %s, at %s/s%s"
         .formatted(
-            Replies.pairs(line).get(0).get("fetching"),
+            member,
             MigrationOutput.size(bytes),
             MigrationOutput.size(bytes + number(line, "bytes-left")),
             MigrationOutput.size(number(line, "bytes-per-second")),

@@ -209,8 +209,8 @@ final class RingCommand implements Callable<Integer> {
     Moves shown = moves(client);
     long shownNanos = System.nanoTime();
     System.err.println(shown.text());
-    // A new owner's heartbeat tells of its refill a moment after the ring has changed.
-    for (int endedPolls = shown.haveEnded() ? 2 : 0; endedPolls < 2; ) {
+    // Before cluster version 8, a refill shows only a moment after the ring has changed.
+    for (int endedPolls = shown.haveEnded() ? 1 : 0; endedPolls < 2; ) {
       LockSupport.parkNanos(POLL_NANOS);
       Moves now = moves(client);
       endedPolls = now.haveEnded() ? endedPolls + 1 : 0;

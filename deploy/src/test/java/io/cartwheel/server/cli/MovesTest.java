@@ -41,6 +41,20 @@ class MovesTest {
   }
 
   @Test
+  void silentMember_hasNotFinished_andIsNamed() {
+    String unconfirmed = "fetching=n4 partitions-left=3 bytes=0 bytes-left=0 bytes-per-second=0";
+    Moves starting = Moves.of(unconfirmed + "\n" + SETTLED);
+    Moves silent = Moves.of(unconfirmed + " reachable=no\n" + SETTLED);
+
+    assertFalse(silent.haveEnded());
+    assertEquals("n4 has 3 partitions to fetch", starting.text());
+    assertEquals(
+        "waiting for n4, which is unreachable, and has not confirmed 3 of its partitions",
+        silent.text());
+    assertNotEquals(starting.stage(), silent.stage());
+  }
+
+  @Test
   void replacement_hasEndedOnlyOnceTheNewNodeHasFetchedAll() {
     assertFalse(Moves.of(FETCHING + SETTLED).haveEnded());
     assertEquals(IN_WORDS, Moves.of(FETCHING + SETTLED).text());

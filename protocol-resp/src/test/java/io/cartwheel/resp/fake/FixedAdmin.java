@@ -85,6 +85,11 @@ public final class FixedAdmin implements RingAdmin {
   }
 
   @Override
+  public int unconfirmedOf(NodeName member) {
+    return 0;
+  }
+
+  @Override
   public KeyspaceAdmin keyspaces() {
     return keyspaces;
   }

@@ -68,7 +68,7 @@ class FullHintsTest extends GatewayFixture {
       assertNothingIsHeld();
       pass(5_000);
     }
-    living().forEach(member -> assertTrue(member.count("hints.dropped") > 0, member.name));
+    assertTrue(living().stream().anyMatch(member -> member.count("hints.dropped") > 0));
     client.expect("DEL k0 k1 k2 k3 k4 k5 k6 k7 k8 k9", ":10");
 
     member(2).start();
@@ -78,5 +78,34 @@ class FullHintsTest extends GatewayFixture {
     assertNull(NodeProbe.treeDifference(nodes));
     assertEquals(":" + (keys - 10), at(member(2)).send("DBSIZE").reply());
     living().forEach(member -> assertEquals(0, member.count("hints.bytes"), member.name));
+  }
+
+  /**
+   * Its record could not be delivered, and would stay at the witnesses for as long as the fault.
+   */
+  @Test
+  void writeThatNeedsAFullFallback_isRefusedBeforeItCommits() {
+    startWithDead(2);
+    InlineClient client = at(gateway);
+    writePromptly(client, 300);
+    member(3).kill();
+    pass(5_000);
+    String key =
+        IntStream.range(0, keys)
+            .mapToObj(i -> "k" + i)
+            .filter(one -> ownersOf(one).stream().filter(SimulatedNode::isRunning).count() == 1)
+            .findFirst()
+            .orElseThrow();
+
+    client.expect("APPEND " + key + " !", "-NOQUORUM");
+
+    for (int round = 0; round < 10; round++) {
+      pass(300);
+      assertNothingIsHeld();
+    }
+    member(2).start();
+    member(3).start();
+    simulation.awaitConvergence();
+    client.expect("STRLEN " + key, ":" + VALUE.length());
   }
 }

@@ -13,6 +13,7 @@ import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.storage.Durability;
 import java.util.HashSet;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** One key of a request, with its owners and quorums as they were when it was looked up. */
@@ -112,14 +113,15 @@ public record KeyReplicas(EntryId entry, Keyspace keyspace, Owners owners, Quoru
                               && ring.health().isReachable(all.get(i)))
               && owners.committed().stream().noneMatch(ring.health()::takesValues);
       Quorum quorum = keys.get(k).policy().write(w);
+      Predicate<NodeName> hasSpace =
+          node ->
+              ring.health().takesValues(node)
+                  && (owners.include(node) || !ring.health().hasFullHints(node));
       if (canMiss
           || ring.health().isDiskLow(coordinator)
-          || !quorum.isMetBy(all, i -> ring.health().takesValues(all.get(i)))) {
+          || !quorum.isMetBy(all, i -> hasSpace.test(all.get(i)))) {
         int withSpace =
-            canMiss
-                ? 0
-                : Math.min(
-                    quorum.size(), (int) all.stream().filter(ring.health()::takesValues).count());
+            canMiss ? 0 : Math.min(quorum.size(), (int) all.stream().filter(hasSpace).count());
         return AttemptResult.of(Outcome.NO_SPACE, withSpace, quorum.size());
       }
     }

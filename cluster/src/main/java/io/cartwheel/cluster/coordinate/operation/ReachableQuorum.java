@@ -1,8 +1,10 @@
 package io.cartwheel.cluster.coordinate.operation;
 
 import io.cartwheel.cluster.message.ForwardMessages.Forwarded.Outcome;
+import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.Quorum;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +23,16 @@ public final class ReachableQuorum {
 
   /** Null if this quorum is reachable. */
   public static @Nullable AttemptResult refusal(RequestShard shard, KeyReplicas key, Quorum w) {
+    return refusal(shard, key, w, fallback -> !shard.health().hasFullHints(fallback));
+  }
+
+  /** The same for a lock, which a fallback grants even if it has no room for rows. */
+  public static @Nullable AttemptResult refusalOfLock(RequestShard shard, KeyReplicas key) {
+    return refusal(shard, key, key.policy().write(0), fallback -> true);
+  }
+
+  private static @Nullable AttemptResult refusal(
+      RequestShard shard, KeyReplicas key, Quorum w, Predicate<NodeName> hasRoom) {
     if (shard.health().isWhole()) {
       return null;
     }
@@ -29,7 +41,10 @@ public final class ReachableQuorum {
         !key.keyspace().isLinearizable()
             && FallbackRule.forLock(shard, key).commitsAtFallbacks(owners, any -> true);
     int reachable =
-        owners.count(shard.reachable().and(node -> countsFallbacks || owners.include(node)));
+        owners.count(
+            shard
+                .reachable()
+                .and(node -> owners.include(node) || (countsFallbacks && hasRoom.test(node))));
     return reachable < w.size() ? AttemptResult.of(Outcome.UNREAD, reachable, w.size()) : null;
   }
 }

@@ -3,6 +3,7 @@ package io.cartwheel.cluster.membership.health;
 import io.cartwheel.cluster.membership.gossip.RingDigest;
 import io.cartwheel.cluster.message.Control.DiskCounter;
 import io.cartwheel.cluster.message.Control.Heartbeat;
+import io.cartwheel.cluster.message.Control.Holdings;
 import io.cartwheel.cluster.message.Control.KeyspaceReport;
 import io.cartwheel.cluster.ring.Intake;
 import io.cartwheel.cluster.ring.Load;
@@ -12,6 +13,7 @@ import java.util.BitSet;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +37,9 @@ public final class Heartbeats {
   private BooleanSupplier isStalled = () -> false;
   private Supplier<byte[]> unscanned = () -> new byte[0];
   private Supplier<Intake> intake = () -> Intake.NONE;
+  private Supplier<byte[]> fetched = () -> new byte[0];
+  private IntPredicate hasFetched = partition -> false;
+  private BooleanSupplier hasFullHints = () -> false;
   private volatile Load load = Load.NONE;
   private volatile byte[] applicationState = {};
 
@@ -130,6 +135,27 @@ public final class Heartbeats {
     return node.equals(self) ? intake.get() : reports.intakeOf(node);
   }
 
+  /** Sets who knows, on any thread, the partitions that need no fetching; before the start. */
+  public void reportFetched(Supplier<byte[]> bitmap, IntPredicate one) {
+    fetched = bitmap;
+    hasFetched = one;
+  }
+
+  /** As {@link io.cartwheel.cluster.shard.PeerHealth#hasFetched}; from any thread. */
+  public boolean hasFetched(NodeName node, int partition) {
+    return node.equals(self) ? hasFetched.test(partition) : reports.hasFetched(node, partition);
+  }
+
+  /** Sets who knows, on any thread, whether this node's hints are full; before the start. */
+  public void reportFullHints(BooleanSupplier areFull) {
+    hasFullHints = areFull;
+  }
+
+  /** As {@link io.cartwheel.cluster.shard.PeerHealth#hasFullHints}; from any thread. */
+  public boolean hasFullHints(NodeName node) {
+    return node.equals(self) ? hasFullHints.getAsBoolean() : reports.hasFullHints(node);
+  }
+
   /** What this node has to carry now. */
   public void onLoad(Load now) {
     load = now;
@@ -185,7 +211,8 @@ public final class Heartbeats {
         unscanned.get(),
         intake.get(),
         takeCounter(peer),
-        isStalled.getAsBoolean());
+        isStalled.getAsBoolean(),
+        new Holdings(fetched.get(), hasFullHints.getAsBoolean()));
   }
 
   /** Has the next heartbeat to a peer carry this counter. */

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.membership.health;
 
 import io.cartwheel.cluster.message.Control.Heartbeat;
+import io.cartwheel.cluster.message.Control.Holdings;
 import io.cartwheel.cluster.message.Control.KeyspaceReport;
 import io.cartwheel.cluster.ring.Intake;
 import io.cartwheel.cluster.ring.Load;
@@ -161,6 +162,24 @@ public final class PeerReports {
   Intake intakeOf(NodeName peer) {
     Heartbeat heartbeat = last.get(peer);
     return heartbeat == null ? Intake.NONE : heartbeat.intake();
+  }
+
+  /** Before cluster version 8, a peer only tells whether it is fetching anything. */
+  boolean hasFetched(NodeName peer, int partition) {
+    Heartbeat heartbeat = last.get(peer);
+    if (heartbeat == null) {
+      return false;
+    }
+    Holdings holdings = heartbeat.holdings();
+    return holdings == null
+        ? heartbeat.intake().partitionsLeft() == 0
+        : contains(holdings.fetched(), partition);
+  }
+
+  boolean hasFullHints(NodeName peer) {
+    Heartbeat heartbeat = last.get(peer);
+    Holdings holdings = heartbeat == null ? null : heartbeat.holdings();
+    return holdings != null && holdings.hasFullHints();
   }
 
   /** What this peer has to carry. */

@@ -58,6 +58,11 @@ public final class HintBudget {
     this.quietUntilNanos = new AtomicLong(clock.monotonicNanos());
   }
 
+  /** Whether there is no room for another row that this node would keep only for others. */
+  public boolean isFull() {
+    return !hasCapacity(HintTable.ENTRY_BYTES);
+  }
+
   boolean hasCapacity(long more) {
     return bytes.getCount() + more <= maxBytes && hasHeap();
   }

@@ -131,7 +131,7 @@ public final class Hints implements RowListener {
 
   /** Whether this node may take in another row that it would keep only for others. */
   public boolean hasCapacity() {
-    return budget.hasCapacity(HintTable.ENTRY_BYTES);
+    return !budget.isFull();
   }
 
   /** A foreign row has come, and there is no room for it. */

@@ -29,6 +29,7 @@ public final class FakeReports {
             none,
             Intake.NONE,
             null,
-            true));
+            true,
+            null));
   }
 }

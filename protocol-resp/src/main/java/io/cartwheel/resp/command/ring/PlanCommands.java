@@ -202,7 +202,7 @@ public final class PlanCommands {
             .end();
       }
     }
-    intakes(call, text);
+    intakes(call, left > 0, text);
     long leaving =
         admin(call).seats().stream().filter(state -> state.status() == Status.LEAVING).count();
     Line sum = new Line(text).pair("partitions-to-move", left).pair("nodes-to-leave", leaving);
@@ -222,18 +222,39 @@ public final class PlanCommands {
     return new Reply.Verbatim(text.toString());
   }
 
-  /** A line for each node that is fetching partitions, in a move or a refill. */
-  private static void intakes(Call call, StringBuilder text) throws ReplyException {
+  /**
+   * A line for each member that is fetching partitions, in a move or a refill. A member is finished
+   * only once it has said so: it may be silent, or not know of its new partitions yet.
+   *
+   * @param isMoving if so, new owners are always a heartbeat behind, which is not worth a line
+   */
+  private static void intakes(Call call, boolean isMoving, StringBuilder text)
+      throws ReplyException {
+    RingAdmin admin = admin(call);
     for (RingView.Peer peer : call.services().ring().members()) {
-      Intake intake = admin(call).intakeOf(peer.member().name());
-      if (peer.reachable() && intake.partitionsLeft() > 0) {
-        Line line =
-            new Line(text)
-                .pair("fetching", peer.member().name())
-                .pair("partitions-left", intake.partitionsLeft());
-        progress(line, intake).end();
+      NodeName name = peer.member().name();
+      Intake intake = intakeOf(admin, peer);
+      long left =
+          intake.partitionsLeft() > 0 || isMoving
+              ? intake.partitionsLeft()
+              : admin.unconfirmedOf(name);
+      if (left > 0) {
+        Line line = new Line(text).pair("fetching", name).pair("partitions-left", left);
+        progress(line, intake);
+        if (!peer.reachable()) {
+          line.pair("reachable", "no");
+        }
+        line.end();
       }
     }
+  }
+
+  /** The last report of an unreachable member stands, except for its rate. */
+  static Intake intakeOf(RingAdmin admin, RingView.Peer peer) {
+    Intake last = admin.intakeOf(peer.member().name());
+    return peer.reachable()
+        ? last
+        : new Intake(last.partitionsLeft(), last.bytes(), last.bytesLeft(), 0);
   }
 
   static Line progress(Line line, Intake intake) {

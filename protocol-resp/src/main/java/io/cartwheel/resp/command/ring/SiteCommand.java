@@ -222,8 +222,7 @@ final class SiteCommand {
   /** What the members of this site are fetching, together. */
   private static Intake intake(RingView ring) {
     return ring.members().stream()
-        .filter(RingView.Peer::reachable)
-        .map(peer -> ring.admin().intakeOf(peer.member().name()))
+        .map(peer -> PlanCommands.intakeOf(ring.admin(), peer))
         .reduce(Intake.NONE, Intake::plus);
   }
 

@@ -141,7 +141,7 @@ final class KeyRequests {
     @Override
     protected void attempt() {
       // Locks that are of no use would only hold up the clients of other nodes.
-      AttemptResult tooFew = ReachableQuorum.refusal(shard, route);
+      AttemptResult tooFew = ReachableQuorum.refusalOfLock(shard, route);
       if (tooFew != null) {
         abort(Abort.Cause.FAULT, tooFew, false);
         return;

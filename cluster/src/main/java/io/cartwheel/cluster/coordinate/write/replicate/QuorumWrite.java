@@ -118,7 +118,7 @@ public abstract class QuorumWrite {
     if (acks.isKeptFor(owner)) {
       return;
     }
-    NodeName standIn = acks.replace(owner, this::mayTake);
+    NodeName standIn = acks.replace(owner, this::mayStandIn);
     if (standIn == null) {
       keepHint(owner);
     } else {
@@ -128,7 +128,13 @@ public abstract class QuorumWrite {
 
   /** Whether {@link #replace} would find another fallback. */
   protected final boolean hasSpareFallback() {
-    return acks.nextFallback(this::mayTake) != null;
+    return acks.nextFallback(this::mayStandIn) != null;
+  }
+
+  /** A coordinator that is a fallback itself may have filled its hints with these very rows. */
+  private boolean mayStandIn(NodeName fallback) {
+    return mayTake(fallback)
+        && (fallback.equals(shard.self()) || !shard.health().hasFullHints(fallback));
   }
 
   /** Sends the rows to a node once more, if it still needs them. */
