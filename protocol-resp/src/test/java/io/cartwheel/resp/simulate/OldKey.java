@@ -18,9 +18,9 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 record OldKey(Call fill, Call change, Call read, List<String> before, List<String> after) {
   /** So many long elements exceed a slice of a commit record. */
-  private static final int LONG_ELEMENTS = 60;
+  private static final int LONG_ELEMENTS = 90;
 
-  private static final String PADDING = "x".repeat(3_000);
+  private static final String PADDING = "x".repeat(2_000);
 
   /**
    * @param removed how many short items go; enough of them make the trim store the others again
