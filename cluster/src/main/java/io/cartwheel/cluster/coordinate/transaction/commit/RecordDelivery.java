@@ -304,6 +304,16 @@ public final class RecordDelivery extends Operation {
       }
     }
 
+    /** The same for a stalled engine, which confirms nothing until its stall ends. */
+    private void passOverStalledNodes() {
+      for (NodeName owner : owners.committed()) {
+        Leg leg = legs.get(owner);
+        if (hasQuorum && leg != null && shard.health().isStalled(leg.target)) {
+          onFailed(leg);
+        }
+      }
+    }
+
     void onProgress() {
       Quorum w = share.quorum(shard.ring().keyspaces(), owners);
       if (!hasQuorum
@@ -322,6 +332,7 @@ public final class RecordDelivery extends Operation {
         }
       }
       passOverRefusingFallbacks();
+      passOverStalledNodes();
       if (legs.isEmpty() && running.remove(this)) {
         runningBytes -= mergeBytes;
       }
