@@ -46,6 +46,7 @@ final class BloomRun {
       WorkloadRun.runPhases(first, List.of(new BloomWorkload(first)), FAULTY_MILLIS);
       link.awaitEqualRows();
       link.checkEqualReplies();
+      CarryOracle.check(first, new CommandCopies());
       assertTrue(first.report().counts().get("Bloom items found") > 0);
       return first.report();
     } finally {

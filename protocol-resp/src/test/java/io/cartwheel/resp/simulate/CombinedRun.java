@@ -76,16 +76,22 @@ final class CombinedRun {
    * @throws AssertionError if a guarantee is violated
    */
   static Result run(Combination combination, Path directory, boolean verbose) {
+    return run(combination, new CommandCopies(), directory, verbose);
+  }
+
+  /** The same with other procedures for the {@link CarryOracle}. */
+  static Result run(Combination combination, Copies copies, Path directory, boolean verbose) {
     CombinedRun run = new CombinedRun(combination, directory, verbose);
     try {
-      return run.run();
+      return run.run(copies);
     } finally {
       run.nodes().forEach(SimulatedNode::close);
       run.first.sites.forEach(site -> site.gateways.all.forEach(SimulatedNode::close));
     }
   }
 
-  private Result run() {
+  private Result run(Copies copies) {
+    copies.prepare(first);
     first.log(combination::toString);
     first.sites.forEach(this::start);
     Simulation last = first.sites.get(first.sites.size() - 1);
@@ -119,10 +125,23 @@ final class CombinedRun {
     }
     Set<Feature> happened = EnumSet.allOf(Feature.class);
     happened.removeIf(feature -> !combination.has(feature) || !hasHappened(feature));
-    happened.addAll(hardships.runPhases());
-    ClientOracles.demandNothingLeft(first);
-    LastingPhase.run(first);
+    carry(copies);
+    if (copies.isDeterministic()) {
+      happened.addAll(hardships.runPhases());
+      ClientOracles.demandNothingLeft(first);
+      LastingPhase.run(first);
+    }
     return new Result(first.report(), happened, crossed);
+  }
+
+  private void carry(Copies copies) {
+    if (combination.has(Feature.CACHES)) {
+      // The copies would evict their originals.
+      for (Simulation site : first.sites) {
+        site.setKeyspace(SessionWorkload.CACHE, cacheScope(), "MAX-SIZE", 0);
+      }
+    }
+    CarryOracle.check(first, copies);
   }
 
   private void start(Simulation site) {
@@ -164,6 +183,7 @@ final class CombinedRun {
       }
     }
     workloads.add(new InDatabase(first.any(databases), MixedPipelineWorkload::new));
+    workloads.add(new InDatabase(first.any(databases), ConflictWorkload::new));
     boolean expires = combination.has(Feature.EXPIRY);
     for (int database : databases) {
       boolean evicts = combination.has(Feature.CACHES) && database == cachedDatabase;

@@ -86,6 +86,14 @@ class CommandMutantTest {
     }
   }
 
+  @Test
+  @Tag("long")
+  void copies_passWithPartitions() throws IOException {
+    for (int seed = 0; seed < SEEDS; seed++) {
+      CarryRuns.conflicts(seed, new CommandCopies(), Files.createTempDirectory(directory, "seed"));
+    }
+  }
+
   /** Transactional keys promise nothing through partitions, so these runs have kills and pauses. */
   @Test
   @Tag("long")

@@ -39,7 +39,7 @@ class CommandSimulationTest {
   private static final Seeds SEEDS = Seeds.chosenOr(Tier.size(2, 100, 500));
 
   private static final String WORKLOADS =
-      System.getProperty("cartwheel.workloads", String.join(",", WorkloadRun.WORKLOADS.keySet()));
+      System.getProperty("cartwheel.workloads", String.join(",", WorkloadRun.ALL));
 
   /** They have found blocked keys, late writes, lost locks, false events, gaps and a wrong time. */
   private static final List<Integer> MACHINE_SEEDS = List.of(5, 9, 11, 13, 18, 32, 45, 56, 59);
@@ -272,6 +272,12 @@ class CommandSimulationTest {
   @EnumSource(Disconnect.class)
   void disconnect_quotesTheManual(Disconnect disconnect) throws IOException {
     assertSays(disconnect.page, disconnect.sentence);
+  }
+
+  @ParameterizedTest
+  @EnumSource(CopyExcuse.class)
+  void copyExcuse_quotesTheManual(CopyExcuse excuse) throws IOException {
+    assertSays(excuse.page, excuse.sentence);
   }
 
   private static void assertSays(String page, String sentence) throws IOException {

@@ -73,6 +73,9 @@ final class SimulatedNode implements LastingFault.Host {
   final String address;
   final FakeConfig config = new FakeConfig();
 
+  /** The address that it tells clients; for its next start. */
+  String respAddress;
+
   /** For its next start. */
   NodeSettings.Limits nodeLimits = NodeSettings.Limits.DEFAULTS;
 
@@ -160,6 +163,7 @@ final class SimulatedNode implements LastingFault.Host {
     this.site = setup.site();
     this.name = (isGateway ? "g" : "") + Character.toString('n' + site) + index;
     this.address = isGateway ? "10.1." + site + "." + (index + 1) + ":0" : address(index);
+    this.respAddress = address + "0";
     this.build = isGateway ? Build.GATEWAY : Build.UNMARKED;
     this.setup = setup;
     this.founders = setup.nodes();
@@ -452,7 +456,7 @@ final class SimulatedNode implements LastingFault.Host {
         "simulated",
         PARTITIONS,
         keyspaces,
-        new NodeSettings.Self(new NodeName(name), rack, 1, address, address + "0", address + "1")
+        new NodeSettings.Self(new NodeName(name), rack, 1, address, respAddress, address + "1")
             .on(MachineIdentity.of(machine)),
         new NodeSettings.Peering(List.of(), 0, seeds, ""),
         timeouts,

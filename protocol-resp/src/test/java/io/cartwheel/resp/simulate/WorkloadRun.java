@@ -1,5 +1,6 @@
 package io.cartwheel.resp.simulate;
 
+import java.util.stream.Stream;
 import io.cartwheel.cluster.node.NodeProbe;
 import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.resp.simulate.Simulation.Report;
@@ -12,7 +13,7 @@ import java.util.function.Function;
 
 /**
  * One seed from beginning to end: the workloads run under the seed's faults, the cluster recovers,
- * they run again without faults, and their oracles judge. A {@link LastingPhase} ends the run.
+ * they run again without faults, and their oracles judge. After partitions, the {@link CarryOracle} copies the data. A {@link LastingPhase} ends the run.
  */
 final class WorkloadRun {
   /** By name, in a fixed order. */
@@ -39,6 +40,10 @@ final class WorkloadRun {
               Map.entry("messages", MessageWorkload::new),
               Map.entry("watch", WatchWorkload::new)));
 
+  /** Those, and one that takes part only in runs whose data is copied at the end. */
+  static final List<String> ALL =
+      Stream.concat(WORKLOADS.keySet().stream(), Stream.of(ConflictWorkload.NAME)).toList();
+
   private static final long FAULTY_MILLIS = 5_000;
   private static final long HEALTHY_MILLIS = 600;
 
@@ -51,7 +56,7 @@ final class WorkloadRun {
   private WorkloadRun() {}
 
   /**
-   * @param workloads names from {@link #WORKLOADS}
+   * @param workloads names from {@link #ALL}
    * @param directory an empty one, for the nodes
    * @param verbose whether to print every fault and command
    * @throws AssertionError if a guarantee is violated
@@ -63,15 +68,19 @@ final class WorkloadRun {
   /** The same with all keys at a consistency level, which takes excuses away. */
   static Report run(
       Setup setup, Consistency level, List<String> workloads, Path directory, boolean verbose) {
+    return run(setup, level, workloads, new CommandCopies(), directory, verbose);
+  }
+
+  /** The same with other procedures for the {@link CarryOracle}. */
+  static Report run(
+      Setup setup, Consistency level, List<String> workloads, Copies copies, Path directory, boolean verbose) {
     Simulation simulation = new Simulation(setup, directory, verbose);
     try {
+      copies.prepare(simulation);
       simulation.nodes.forEach(SimulatedNode::useTinyBlocks);
       simulation.startAt(level);
-      runPhases(
-          simulation,
-          workloads.stream().map(name -> WORKLOADS.get(name).apply(simulation)).toList(),
-          FAULTY_MILLIS);
-      LastingPhase.run(simulation);
+      runPhases(simulation, create(workloads, simulation), FAULTY_MILLIS);
+      end(simulation, copies);
       return simulation.report();
     } finally {
       simulation.nodes.forEach(SimulatedNode::close);
@@ -86,10 +95,7 @@ final class WorkloadRun {
     try {
       simulation.startAt(
           setup.hasAny(Fault.LONG_STALLS) ? Consistency.TRANSACTIONAL : Consistency.EVENTUAL);
-      runPhases(
-          simulation,
-          workloads.stream().map(name -> WORKLOADS.get(name).apply(simulation)).toList(),
-          FAULTY_MILLIS);
+      runPhases(simulation, create(workloads, simulation), FAULTY_MILLIS);
       return simulation.report();
     } finally {
       simulation.nodes.forEach(SimulatedNode::close);
@@ -98,15 +104,44 @@ final class WorkloadRun {
 
   /** Runs a setup of {@link Setup#strict}, whose oracles accept no {@link Excuse}. */
   static Report runStrict(Setup setup, Path directory, boolean verbose) {
-    Simulation simulation = Simulation.startStrict(setup, directory, verbose);
+    return runStrict(setup, new CommandCopies(), directory, verbose);
+  }
+
+  static Report runStrict(Setup setup, Copies copies, Path directory, boolean verbose) {
+    Simulation simulation = new Simulation(setup, directory, verbose);
     try {
-      runPhases(simulation, strictWorkloads(simulation), STRICT_FAULTY_MILLIS);
+      copies.prepare(simulation);
+      simulation.startFallible(Consistency.LINEARIZABLE);
+      List<Workload> workloads = strictWorkloads(simulation);
+      workloads.addAll(create(List.of(ConflictWorkload.NAME), simulation));
+      runPhases(simulation, workloads, STRICT_FAULTY_MILLIS);
       simulation.count(
           "purged rows", simulation.nodes.stream().mapToLong(node -> node.count("reaped")).sum());
-      LastingPhase.run(simulation);
+      end(simulation, copies);
       return simulation.report();
     } finally {
       simulation.nodes.forEach(SimulatedNode::close);
+    }
+  }
+
+  private static List<Workload> create(List<String> names, Simulation simulation) {
+    List<Workload> workloads = new ArrayList<>();
+    for (String name : names) {
+      if (!name.equals(ConflictWorkload.NAME)) {
+        workloads.add(WORKLOADS.get(name).apply(simulation));
+      } else if (CarryOracle.appliesTo(simulation.setup)) {
+        workloads.add(new ConflictWorkload(simulation));
+      }
+    }
+    return workloads;
+  }
+
+  private static void end(Simulation simulation, Copies copies) {
+    if (CarryOracle.appliesTo(simulation.setup)) {
+      CarryOracle.check(simulation, copies);
+    }
+    if (copies.isDeterministic()) {
+      LastingPhase.run(simulation);
     }
   }
 

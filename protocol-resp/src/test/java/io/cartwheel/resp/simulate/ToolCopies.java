@@ -1,0 +1,80 @@
+package io.cartwheel.resp.simulate;
+
+import io.cartwheel.cluster.kit.Carrier;
+import io.cartwheel.cluster.ring.Consistency;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+
+/** Has each tool copy the keys into a simulated cluster of its own, over {@link LoopbackPorts}. */
+@NullMarked
+final class ToolCopies implements Copies, Closeable {
+  private final List<Carrier> carriers;
+  private final Path directory;
+  private final LoopbackPorts ports = new LoopbackPorts();
+
+  ToolCopies(List<Carrier> carriers, Path directory) throws IOException {
+    this.carriers = carriers;
+    this.directory = directory;
+  }
+
+  @Override
+  public void prepare(Simulation source) {
+    ports.open(source);
+  }
+
+  @Override
+  public List<Copy> make(Simulation source, List<KeyView.Place> keys) {
+    List<Copy> copies = new ArrayList<>();
+    for (Carrier carrier : carriers) {
+      try {
+        copies.add(make(carrier, source));
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+    return copies;
+  }
+
+  private Copy make(Carrier carrier, Simulation source) throws IOException {
+    Setup setup = new Setup(source.setup.seed(), Setup.N, 1, Set.of(), true);
+    Simulation target = Simulation.prepare(setup, Files.createTempDirectory(directory, "target"));
+    try {
+      ports.open(target);
+      target.startAt(Consistency.EVENTUAL);
+      Path files = Files.createTempDirectory(directory, "tool");
+      int sourcePort = ports.of(source.any(source.nodes.stream().filter(SimulatedNode::takesClients).toList()));
+      int targetPort = ports.of(target.nodes.get(0));
+      List<Carrier.Problem> problems =
+          ports.serve(
+              List.of(source, target),
+              carrier.name(),
+              () -> carrier.carry(sourcePort, targetPort, files));
+      target.awaitConvergence();
+      return new Copy(
+          carrier.name(),
+          carrier.usesRedisFormats(),
+          KeyView.read(target, KeyView.keysOf(target)),
+          problems,
+          KeyView.nowMillis(target));
+    } finally {
+      target.nodes.forEach(SimulatedNode::close);
+    }
+  }
+
+  @Override
+  public boolean isDeterministic() {
+    return false;
+  }
+
+  @Override
+  public void close() throws IOException {
+    ports.close();
+  }
+}
