@@ -87,7 +87,9 @@ class CarrySimulationTest {
     run("combined", Kind.COMBINED, Tier.size(100, 1_000));
   }
 
-  /** Runs all seeds, prints each failure and the sum of the counts, and throws the first failure. */
+  /**
+   * Runs all seeds, prints each failure and the sum of the counts, and throws the first failure.
+   */
   private Map<String, Long> run(String method, Kind kind, int count) throws IOException {
     CarrySimulation simulation =
         ServiceLoader.load(CarrySimulation.class, loader).findFirst().orElseThrow();
@@ -96,7 +98,9 @@ class CarrySimulationTest {
     String[] ends = seeds.split("\\.\\.", -1);
     Map<String, Long> counts = new TreeMap<>();
     List<AssertionError> failures = new ArrayList<>();
-    for (long seed = Long.parseLong(ends[0]); seed <= Long.parseLong(ends[ends.length - 1]); seed++) {
+    for (long seed = Long.parseLong(ends[0]);
+        seed <= Long.parseLong(ends[ends.length - 1]);
+        seed++) {
       try {
         simulation
             .run(kind, seed, CARRIERS, Files.createTempDirectory(directory, "seed"))

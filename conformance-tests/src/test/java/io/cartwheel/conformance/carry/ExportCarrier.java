@@ -64,7 +64,8 @@ record ExportCarrier(boolean treatsKeysAsLarge) implements Carrier {
 
   private static void importFile(Path file, ServerUrl target, Report report) throws IOException {
     FileImport.Options options =
-        new FileImport.Options(file, Selection.ALL, OnConflict.KEEP, TargetLimits.of(target), file.getParent());
+        new FileImport.Options(
+            file, Selection.ALL, OnConflict.KEEP, TargetLimits.of(target), file.getParent());
     new FileImport(
             options,
             settings -> {

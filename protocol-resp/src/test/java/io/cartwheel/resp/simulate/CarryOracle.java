@@ -59,7 +59,9 @@ final class CarryOracle {
     SortedMap<Place, KeyView> renamed = new TreeMap<>(originals);
     renamed.keySet().removeAll(read.keySet());
     Copy renaming = CommandCopies.rename(source, List.copyOf(renamed.keySet()));
-    renaming.views().forEach((key, view) -> view.aspects.forEach(originals.get(key).aspects::putIfAbsent));
+    renaming
+        .views()
+        .forEach((key, view) -> view.aspects.forEach(originals.get(key).aspects::putIfAbsent));
     compare(renamed, renaming);
     checkGone(renaming.views().keySet());
     copies.forEach(copy -> compare(originals, copy));
@@ -169,7 +171,8 @@ final class CarryOracle {
     private boolean mayRepeat(String aspect, List<String> owed, List<String> again) {
       boolean may =
           aspect.startsWith(KeyView.OWED)
-              && again.stream().allMatch(line -> owed.stream().anyMatch(one -> !isAfter(one, line)));
+              && again.stream()
+                  .allMatch(line -> owed.stream().anyMatch(one -> !isAfter(one, line)));
       if (may) {
         source.count(CopyExcuse.DELIVERED_AGAIN.name());
       }

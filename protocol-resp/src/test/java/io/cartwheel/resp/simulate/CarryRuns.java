@@ -23,7 +23,12 @@ public final class CarryRuns implements CarrySimulation {
             !CarryOracle.appliesTo(Setup.of(seed))
                 ? Map.of()
                 : WorkloadRun.run(
-                        Setup.of(seed), Consistency.EVENTUAL, WorkloadRun.ALL, tools, directory, false)
+                        Setup.of(seed),
+                        Consistency.EVENTUAL,
+                        WorkloadRun.ALL,
+                        tools,
+                        directory,
+                        false)
                     .counts();
         case LINEARIZABLE ->
             !CarryOracle.appliesTo(Setup.strict(seed))

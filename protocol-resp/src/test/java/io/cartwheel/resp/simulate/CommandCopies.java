@@ -24,13 +24,16 @@ final class CommandCopies implements Copies {
   public List<Copy> make(Simulation source, List<Place> keys) {
     Map<Place, Call> copies =
         KeyView.askEach(
-            source, keys, key -> new Call("COPY", key.name(), key.name(), "DB", key.database() + COPIED));
+            source,
+            keys,
+            key -> new Call("COPY", key.name(), key.name(), "DB", key.database() + COPIED));
     return List.of(
         read("COPY", source, copies, key -> key.above(COPIED), false), restore(source, keys));
   }
 
   private static Copy restore(Simulation source, List<Place> keys) {
-    Map<Place, Call> expiries = KeyView.askEach(source, keys, key -> new Call("PEXPIRETIME", key.name()));
+    Map<Place, Call> expiries =
+        KeyView.askEach(source, keys, key -> new Call("PEXPIRETIME", key.name()));
     Map<Place, Call> dumps = KeyView.askEach(source, keys, key -> new Call("DUMP", key.name()));
     Function<Place, Call> restore =
         copy -> {
@@ -50,7 +53,7 @@ final class CommandCopies implements Copies {
 
   /** Takes the keys away, each by RENAME or by MOVE. A new name has a hash tag if the old has. */
   static Copy rename(Simulation source, List<Place> keys) {
-    SortedMap<Place, Place> targets = new TreeMap<>();
+    Map<Place, Place> targets = new TreeMap<>();
     for (Place key : keys) {
       targets.put(
           key,
@@ -63,7 +66,8 @@ final class CommandCopies implements Copies {
             targets.get(key).database() == key.database()
                 ? new Call("RENAME", key.name(), targets.get(key).name()).orError("ERR no such key")
                 : new Call("MOVE", key.name(), targets.get(key).database());
-    return read("RENAME or MOVE", source, KeyView.askEach(source, keys, rename), targets::get, false);
+    return read(
+        "RENAME or MOVE", source, KeyView.askEach(source, keys, rename), targets::get, false);
   }
 
   private static Copy read(

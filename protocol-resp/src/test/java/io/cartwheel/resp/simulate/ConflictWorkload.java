@@ -25,7 +25,9 @@ final class ConflictWorkload implements Workload {
   /** For so long it writes. */
   static final long MILLIS = PERIODS * PERIOD_MILLIS;
 
-  /** In commands, K stands for the key, V for a new value, N for a digit, and ID for a stream ID. */
+  /**
+   * In commands, K stands for the key, V for a new value, N for a digit, and ID for a stream ID.
+   */
   private static final List<String> OF_STREAMS =
       List.of(
           "XADD K * job V",
@@ -122,7 +124,8 @@ final class ConflictWorkload implements Workload {
 
   /** Any error is allowed: the key may have another type, or lack the group. */
   private Call call(String template, String key) {
-    return new Call(Stream.of(template.split(" ")).map(word -> fill(word, key)).toList()).orError("");
+    return new Call(Stream.of(template.split(" ")).map(word -> fill(word, key)).toList())
+        .orError("");
   }
 
   private String fill(String word, String key) {

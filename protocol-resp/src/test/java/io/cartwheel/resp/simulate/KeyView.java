@@ -42,7 +42,9 @@ final class KeyView {
 
     @Override
     public int compareTo(Place other) {
-      return Comparator.comparingInt(Place::database).thenComparing(Place::name).compare(this, other);
+      return Comparator.comparingInt(Place::database)
+          .thenComparing(Place::name)
+          .compare(this, other);
     }
   }
 
@@ -50,7 +52,7 @@ final class KeyView {
   private record Question(String aspect, Call call, Function<Call, List<String>> lines) {}
 
   /** The lines of each aspect. Those about a stream's entries begin with the ID. */
-  final SortedMap<String, List<String>> aspects = new TreeMap<>();
+  final Map<String, List<String>> aspects = new TreeMap<>();
 
   /** As PEXPIRETIME answers. */
   final long expiryMillis;
@@ -65,10 +67,12 @@ final class KeyView {
   }
 
   static List<Place> keysOf(Simulation cluster) {
-    List<Place> everything = IntStream.range(0, DATABASES).mapToObj(n -> new Place(n, "*")).toList();
+    List<Place> everything =
+        IntStream.range(0, DATABASES).mapToObj(n -> new Place(n, "*")).toList();
     List<Place> keys = new ArrayList<>();
     askEach(cluster, everything, all -> new Call("KEYS", "*"))
-        .forEach((all, call) -> call.texts().forEach(key -> keys.add(new Place(all.database, key))));
+        .forEach(
+            (all, call) -> call.texts().forEach(key -> keys.add(new Place(all.database, key))));
     return keys.stream().sorted().toList();
   }
 
@@ -76,7 +80,9 @@ final class KeyView {
     return (Long.parseLong(cluster.query("TIME").texts().get(0)) + 1) * 1_000;
   }
 
-  /** Reads those of the keys that exist. It changes streams, whose groups get what they are owed. */
+  /**
+   * Reads those of the keys that exist. It changes streams, whose groups get what they are owed.
+   */
   static SortedMap<Place, KeyView> read(Simulation cluster, Collection<Place> keys) {
     SortedMap<Place, KeyView> views = peek(cluster, keys);
     deliver(cluster, views);
@@ -113,7 +119,8 @@ final class KeyView {
     return switch (aspects.get(TYPE).get(0)) {
       case "string" ->
           List.of(
-              new Question(VALUE, new Call("GET", name), get -> hasSiblings(get) ? List.of() : get.texts()),
+              new Question(
+                  VALUE, new Call("GET", name), get -> hasSiblings(get) ? List.of() : get.texts()),
               new Question(SIBLINGS, new Call("GET", name), KeyView::siblings));
       case "hash" ->
           List.of(
@@ -137,7 +144,8 @@ final class KeyView {
     List<Question> questions = new ArrayList<>();
     List<String> fields = aspects.getOrDefault("fields", List.of());
     if (!fields.isEmpty()) {
-      questions.add(exactly("expiries of fields", "HPEXPIRETIME", name, "FIELDS", fields.size(), fields));
+      questions.add(
+          exactly("expiries of fields", "HPEXPIRETIME", name, "FIELDS", fields.size(), fields));
     }
     for (String group : aspects.getOrDefault(GROUPS, List.of())) {
       Call consumers = new Call("XINFO", "CONSUMERS", name, group);
@@ -151,14 +159,16 @@ final class KeyView {
   private List<Question> aboutDeliveries() {
     List<String> groups = aspects.getOrDefault(GROUPS, List.of());
     List<Question> questions = new ArrayList<>();
-    groups.forEach(group -> questions.add(new Question(OWED + group, readNew(group), KeyView::delivered)));
+    groups.forEach(
+        group -> questions.add(new Question(OWED + group, readNew(group), KeyView::delivered)));
     if (!groups.isEmpty()) {
       Call add = new Call("XADD", name, "*", "job", "new");
       questions.add(new Question(NEW_ENTRY, add, added -> List.of()));
     }
     Function<Call, List<String>> withoutIds =
         read -> delivered(read).stream().map(line -> line.split(" ", 2)[1]).toList();
-    groups.forEach(group -> questions.add(new Question(NEW_ENTRY + group, readNew(group), withoutIds)));
+    groups.forEach(
+        group -> questions.add(new Question(NEW_ENTRY + group, readNew(group), withoutIds)));
     return questions;
   }
 
@@ -170,7 +180,9 @@ final class KeyView {
     return new Question(
         aspect,
         new Call(words),
-        call -> List.of(new String(RespEncoder.encode(call.reply, 2), ISO_8859_1).replace("\r\n", " ")));
+        call ->
+            List.of(
+                new String(RespEncoder.encode(call.reply, 2), ISO_8859_1).replace("\r\n", " ")));
   }
 
   private static boolean hasSiblings(Call get) {
@@ -223,10 +235,14 @@ final class KeyView {
       Simulation cluster, Map<Place, KeyView> views, Function<KeyView, List<Question>> ask) {
     SortedMap<Place, List<Question>> questions = new TreeMap<>();
     views.forEach((key, view) -> questions.put(key, ask.apply(view)));
-    send(cluster, questions.keySet(), key -> questions.get(key).stream().map(Question::call).toList());
+    send(
+        cluster,
+        questions.keySet(),
+        key -> questions.get(key).stream().map(Question::call).toList());
     questions.forEach(
         (key, asked) ->
-            asked.forEach(one -> views.get(key).aspects.put(one.aspect, one.lines.apply(one.call))));
+            asked.forEach(
+                one -> views.get(key).aspects.put(one.aspect, one.lines.apply(one.call))));
   }
 
   static SortedMap<Place, Call> askEach(

@@ -8,6 +8,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
@@ -36,6 +37,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class LoopbackPorts implements Closeable {
   private static final String HOST = "127.0.0.1";
+  private static final SocketAddress ADDRESS =
+      new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
   private static final long LIMIT_SECONDS = 120;
   private static final int READ_BYTES = 64 << 10;
 
@@ -55,7 +58,7 @@ final class LoopbackPorts implements Closeable {
         ServerSocketChannel server = ServerSocketChannel.open();
         server.configureBlocking(false);
         server.register(selector, SelectionKey.OP_ACCEPT, new Listener(cluster, node));
-        ports.put(node, server.bind(new InetSocketAddress(HOST, 0)).socket().getLocalPort());
+        ports.put(node, server.bind(ADDRESS).socket().getLocalPort());
         node.respAddress = HOST + ":" + of(node);
       } catch (IOException e) {
         throw new UncheckedIOException(e);
@@ -96,7 +99,11 @@ final class LoopbackPorts implements Closeable {
 
   private void step(List<Simulation> clusters) throws IOException {
     List<Simulation> running =
-        links.stream().filter(link -> link.awaitsReply).map(link -> link.cluster).distinct().toList();
+        links.stream()
+            .filter(link -> link.awaitsReply)
+            .map(link -> link.cluster)
+            .distinct()
+            .toList();
     int ready = running.isEmpty() ? selector.select(1) : selector.selectNow();
     for (SelectionKey key : selector.selectedKeys()) {
       if (key.attachment() instanceof Listener listener) {
@@ -106,7 +113,8 @@ final class LoopbackPorts implements Closeable {
       }
     }
     selector.selectedKeys().clear();
-    (running.isEmpty() && ready == 0 ? clusters : running).forEach(one -> one.time.advanceMillis(1));
+    (running.isEmpty() && ready == 0 ? clusters : running)
+        .forEach(one -> one.time.advanceMillis(1));
     for (Link link : links) {
       link.transmit();
     }
@@ -134,8 +142,6 @@ final class LoopbackPorts implements Closeable {
 
   /** A session's channel, whose bytes come from a socket and go to it. */
   private final class Link extends EmbeddedChannel {
-    private static final SocketAddress ADDRESS = new InetSocketAddress(HOST, 0);
-
     private final SocketChannel socket;
     private final Simulation cluster;
     private final FakeEventLoop loop;

@@ -49,7 +49,8 @@ final class ToolCopies implements Copies, Closeable {
       ports.open(target);
       target.startAt(Consistency.EVENTUAL);
       Path files = Files.createTempDirectory(directory, "tool");
-      int sourcePort = ports.of(source.any(source.nodes.stream().filter(SimulatedNode::takesClients).toList()));
+      int sourcePort =
+          ports.of(source.any(source.nodes.stream().filter(SimulatedNode::takesClients).toList()));
       int targetPort = ports.of(target.nodes.get(0));
       List<Carrier.Problem> problems =
           ports.serve(

@@ -1,6 +1,5 @@
 package io.cartwheel.resp.simulate;
 
-import java.util.stream.Stream;
 import io.cartwheel.cluster.node.NodeProbe;
 import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.resp.simulate.Simulation.Report;
@@ -10,10 +9,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * One seed from beginning to end: the workloads run under the seed's faults, the cluster recovers,
- * they run again without faults, and their oracles judge. After partitions, the {@link CarryOracle} copies the data. A {@link LastingPhase} ends the run.
+ * they run again without faults, and their oracles judge. After partitions, the {@link CarryOracle}
+ * copies the data. A {@link LastingPhase} ends the run.
  */
 final class WorkloadRun {
   /** By name, in a fixed order. */
@@ -73,7 +74,12 @@ final class WorkloadRun {
 
   /** The same with other procedures for the {@link CarryOracle}. */
   static Report run(
-      Setup setup, Consistency level, List<String> workloads, Copies copies, Path directory, boolean verbose) {
+      Setup setup,
+      Consistency level,
+      List<String> workloads,
+      Copies copies,
+      Path directory,
+      boolean verbose) {
     Simulation simulation = new Simulation(setup, directory, verbose);
     try {
       copies.prepare(simulation);
