@@ -99,8 +99,19 @@ public interface BlockingQueues {
    *
    * @param supply how many elements are left
    * @param needsTransaction whether the client would take its element in a transaction
+   * @param expiresInMillis after which the line is to be called although nobody has written; or
+   *     {@link #NEVER}
    */
-  record Outcome(Claim claim, Line line, Finding finding, long supply, boolean needsTransaction) {}
+  record Outcome(
+      Claim claim,
+      Line line,
+      Finding finding,
+      long supply,
+      boolean needsTransaction,
+      long expiresInMillis) {
+    /** The key does not expire, or its expiry does not concern the line. */
+    public static final long NEVER = Long.MAX_VALUE;
+  }
 
   /**
    * What has come of a request.

@@ -317,6 +317,11 @@ public final class ExecutionContext {
     visit = outcome;
   }
 
+  /** Whether this run has called {@link #visit}. */
+  public boolean hasVisited() {
+    return visit != null;
+  }
+
   /** Makes changes that give no blocked client anything to take, and so need not wake any. */
   public void changeQuietly(Runnable changes) {
     long before = changed;

@@ -39,8 +39,8 @@ public enum Trait {
   DELETES_UNSEEN(Inherited.FROM_ALL),
 
   /**
-   * The query only decides whether a blocked client goes on waiting. It runs at the keys'
-   * coordinator at every consistency level, because no client sees what it has read.
+   * The query decides whether a blocked client goes on waiting. It runs at the keys' coordinator at
+   * every consistency level, on the latest rows there. No other query may take a place in a line.
    */
   PROBE(Inherited.FROM_ALL),
 

@@ -78,12 +78,22 @@ public final class BlockedClients implements BlockingQueues {
     /** Nobody is called while one is under way. */
     private @Nullable Wave wave;
 
+    /** Stirs the line when its key expires, which changes no row until much later. */
+    private EventLoop.@Nullable Timer expiry;
+
     Queue(Line line) {
       this.line = line;
     }
 
     long clients() {
       return entries.stream().mapToLong(entry -> entry.clients).sum();
+    }
+
+    void cancelExpiry() {
+      if (expiry != null) {
+        expiry.cancel();
+        expiry = null;
+      }
     }
 
     void endCallOf(Place place) {
@@ -223,6 +233,11 @@ public final class BlockedClients implements BlockingQueues {
     }
     queue.visitor = request;
     setStirred(queue, outcome.finding() != Finding.EMPTY);
+    queue.cancelExpiry();
+    // A renewal reports a later expiry again.
+    if (outcome.expiresInMillis() <= SWEEP_MILLIS) {
+      queue.expiry = loop.schedule(outcome.expiresInMillis(), () -> setStirred(queue, true));
+    }
   }
 
   private void startWave(Queue queue, Outcome outcome) {
@@ -345,6 +360,7 @@ public final class BlockedClients implements BlockingQueues {
     queue.entries.remove(entry);
     queue.endCallOf(place);
     if (queue.entries.isEmpty()) {
+      queue.cancelExpiry();
       Map<Line, Queue> lines = Objects.requireNonNull(byKey.get(queue.line.key()));
       lines.remove(queue.line);
       if (lines.isEmpty()) {

@@ -142,9 +142,13 @@ public abstract class CollectionOperation<T extends PendingRequest> extends Oper
   private boolean needsLatestRows() {
     boolean needs = !isReadOnly();
     for (int i = 0; i < left.size() && !needs; i++) {
-      needs = left.get(i).requester().update().traits().has(Trait.PROBE);
+      needs = isProbe(left.get(i));
     }
     return needs;
+  }
+
+  private boolean isProbe(T request) {
+    return request.requester().update().traits().has(Trait.PROBE);
   }
 
   private void checkOpenKeys(ReadCheck.Purpose purpose) {
@@ -315,6 +319,10 @@ public abstract class CollectionOperation<T extends PendingRequest> extends Oper
   protected final @Nullable AttemptResult execute(T request, WorkingSet drafts) {
     try {
       request.requester().execute(drafts);
+      if (isReadOnly() && drafts.drafts().get(0).execution().hasVisited() && !isProbe(request)) {
+        // Fails every time, whereas the lost wake-up would need a write during the read-check.
+        throw new IllegalStateException("a query that visits a line of blocked clients lacks PROBE");
+      }
     } catch (CacheMiss | StepTooLarge expected) {
       throw expected;
     } catch (RuntimeException defect) {

@@ -3,6 +3,7 @@ package io.cartwheel.resp.command.collection;
 import io.cartwheel.cluster.collection.BlockingQueues;
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.ElementKind;
+import io.cartwheel.cluster.version.Sibling;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -89,12 +90,26 @@ final class BlockedAttempt {
               line(key),
               passed.get(key) ? BlockingQueues.Finding.PASSED : finding,
               supply(key),
-              needsTransaction));
+              needsTransaction,
+              expiresInMillis(key)));
       boolean hasOtherType = keys.get(key).type() != Draft.NONE && !hasWantedType(key);
       open.set(key, isRefused || hasOtherType || backlogged.get(key) || admitsNewcomers(key));
     }
     keys.get(0).execution().visit(new BlockingQueues.Visit(outcomes, waits, List.of()));
     return open;
+  }
+
+  /** Only a group's consumers get an error when their key goes. */
+  private long expiresInMillis(int key) {
+    if (demand.isOfGroup()) {
+      Draft stream = keys.get(key);
+      for (Sibling head : stream.original().live()) {
+        if (head.isCollection() && head.expiryMillis() != Sibling.NO_EXPIRY) {
+          return Math.max(0, head.expiryMillis() - stream.execution().nowMillis()) + 1;
+        }
+      }
+    }
+    return BlockingQueues.Outcome.NEVER;
   }
 
   private boolean admitsNewcomers(int key) {
