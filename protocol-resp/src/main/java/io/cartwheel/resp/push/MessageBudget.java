@@ -30,6 +30,10 @@ public final class MessageBudget {
     this.backlog = new MessageBacklog(clients);
   }
 
+  ClientsMemory clients() {
+    return clients;
+  }
+
   /** The messages that have yet to leave this node. */
   public MessageBacklog backlog() {
     return backlog;

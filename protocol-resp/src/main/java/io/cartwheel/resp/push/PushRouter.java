@@ -64,7 +64,7 @@ public final class PushRouter implements ClusterBus.Listener {
     this.filter = filter;
     this.connections = connections;
     this.trackers = trackers;
-    this.waitQueues = new WaitQueues(wallMicros);
+    this.waitQueues = new WaitQueues(wallMicros, messages.clients());
   }
 
   /** Begins to listen. */

@@ -22,10 +22,17 @@ final class WaitQueue<M> {
   final BlockingQueues.Place place;
   final boolean isShared;
 
-  /** By their arrivals: all clients, and those among them that have no request under way. */
+  /** A client, and the index of this queue among its keys. */
+  record Seat<M>(M client, int key) {}
+
+  /** All clients, by their arrivals. */
   final NavigableMap<Long, M> clients = new TreeMap<>();
 
-  final NavigableMap<Long, M> idle = new TreeMap<>();
+  /**
+   * The clients that have no request under way, by their arrivals. A client that is woken for
+   * another key stays until a call reaches it here, so that waking costs nothing for its other keys.
+   */
+  final NavigableMap<Long, Seat<M>> idle = new TreeMap<>();
 
   /** The sum of the idle clients' weights. */
   long idleWeight;
@@ -69,19 +76,8 @@ final class WaitQueue<M> {
     return Math.abs(nowMicros - confirmedMicros) < FRESH_MICROS;
   }
 
-  /** Whether an idle client would be woken for a new element. */
-  boolean isCovered(long nowMicros) {
-    return isFresh(nowMicros) || isScouted || isCalled;
-  }
-
-  /** If the scout has found elements or has failed, those who relied on it must ask themselves. */
-  void onScouted(long nowMicros) {
-    isScouted = false;
-    isCalled |= !isFresh(nowMicros) && !idle.isEmpty();
-  }
-
-  void setIdle(long arrivalMicros, M client, long weight) {
-    idleWeight += idle.put(arrivalMicros, client) == null ? weight : 0;
+  void setIdle(long arrivalMicros, Seat<M> seat, long weight) {
+    idleWeight += idle.put(arrivalMicros, seat) == null ? weight : 0;
   }
 
   void setBusy(long arrivalMicros, long weight) {

@@ -22,33 +22,41 @@ public final class WaitQueues {
   private final WaitTable<Waiter> table;
   private long lastArrivalMicros;
 
-  public WaitQueues(LongSupplier wallMicros) {
-    this.table = new WaitTable<>(wallMicros);
+  /**
+   * @param memory in which the queues count
+   */
+  public WaitQueues(LongSupplier wallMicros, ClientsMemory memory) {
+    this.table = new WaitTable<>(wallMicros, memory);
   }
 
   /**
    * A command that may block has arrived.
    *
    * @param lines of its keys, each once, the preferred one first
-   * @param count how many elements it takes at most
    * @param wake gets the attempt for a call while the member is idle; must only hand it to a loop
    */
   public Waiter join(
       NodeName self,
       List<BlockingQueues.Line> lines,
-      Waiter.Sharing sharing,
-      long count,
+      Waiter.Needs needs,
       Consumer<Waiter.Attempt> wake) {
     synchronized (table) {
-      boolean isShared = sharing != Waiter.Sharing.NONE;
       List<WaitQueue<Waiter>> queues = new ArrayList<>(lines.size());
       for (BlockingQueues.Line line : lines) {
-        queues.add(table.join(self, line, isShared));
+        queues.add(table.join(self, line, needs.sharesPlaces()));
       }
       lastArrivalMicros = Math.max(lastArrivalMicros + 1, table.nowMicros());
-      Waiter member = new Waiter(table, queues, sharing, count, lastArrivalMicros, wake);
+      Waiter member = new Waiter(table, queues, needs, lastArrivalMicros, wake);
       queues.forEach(queue -> queue.clients.put(member.arrivalMicros, member));
+      table.countMemory();
       return member;
+    }
+  }
+
+  /** Whether the queues take more than their share of the clients' memory. */
+  public boolean isFull() {
+    synchronized (table) {
+      return table.isFull();
     }
   }
 
@@ -79,7 +87,7 @@ public final class WaitQueues {
   /** Of the oldest clients, once for each element that they would take. */
   private static List<Long> arrivals(WaitQueue<Waiter> queue, int count) {
     return queue.clients.values().stream()
-        .flatMap(one -> Stream.generate(() -> one.arrivalMicros).limit(Math.min(one.count, count)))
+        .flatMap(one -> Stream.generate(() -> one.arrivalMicros).limit(Math.min(one.needs.count(), count)))
         .limit(count)
         .toList();
   }

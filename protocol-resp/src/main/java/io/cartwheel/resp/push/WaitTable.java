@@ -15,12 +15,24 @@ import org.jspecify.annotations.Nullable;
  * @param <M> a client
  */
 final class WaitTable<M> {
+  /** What a queue takes besides its key and name, with its entries in the table. */
+  private static final int QUEUE_BYTES = 448;
+
+  /** What each client adds to a queue. */
+  private static final int CLIENT_BYTES = 192;
+
   private final LongSupplier wallMicros;
+  private final ClientsMemory memory;
   private final Map<BlockingQueues.Line, WaitQueue<M>> joinable = new HashMap<>();
   private final Map<Long, WaitQueue<M>> byTicket = new LinkedHashMap<>();
   private long lastTicket;
+  private long sizeBytes;
 
-  WaitTable(LongSupplier wallMicros) {
+  /** The part of {@link #sizeBytes} that the clients' memory has been told. */
+  private long countedBytes;
+
+  WaitTable(LongSupplier wallMicros, ClientsMemory memory) {
+    this.memory = memory;
     this.wallMicros = wallMicros;
   }
 
@@ -35,9 +47,45 @@ final class WaitTable<M> {
       queue = new WaitQueue<>(line, new BlockingQueues.Place(self, ++lastTicket), isShared);
       byTicket.put(lastTicket, queue);
       offer(queue);
+      sizeBytes += sizeOf(line);
     }
-    queue.members++;
+    join(queue);
     return queue;
+  }
+
+  void join(WaitQueue<M> queue) {
+    queue.members++;
+    sizeBytes += CLIENT_BYTES;
+  }
+
+  /** Returns whether the member was the last one, so that the queue is gone. */
+  boolean leave(WaitQueue<M> queue) {
+    sizeBytes -= CLIENT_BYTES;
+    if (--queue.members > 0) {
+      return false;
+    }
+    withdraw(queue);
+    byTicket.remove(queue.place.ticket());
+    sizeBytes -= sizeOf(queue.line);
+    return true;
+  }
+
+  private static long sizeOf(BlockingQueues.Line line) {
+    return (long) QUEUE_BYTES + line.key().bytes().length + line.name().length();
+  }
+
+  /** Reports the joins and leaves since the last call to the clients' memory, all at once. */
+  void countMemory() {
+    long changeBytes = sizeBytes - countedBytes;
+    countedBytes = sizeBytes;
+    if (changeBytes != 0) {
+      memory.count(changeBytes);
+    }
+  }
+
+  /** Whether the queues take over half of the clients' memory. */
+  boolean isFull() {
+    return sizeBytes > memory.maxBytes() / 2;
   }
 
   @Nullable WaitQueue<M> find(long ticket) {
@@ -58,10 +106,5 @@ final class WaitTable<M> {
   /** Keeps newcomers out of the queue. */
   void withdraw(WaitQueue<M> queue) {
     joinable.remove(queue.line, queue);
-  }
-
-  void remove(WaitQueue<M> queue) {
-    withdraw(queue);
-    byTicket.remove(queue.place.ticket());
   }
 }

@@ -8,12 +8,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One command in the queues of its keys. It makes a {@linkplain #nextOfFirstPass first pass} over
- * them, and is then {@linkplain #park idle} between attempts. It has one attempt at a time.
+ * them, and is then {@linkplain #park idle} between attempts. It has one attempt at a time, whose
+ * cost depends only on the keys of that attempt.
  */
 public final class Waiter {
   /** The weight of a client that waits for one key; every number up to 16 divides it. */
@@ -32,31 +34,28 @@ public final class Waiter {
   public record Attempt(
       List<Integer> keys, List<BlockingQueues.Claim> claims, boolean isAdmitted) {}
 
-  /** How a command relates to others that wait for the same keys. */
-  public enum Sharing {
-    /** It needs places of its own. */
-    NONE,
-    /** It shares places, and prefers its earlier keys. */
-    IN_ORDER,
-    /**
-     * It shares places, and any key will do. Among other clients it asks for one key at a time,
-     * because requests for overlapping sets of keys exclude each other at the coordinator.
-     */
-    ANY_KEY
-  }
+  /**
+   * How a command uses its keys.
+   *
+   * @param sharesPlaces whether a key that has nothing for another client has nothing for this one
+   * @param asksForAllKeys whether each attempt has all keys, which are then of one slot
+   * @param count how many elements it takes at most
+   */
+  public record Needs(boolean sharesPlaces, boolean asksForAllKeys, long count) {}
 
   /** The lock for all waiters and queues of the node. */
   private final WaitTable<Waiter> table;
 
   private final List<WaitQueue<Waiter>> queues;
-  final long count;
+  final Needs needs;
   final long arrivalMicros;
   private final Consumer<Attempt> wake;
 
-  private final boolean takesAnyKey;
+  /** The keys in whose queues it is not listed as idle. */
+  private final BitSet unlisted = new BitSet();
 
-  /** Whether its first pass asks for single keys; then each member begins at another. */
-  private final boolean asksSingly;
+  /** Its keys in each slot; null until it is first woken. */
+  private @Nullable Map<Integer, List<Integer>> keysBySlot;
 
   /** How many keys the first pass has behind it. */
   private int cursor;
@@ -72,6 +71,10 @@ public final class Waiter {
 
   private boolean isAdmissionUsed;
   private boolean isIdle;
+
+  /** Whether its first pass is over, so that it relies on being called. */
+  private boolean awaitsCalls;
+
   private boolean isScout;
   private boolean hasSkipped;
   private @Nullable Attempt attempt;
@@ -79,22 +82,15 @@ public final class Waiter {
   Waiter(
       WaitTable<Waiter> table,
       List<WaitQueue<Waiter>> queues,
-      Sharing sharing,
-      long count,
+      Needs needs,
       long arrivalMicros,
       Consumer<Attempt> wake) {
     this.table = table;
     this.queues = queues;
-    this.count = count;
+    this.needs = needs;
     this.arrivalMicros = arrivalMicros;
     this.wake = wake;
-    this.takesAnyKey = sharing == Sharing.ANY_KEY;
-    this.asksSingly =
-        takesAnyKey && queues.stream().allMatch(queue -> queue.isFresh(arrivalMicros));
-  }
-
-  private int nextKey() {
-    return asksSingly ? (int) ((arrivalMicros + cursor) % queues.size()) : cursor;
+    unlisted.set(0, queues.size());
   }
 
   /**
@@ -105,16 +101,20 @@ public final class Waiter {
    */
   public boolean follows(Runnable resume) {
     synchronized (table) {
-      long nowMicros = table.nowMicros();
-      while (cursor < queues.size() && skips(nextKey(), nowMicros)) {
-        cursor++;
-      }
-      if (queues.size() == 1 || cursor == queues.size() || !mayFollow(nextKey())) {
+      skipUpTo(queues.size());
+      if (queues.size() == 1 || cursor == queues.size() || !mayFollow(cursor)) {
         return false;
       }
-      followedAt = nextKey();
+      followedAt = cursor;
       queues.get(followedAt).followers.add(resume);
       return true;
+    }
+  }
+
+  private void skipUpTo(int end) {
+    long nowMicros = table.nowMicros();
+    while (cursor < end && skips(cursor, nowMicros)) {
+      cursor++;
     }
   }
 
@@ -124,15 +124,22 @@ public final class Waiter {
   }
 
   /**
-   * The keys that the first pass has yet to ask for, if it pays to peek at them together: they are
+   * The next keys that the first pass has yet to ask for, if it pays to peek at them together: they are
    * in several slots, and the first is not known to have elements. Otherwise none.
+   *
+   * @param from the key after those of earlier peeks; none is returned until those are passed
    */
-  public List<Integer> keysToPeek() {
+  public List<Integer> keysToPeek(int from, int maxKeys) {
     synchronized (table) {
+      skipUpTo(from);
+      if (cursor < from) {
+        return List.of();
+      }
       long nowMicros = table.nowMicros();
       List<Integer> keys =
           IntStream.range(cursor, queues.size())
               .filter(key -> !maySkip(queues.get(key), nowMicros))
+              .limit(maxKeys)
               .boxed()
               .toList();
       if (keys.stream().allMatch(key -> slotOf(key) == slotOf(keys.get(0)))) {
@@ -150,28 +157,53 @@ public final class Waiter {
     }
   }
 
+  /** Ends the first pass; returns the keys that it has seen empty without taking their places. */
+  public BitSet endFirstPass() {
+    synchronized (table) {
+      awaitsCalls = true;
+      return (BitSet) seenEmpty.clone();
+    }
+  }
+
+  /** The keys whose calls may be waiting for this client. */
+  public BitSet keysThatMayBeCalled() {
+    synchronized (table) {
+      return (BitSet) unlisted.clone();
+    }
+  }
+
   /**
-   * Takes the place at a key in parallel with the client's own attempts. The scout is a member with
-   * that key alone. It only probes, and then leaves.
+   * Takes or renews the place at a key in parallel with the client's own attempts. The scout is a
+   * member with that key alone. It only probes, and then leaves.
    *
-   * @param isToBlock whether the client is about to wait; if not, only others would use the place
-   * @return null if the place is not needed, or is held or being taken
+   * @param answersCall whether to send one for a call that no client is free to answer
+   * @return null if the place is held or being taken
    */
-  public @Nullable Waiter scout(int key, boolean isToBlock) {
+  public @Nullable Waiter scout(int key, boolean answersCall) {
     synchronized (table) {
       WaitQueue<Waiter> queue = queues.get(key);
-      boolean isNeeded = isToBlock ? seenEmpty.get(key) : queue.members > 1 && !queue.hasServed;
-      if (!isNeeded || queue.isCovered(table.nowMicros())) {
-        return null;
-      }
-      Waiter scout =
-          new Waiter(table, List.of(queue), Sharing.IN_ORDER, 0, arrivalMicros, never -> {});
-      scout.isScout = true;
-      queue.members++;
-      queue.isScouted = true;
-      scout.begin(List.of(0), false);
-      return scout;
+      // A lone client's own request may give the place up, unaware of a scout that takes it again.
+      boolean isAsked = queue.isScouted || (queue.members == 1 && queue.requests > 0);
+      boolean isNeeded = queue.isCalled ? answersCall : !queue.isFresh(table.nowMicros());
+      return isNeeded && !isAsked ? newScout(queue) : null;
     }
+  }
+
+  /** The same during the first pass, when only the node's other clients may need the place. */
+  public @Nullable Waiter scoutForOthers(int key) {
+    synchronized (table) {
+      WaitQueue<Waiter> queue = queues.get(key);
+      return queue.members > 1 && !queue.hasServed ? scout(key, false) : null;
+    }
+  }
+
+  private Waiter newScout(WaitQueue<Waiter> queue) {
+    Waiter scout = new Waiter(table, List.of(queue), needs, arrivalMicros, never -> {});
+    scout.isScout = true;
+    table.join(queue);
+    queue.isScouted = true;
+    scout.begin(List.of(0), false);
+    return scout;
   }
 
   /** The claim of a scout's only attempt. */
@@ -184,16 +216,21 @@ public final class Waiter {
   /** The next keys that it must ask for itself, as many as are in one slot; null at the end. */
   public @Nullable Attempt nextOfFirstPass() {
     synchronized (table) {
+      skipUpTo(queues.size());
+      if (cursor < queues.size() && needs.asksForAllKeys) {
+        cursor = queues.size();
+        return begin(allKeys(), false);
+      }
       long nowMicros = table.nowMicros();
       List<Integer> keys = new ArrayList<>(1);
       for (; cursor < queues.size(); cursor++) {
-        if (skips(nextKey(), nowMicros)) {
+        if (skips(cursor, nowMicros)) {
           continue;
         }
-        if (!keys.isEmpty() && (asksSingly || slotOf(cursor) != slotOf(keys.get(0)))) {
+        if (!keys.isEmpty() && slotOf(cursor) != slotOf(keys.get(0))) {
           break;
         }
-        keys.add(nextKey());
+        keys.add(cursor);
       }
       return keys.isEmpty() ? null : begin(keys, false);
     }
@@ -269,32 +306,30 @@ public final class Waiter {
     }
   }
 
-  /** The client waits for a call. A key that it has only peeked at is called if it has no place. */
+  /** The client waits for a call. */
   public void park() {
     synchronized (table) {
-      long nowMicros = table.nowMicros();
-      seenEmpty.stream()
-          .mapToObj(queues::get)
-          .forEach(queue -> queue.isCalled |= !queue.isCovered(nowMicros));
-      seenEmpty.clear();
-      setIdle(true);
+      awaitsCalls = true;
+      isIdle = true;
       if (isAdmissionUsed) {
         endAdmission();
       } else if (admission != null) {
         wakeAdmitted(admission.queue);
       }
-      queues.forEach(Waiter::dispatch);
+      for (int key = unlisted.nextSetBit(0);
+          key >= 0 && isIdle;
+          key = unlisted.nextSetBit(key + 1)) {
+        unlisted.clear(key);
+        queues.get(key).setIdle(arrivalMicros, new WaitQueue.Seat<>(this, key), weight());
+        dispatch(queues.get(key));
+      }
     }
   }
 
-  private void setIdle(boolean idle) {
-    isIdle = idle;
-    for (WaitQueue<Waiter> queue : queues) {
-      if (idle) {
-        queue.setIdle(arrivalMicros, this, weight());
-      } else {
-        queue.setBusy(arrivalMicros, weight());
-      }
+  private void unlist(int key) {
+    if (!unlisted.get(key)) {
+      unlisted.set(key);
+      queues.get(key).setBusy(arrivalMicros, weight());
     }
   }
 
@@ -322,7 +357,7 @@ public final class Waiter {
 
   private void wakeAdmitted(WaitQueue<Waiter> queue) {
     isAdmissionUsed = true;
-    setIdle(false);
+    isIdle = false;
     wake.accept(begin(List.of(queues.indexOf(queue)), true));
   }
 
@@ -346,6 +381,13 @@ public final class Waiter {
     synchronized (table) {
       long nowMicros = table.nowMicros();
       callQueues(queues.stream().filter(queue -> !queue.isFresh(nowMicros)).toList());
+    }
+  }
+
+  /** Makes the next renewal ask for every key, however lately it was confirmed. */
+  public void distrustPlaces() {
+    synchronized (table) {
+      queues.forEach(queue -> queue.confirmedMicros = 0);
     }
   }
 
@@ -373,40 +415,55 @@ public final class Waiter {
       for (int key = 0; key < queues.size(); key++) {
         WaitQueue<Waiter> queue = queues.get(key);
         if (isScout) {
-          queue.onScouted(table.nowMicros());
+          onScouted(queue);
         } else {
-          queue.setBusy(arrivalMicros, weight());
+          unlist(key);
           queue.clients.remove(arrivalMicros);
         }
-        if (--queue.members == 0) {
-          table.remove(queue);
-          if (queue.mayHavePlace) {
-            released.put(key, queue.place);
-          }
+        if (table.leave(queue) && queue.mayHavePlace) {
+          released.put(key, queue.place);
         }
       }
+      table.countMemory();
       endAdmission();
       queues.forEach(Waiter::dispatch);
       return released;
     }
   }
 
+  /** If the scout has found elements or has failed, those who rely on it must ask themselves. */
+  private void onScouted(WaitQueue<Waiter> queue) {
+    queue.isScouted = false;
+    queue.isCalled |=
+        !queue.isFresh(table.nowMicros())
+            && queue.clients.values().stream().anyMatch(client -> client.awaitsCalls);
+  }
+
   /** A client that prefers some keys gets all called keys of the slot, and chooses among them. */
   private void wakeFor(WaitQueue<Waiter> called) {
-    int slot = called.line.key().slot();
-    setIdle(false);
-    wake.accept(
-        begin(
-            IntStream.range(0, queues.size())
+    isIdle = false;
+    List<Integer> keys =
+        needs.asksForAllKeys
+            ? allKeys()
+            : keysIn(called.line.key().slot()).stream()
                 .filter(key -> queues.get(key).isCalled || queues.get(key).awaitsWave)
-                .filter(key -> slotOf(key) == slot)
-                .filter(key -> !takesAnyKey || queues.get(key) == called)
-                .boxed()
-                .toList(),
-            false));
+                .toList();
+    wake.accept(begin(keys, false));
+  }
+
+  private List<Integer> allKeys() {
+    return IntStream.range(0, queues.size()).boxed().toList();
+  }
+
+  private List<Integer> keysIn(int slot) {
+    if (keysBySlot == null) {
+      keysBySlot = allKeys().stream().collect(Collectors.groupingBy(this::slotOf));
+    }
+    return Objects.requireNonNull(keysBySlot.get(slot));
   }
 
   private Attempt begin(List<Integer> keys, boolean isAdmitted) {
+    keys.forEach(this::unlist);
     attempt =
         new Attempt(keys, keys.stream().map(key -> claimAt(queues.get(key))).toList(), isAdmitted);
     return attempt;
@@ -417,7 +474,8 @@ public final class Waiter {
     queue.isCalled = false;
     queue.awaitsWave &= !isCalled;
     queue.requests++;
-    long nextMicros = queue.idle.isEmpty() ? table.nowMicros() : queue.idle.firstKey();
+    Waiter next = oldestIdle(queue);
+    long nextMicros = next == null ? table.nowMicros() : next.arrivalMicros;
     if (isCalled && queue.members == 1) {
       // The request gives the place up if it is served, so nobody may join meanwhile.
       nextMicros = BlockingQueues.Claim.NOBODY;
@@ -443,8 +501,21 @@ public final class Waiter {
   }
 
   private static void dispatch(WaitQueue<Waiter> queue) {
-    if (queue.isCalled && !queue.idle.isEmpty()) {
-      queue.idle.firstEntry().getValue().wakeFor(queue);
+    Waiter oldest = queue.isCalled ? oldestIdle(queue) : null;
+    if (oldest != null) {
+      oldest.wakeFor(queue);
     }
+  }
+
+  /** Unlists the older clients that are busy with other keys; they return when they park. */
+  private static @Nullable Waiter oldestIdle(WaitQueue<Waiter> queue) {
+    while (!queue.idle.isEmpty()) {
+      WaitQueue.Seat<Waiter> seat = queue.idle.firstEntry().getValue();
+      if (seat.client().isIdle) {
+        return seat.client();
+      }
+      seat.client().unlist(seat.key());
+    }
+    return null;
   }
 }

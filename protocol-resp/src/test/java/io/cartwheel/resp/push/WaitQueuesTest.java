@@ -6,10 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.collection.BlockingQueues;
+import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.version.Sibling;
-import io.cartwheel.resp.push.Waiter.Sharing;
+import io.cartwheel.resp.server.flow.ClientBudget;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -25,9 +26,11 @@ class WaitQueuesTest {
       Stream.of("a", "b", "c")
           .map(key -> new BlockingQueues.Line(new Key(key.getBytes(UTF_8)), Sibling.LIST, ""))
           .toList();
+  private static final Waiter.Needs POP = new Waiter.Needs(true, false, 1);
 
+  private final ClientBudget memory = new ClientBudget(() -> 1 << 20, NodeMemory.unlimited());
   private Instant now = Instant.ofEpochSecond(1_000_000);
-  private final WaitQueues queues = new WaitQueues(() -> now.toEpochMilli() * 1_000);
+  private final WaitQueues queues = new WaitQueues(() -> now.toEpochMilli() * 1_000, memory);
 
   /** The attempts of first passes and of calls, as a client's name and its keys. */
   private final List<String> attempts = new ArrayList<>();
@@ -44,8 +47,8 @@ class WaitQueuesTest {
 
   @Test
   void clientsThatArriveTogether_shareOneRequestForAKey() {
-    Waiter first = queues.join(new NodeName("self"), LINES, Sharing.IN_ORDER, 1, attempt -> {});
-    Waiter second = queues.join(new NodeName("self"), LINES, Sharing.IN_ORDER, 1, attempt -> {});
+    Waiter first = queues.join(new NodeName("self"), LINES, POP, attempt -> {});
+    Waiter second = queues.join(new NodeName("self"), LINES, POP, attempt -> {});
     first.nextOfFirstPass();
 
     assertTrue(second.follows(() -> attempts.add("resumed")));
@@ -71,27 +74,57 @@ class WaitQueuesTest {
   void clientOnThreeKeys_countsAsAThirdAtEach() {
     Stream.of("u", "v", "w", "x", "y", "z").forEach(this::block);
     Waiter single =
-        queues.join(new NodeName("self"), LINES.subList(0, 1), Sharing.IN_ORDER, 1, attempt -> {});
+        queues.join(new NodeName("self"), LINES.subList(0, 1), POP, attempt -> {});
 
     assertEquals(2, single.nextOfFirstPass().claims().get(0).othersWaiting());
   }
 
   @Test
-  void consumerOfOneSlot_asksForAllKeysAlone_butForOneAmongOthers() {
+  void readerOfOneSlot_asksForAllKeys_whicheverIsCalled() {
     List<BlockingQueues.Line> streams =
         Stream.of("{s}a", "{s}b")
             .map(key -> new BlockingQueues.Line(new Key(key.getBytes(UTF_8)), Sibling.STREAM, "g"))
             .toList();
-    Waiter alone = queues.join(new NodeName("self"), streams, Sharing.ANY_KEY, 1, attempt -> {});
-    assertEquals(List.of(0, 1), alone.nextOfFirstPass().keys());
-    alone.onAnswered(true, BitSet.valueOf(new long[] {3}));
+    Waiter reader =
+        queues.join(
+            new NodeName("self"),
+            streams,
+            new Waiter.Needs(true, true, 1),
+            attempt -> attempts.add("called" + attempt.keys()));
+    assertEquals(List.of(0, 1), reader.nextOfFirstPass().keys());
+    reader.onAnswered(true, new BitSet());
+    reader.park();
 
-    for (int i = 0; i < 2; i++) {
-      Waiter next = queues.join(new NodeName("self"), streams, Sharing.ANY_KEY, 1, attempt -> {});
-      attempts.add(next.nextOfFirstPass().keys().toString());
-    }
+    queues.call(List.of(2L));
 
-    assertAttempts("[1]", "[0]");
+    assertAttempts("called[0, 1]");
+  }
+
+  @Test
+  void scoutThatFindsElementsWhileItsClientIsBusy_callsThatClientLater() {
+    Waiter client = block("client");
+    attempts.clear();
+    now = now.plusMillis(BlockingQueues.RENEWAL_MILLIS);
+    Waiter scout = client.scout(2, false);
+    queues.call(List.of(1L));
+
+    scout.leave();
+    client.onAnswered(true, new BitSet());
+    client.park();
+
+    assertAttempts("client[0]", "client[2]");
+  }
+
+  @Test
+  void queues_countInTheClientsMemory_onceForAllClientsOfAKey() {
+    Waiter first = block("first");
+    long aloneBytes = memory.takenBytes();
+    Waiter second = block("second");
+
+    assertTrue(aloneBytes < memory.takenBytes() && memory.takenBytes() < aloneBytes * 3 / 2);
+    first.leave();
+    second.leave();
+    assertEquals(0, memory.takenBytes());
   }
 
   @Test
@@ -167,8 +200,7 @@ class WaitQueuesTest {
         queues.join(
             new NodeName("self"),
             LINES,
-            Sharing.IN_ORDER,
-            1,
+            POP,
             attempt -> attempts.add(name + attempt.keys()));
     for (var next = member.nextOfFirstPass(); next != null; next = member.nextOfFirstPass()) {
       attempts.add(name + next.keys());

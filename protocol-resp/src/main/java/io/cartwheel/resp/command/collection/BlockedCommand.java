@@ -6,9 +6,9 @@ import io.cartwheel.cluster.request.Caller;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.SingleStep;
 import io.cartwheel.cluster.request.Trait;
-import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.Call;
+import io.cartwheel.resp.command.collection.AttemptUpdates.Request;
 import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.session.Blocking;
@@ -21,24 +21,23 @@ import io.cartwheel.resp.push.PreparedPop;
 import io.cartwheel.resp.push.Tracker;
 import io.cartwheel.resp.push.WaitQueues;
 import io.cartwheel.resp.push.Waiter;
-import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A command that may block, at the client's node. It joins the node's {@link WaitQueues}, which say
  * which keys to try: first in the command's order, and then, if it has found nothing, whenever one
  * is called. The queues are kept by the keys' coordinators, so each attempt concerns one slot. A
- * pop finds out beforehand which slots are empty ({@link KeySurvey}). Across slots, two kinds of
- * command also run as a transaction on all their keys:
+ * pop finds out beforehand which slots are empty ({@link KeySurvey}), and {@link Places} keeps the
+ * client's places there. Across slots, two kinds of command run as a transaction on all their keys:
  *
  * <ul>
- *   <li>A read of streams does so first, because its reply has the entries of all of them.
+ *   <li>A read of streams does so first, and again when an attempt has found entries in any stream,
+ *       because its reply has the entries of all of them.
  *   <li>A move does so when an attempt on its source says that it is its turn. The source's queue
  *       calls nobody else until the move is over.
  * </ul>
@@ -51,11 +50,17 @@ import org.jspecify.annotations.Nullable;
  * connection's loop.
  */
 final class BlockedCommand {
-  /** Each of them may take a request with all words of the command. */
-  private static final int MAX_KEYS_APART = 1_024;
+  /** A read of streams is a transaction on all of them, which holds up their writers. */
+  private static final int MAX_KEYS_APART = 16_384;
+
+  /** Commands on no more keys are slowed down by a shortage of memory, but never refused. */
+  private static final int KEYS_ALWAYS_SERVED = 1_024;
 
   private static final Reply.Error TOO_MANY_KEYS =
       Reply.err("a blocking command takes at most " + MAX_KEYS_APART + " keys of different slots");
+
+  private static final Reply.Error NO_MEMORY =
+      Reply.err("blocking on so many keys would let blocked clients take over half of clients.max-memory");
 
   /**
    * Who queues behind others waits so long at least: they may just be leaving, or there may be
@@ -72,13 +77,11 @@ final class BlockedCommand {
   private static final long RETRY_MILLIS = 100;
 
   private final Call call;
-  private final List<Key> keys;
-  private final Action.Parser parser;
-  private final Consumer<Reply> to;
+  private final AttemptUpdates updates;
   private final Demand demand;
-  private final boolean isAcrossSlots;
+  private final Consumer<Reply> to;
   private final Waiter member;
-  private CollectionUpdate command;
+  private final Places places;
 
   /** Null unless it is a pop on keys of several slots. */
   private final @Nullable KeySurvey survey;
@@ -94,33 +97,24 @@ final class BlockedCommand {
   private boolean isTrying;
   private boolean isAnswered;
 
-  private BlockedCommand(
-      Call call,
-      List<Key> keys,
-      CollectionUpdate command,
-      Action.Parser parser,
-      Consumer<Reply> to) {
+  private BlockedCommand(Call call, AttemptUpdates updates, Consumer<Reply> to) {
     this.call = call;
-    this.keys = keys;
-    this.command = command;
-    this.parser = parser;
+    this.updates = updates;
+    this.demand = updates.demand;
     this.to = to;
-    this.demand = Objects.requireNonNull(command.action().demand());
-    this.isAcrossSlots = !SingleStep.shareCoordinator(keys);
     Blocking blocking = call.client().blocking();
+    List<Key> awaited = updates.isMove() ? updates.keys.subList(0, 1) : updates.keys;
     this.member =
-        call.services()
-            .switchboard()
-            .waitQueues()
+        waitQueues()
             .join(
                 call.services().ring().self(),
-                (isMove() ? keys.subList(0, 1) : keys).stream().map(demand::line).toList(),
-                demand.sharing(),
-                demand.count(),
+                awaited.stream().map(demand::line).toList(),
+                demand.needs(updates.isAcrossSlots),
                 attempt -> blocking.execute(() -> onCalled(attempt)));
+    this.places = new Places(call, updates, member);
     this.survey =
-        isAcrossSlots && demand.mode() == Demand.Mode.POP
-            ? new KeySurvey(call, keys, command, member)
+        updates.canScout && demand.mode() == Demand.Mode.POP
+            ? new KeySurvey(call, updates, member, places)
             : null;
   }
 
@@ -132,27 +126,32 @@ final class BlockedCommand {
     Plan.Task waiting =
         keys.size() > MAX_KEYS_APART && !SingleStep.shareCoordinator(keys)
             ? new Plan.Task(to -> to.accept(TOO_MANY_KEYS))
-            : new Plan.Task(to -> new BlockedCommand(call, keys, command, parser, to).start());
+            : new Plan.Task(to -> new BlockedCommand(call, new AttemptUpdates(call, keys, command, parser), to).start());
     Demand demand = Objects.requireNonNull(command.action().demand());
     return new Plan.Waiting(
         waiting, new Plan.Write(keys, command, null, 0), SupplyQuery.of(call, keys, demand));
   }
 
-  private boolean isMove() {
-    return demand.mode() == Demand.Mode.MOVE;
-  }
-
-  private boolean needsTransaction() {
-    Consistency level = call.services().coordinator().consistencyOf(keys);
-    return command.isQuery() ? level == Consistency.LINEARIZABLE : level.isTransactional();
+  private WaitQueues waitQueues() {
+    return call.services().switchboard().waitQueues();
   }
 
   private void start() {
-    if (demand.kind() == ElementKind.ENTRY && (isAcrossSlots || needsTransaction())) {
-      submit(request(keys, command, List.of()), this::onResult);
+    if (updates.isAcrossSlots && updates.keys.size() > KEYS_ALWAYS_SERVED && waitQueues().isFull()) {
+      answer(NO_MEMORY);
+    } else if (demand.readsAllKeys()
+        && (updates.isAcrossSlots || updates.needsTransaction(updates.keys))) {
+      submit(updates.whole(), this::onAllRead);
     } else {
       proceed();
     }
+  }
+
+  private void onAllRead(UpdateResult result) {
+    if (result instanceof UpdateResult.Blocked && updates.canScout) {
+      IntStream.range(0, updates.keys.size()).forEach(member::onSeenEmpty);
+    }
+    onResult(result);
   }
 
   /** Begins or continues the first pass, and waits after it. */
@@ -169,7 +168,7 @@ final class BlockedCommand {
       send(attempt);
     } else if (call.client().blocking().isClosed()) {
       answer(Reply.NULL_ARRAY);
-    } else if (survey == null || !survey.tryTakePlaces(this::proceedUnlessOver)) {
+    } else if (!places.tryTake(this::proceedUnlessOver)) {
       if (wait == null) {
         beginWait(demand.timeoutMillis());
       }
@@ -178,6 +177,7 @@ final class BlockedCommand {
         Objects.requireNonNull(wait).after(RETRY_MILLIS, member::retry);
       }
       member.park();
+      places.answerWaitingCalls();
     }
   }
 
@@ -193,10 +193,11 @@ final class BlockedCommand {
     boolean isQueued = timeoutMillis > 0 && (wasPassed || member.hasSkipped());
     long millis = isQueued ? Math.max(timeoutMillis, LEAST_QUEUED_MILLIS) : timeoutMillis;
     wait = call.client().blocking().begin(millis, () -> Reply.NULL_ARRAY, this::onWaitOver);
-    if (demand.isOfGroup() && member.hasSkipped() && !isAcrossSlots) {
+    updates.onWaitBegun();
+    if (demand.isOfGroup() && member.hasSkipped() && !updates.isAcrossSlots) {
       wait.after(CHECK_IN_MILLIS, this::checkIn);
     }
-    if (demand != null && demand.pollMillis() > 0) {
+    if (demand.pollMillis() > 0) {
       pollLater(wait, demand.pollMillis());
     } else {
       renewLater(wait);
@@ -208,11 +209,9 @@ final class BlockedCommand {
    * does.
    */
   private void checkIn() {
-    byte[][] words = command.action().checkIn();
-    if (words != null) {
-      command
-          .withWords(words, parser)
-          .send(call.services().coordinator(), Caller.NONE, keys, 0, result -> {});
+    CommandUpdate update = updates.checkIn();
+    if (update != null) {
+      update.send(call.services().coordinator(), Caller.NONE, updates.keys, 0, result -> {});
     }
   }
 
@@ -227,35 +226,17 @@ final class BlockedCommand {
     }
   }
 
-  /** An update that has yet to be sent, and its keys. */
-  private record Request(List<Key> keys, CommandUpdate update) {}
-
   private void send(Waiter.Attempt attempt) {
-    submit(
-        request(attempt, isMove() && !isAcrossSlots, attempt.claims()),
-        result -> onAttempted(attempt, result));
-  }
-
-  private Request request(
-      Waiter.Attempt attempt, boolean onAllKeys, List<BlockingQueues.Claim> claims) {
-    List<Key> tried = onAllKeys ? keys : attempt.keys().stream().map(keys::get).toList();
-    return request(
-        tried, tried.size() == keys.size() ? command : command.onKeys(attempt.keys()), claims);
-  }
-
-  private Request request(
-      List<Key> tried, CollectionUpdate part, List<BlockingQueues.Claim> claims) {
-    BlockedAttemptUpdate attempt = new BlockedAttemptUpdate(part, claims, wait != null);
-    return new Request(
-        tried, !claims.isEmpty() && needsTransaction() ? new ProbeUpdate(attempt) : attempt);
+    submit(updates.asking(attempt), result -> onAttempted(attempt, result));
   }
 
   private void submit(Request request, Consumer<UpdateResult> then) {
-    prepare(request.keys, then).accept(request.update);
+    prepare(request, then).accept(request.update());
   }
 
   /** Begins an attempt; returns what sends its update, from any thread. */
-  private Consumer<CommandUpdate> prepare(List<Key> tried, Consumer<UpdateResult> then) {
+  private Consumer<CommandUpdate> prepare(Request request, Consumer<UpdateResult> then) {
+    List<Key> tried = request.keys();
     isTrying = true;
     Tracker tracker = call.client().tracker();
     boolean isNoLoop = tracker.isNoLoop();
@@ -266,11 +247,19 @@ final class BlockedCommand {
                     () -> {
                       isTrying = false;
                       call.ledger().note(tried, result);
-                      then.accept(Failures.orFailed(result));
+                      then.accept(noteWords(request, Failures.orFailed(result)));
                     });
     return update ->
         (isNoLoop && !update.traits().has(Trait.PROBE) ? new NoLoopUpdate(update, tracker) : update)
             .send(call.services().coordinator(), call.client().caller(), tried, 0, done);
+  }
+
+  private UpdateResult noteWords(Request request, UpdateResult result) {
+    UpdateResult bare = result instanceof UpdateResult.WithKeys open ? open.result() : result;
+    if (bare instanceof UpdateResult.Blocked blocked) {
+      updates.onBlocked(request, blocked.argv());
+    }
+    return result;
   }
 
   private void onAttempted(Waiter.Attempt attempt, UpdateResult result) {
@@ -290,7 +279,7 @@ final class BlockedCommand {
 
   /** A probe has said that it is this client's turn. */
   private void take(Waiter.Attempt attempt) {
-    submit(taking(attempt), taken -> onTaken(attempt, taken));
+    submit(updates.taking(attempt), taken -> onTaken(attempt, taken));
   }
 
   /** It was this client's turn, but one step cannot take all that it asks for. */
@@ -299,9 +288,9 @@ final class BlockedCommand {
       answer(Reply.NULL_ARRAY);
       return;
     }
-    Request pop = taking(attempt);
+    Request pop = updates.taking(attempt);
     submit(
-        new Request(pop.keys, new AsTransaction(pop.update)),
+        new Request(pop.keys(), new AsTransaction(pop.update())),
         taken -> {
           if (taken instanceof UpdateResult.Blocked) {
             waitWithoutPlace(attempt, taken);
@@ -325,29 +314,17 @@ final class BlockedCommand {
 
   /** A wave has said that it is the turn of this client and others. */
   private void takeInOrder(Waiter.Attempt attempt) {
-    Request pop = taking(attempt);
+    Request pop = updates.taking(attempt);
     boolean isSingleWrite =
-        !needsTransaction()
-            && !pop.update.traits().has(Trait.USES_UNDECLARED_KEYS)
-            && SingleStep.shareCoordinator(pop.keys);
-    Consumer<CommandUpdate> send = prepare(pop.keys, taken -> onTaken(attempt, taken));
+        !updates.needsTransaction(pop.keys())
+            && !pop.update().traits().has(Trait.USES_UNDECLARED_KEYS)
+            && SingleStep.shareCoordinator(pop.keys());
+    Consumer<CommandUpdate> send = prepare(pop, taken -> onTaken(attempt, taken));
     member.sendInOrder(
         new PreparedPop(
             isSingleWrite,
-            turn -> send.accept(isSingleWrite ? new AdmittedPop(pop.update, turn) : pop.update),
+            turn -> send.accept(isSingleWrite ? new AdmittedPop(pop.update(), turn) : pop.update()),
             call.client().blocking()::execute));
-  }
-
-  private Request taking(Waiter.Attempt attempt) {
-    List<Integer> probed = attempt.keys();
-    int end = probed.get(probed.size() - 1) + 1;
-    if (demand.mode() != Demand.Mode.POP || end == probed.size()) {
-      return request(attempt, isMove(), List.of());
-    }
-    BlockedAttemptUpdate pop =
-        new BlockedAttemptUpdate(command.onKeys(probed), List.of(), wait != null);
-    return new Request(
-        keys.subList(0, end), new PriorityPopUpdate(pop, probed, demand.kind().type()));
   }
 
   /** An attempt that answers a call stays open, so that leaving passes the call on. */
@@ -372,7 +349,6 @@ final class BlockedCommand {
 
   private void onResult(UpdateResult result) {
     if (result instanceof UpdateResult.Blocked blocked) {
-      command = command.withWords(blocked.argv(), parser);
       wasPassed |= blocked.wasPassed();
       call.client().blocking().setBacklog(null);
       proceedUnlessOver();
@@ -394,7 +370,7 @@ final class BlockedCommand {
         BlockingQueues.RENEWAL_MILLIS,
         () -> {
           renewLater(current);
-          member.renew();
+          places.renew();
         });
   }
 
@@ -404,7 +380,7 @@ final class BlockedCommand {
         millis,
         () -> {
           pollLater(current, millis);
-          member.retry();
+          places.poll();
         });
   }
 
@@ -420,24 +396,7 @@ final class BlockedCommand {
     if (wait != null) {
       wait.end();
     }
-    release(member.leave());
+    places.leave();
     to.accept(reply);
-  }
-
-  /** One request for each slot. If it gets lost, a place goes when it is called in vain. */
-  private void release(Map<Integer, BlockingQueues.Place> places) {
-    Map<Integer, List<Integer>> bySlot = new LinkedHashMap<>(0);
-    for (int key : places.keySet()) {
-      bySlot.computeIfAbsent(keys.get(key).slot(), slot -> new ArrayList<>()).add(key);
-    }
-    for (List<Integer> ofSlot : bySlot.values()) {
-      LeaveUpdate update = new LeaveUpdate(ofSlot.stream().map(places::get).toList());
-      update.send(
-          call.services().coordinator(),
-          Caller.NONE,
-          List.of(keys.get(ofSlot.get(0))),
-          0,
-          result -> {});
-    }
   }
 }

@@ -89,14 +89,12 @@ record CollectionUpdate(Invocation invocation, Action action, boolean isQuery)
     return new CollectionUpdate(invocation.inTransaction(), action, isQuery);
   }
 
-  /** As {@link Invocation#onKeys}. */
-  CollectionUpdate onKeys(List<Integer> kept) {
-    return new CollectionUpdate(invocation.onKeys(kept), action, isQuery);
-  }
-
   /** The same command on the same keys, with other words. */
   CollectionUpdate withWords(byte[][] argv, Action.Parser parser) {
-    Invocation next = invocation.withWords(argv);
+    return with(invocation.withWords(argv), parser);
+  }
+
+  CollectionUpdate with(Invocation next, Action.Parser parser) {
     return new CollectionUpdate(next, actionOf(next, parser), isQuery);
   }
 

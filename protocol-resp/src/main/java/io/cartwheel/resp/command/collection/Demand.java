@@ -11,13 +11,14 @@ import io.cartwheel.resp.push.Waiter;
 /**
  * What a blocking command waits for.
  *
+ * @param keyList where its keys are among its words
  * @param group the consumer group; empty unless the mode is of a group
  * @param count how many elements it takes at most from a list or a sorted set
  * @param timeoutMillis 0 for none
  * @param pollMillis how often to try again although no key has changed; 0 for never
  */
 public record Demand(
-    Mode mode, ElementKind kind, String group, long count, long timeoutMillis, long pollMillis) {
+    Mode mode, ElementKind kind, KeyList keyList, String group, long count, long timeoutMillis, long pollMillis) {
   /** How the command uses its keys. */
   public enum Mode {
     /** It takes from the first key that has elements. */
@@ -35,29 +36,30 @@ public record Demand(
     READ
   }
 
-  /** For lists and sorted sets. */
+  /** For lists and sorted sets, if the keys follow the command's name. */
   public Demand(Mode mode, ElementKind kind, long timeoutMillis) {
-    this(mode, kind, "", 1, timeoutMillis, 0);
+    this(mode, kind, KeyList.AFTER_NAME, "", 1, timeoutMillis, 0);
   }
 
   /** For BLMPOP and BZMPOP, whose other words have been checked. */
   public static Demand ofCountedKeys(ElementKind kind, byte[][] argv) throws ReplyException {
     boolean hasCount = argv.length > 4 + Arguments.integer(argv[2]);
     long count = hasCount ? Arguments.integer(argv[argv.length - 1]) : 1;
-    return new Demand(Mode.POP, kind, "", count, Timeouts.ofSeconds(argv[1]), 0);
+    return new Demand(Mode.POP, kind, KeyList.afterCount(2), "", count, Timeouts.ofSeconds(argv[1]), 0);
   }
 
   boolean isOfGroup() {
     return mode == Mode.GROUP || mode == Mode.GROUP_WITH_IDS;
   }
 
-  /** Commands share a place if a key that has nothing for one has nothing for any of them. */
-  Waiter.Sharing sharing() {
-    return switch (mode) {
-      case POP, MOVE -> Waiter.Sharing.IN_ORDER;
-      case GROUP -> Waiter.Sharing.ANY_KEY;
-      case GROUP_WITH_IDS, READ -> Waiter.Sharing.NONE;
-    };
+  /** Whether the reply has something of each key that has anything, as with streams. */
+  boolean readsAllKeys() {
+    return mode != Mode.POP && mode != Mode.MOVE;
+  }
+
+  Waiter.Needs needs(boolean isAcrossSlots) {
+    boolean sharesPlaces = mode != Mode.GROUP_WITH_IDS && mode != Mode.READ;
+    return new Waiter.Needs(sharesPlaces, readsAllKeys() && !isAcrossSlots, count);
   }
 
   /** A group is called for every change, since it must also learn that its stream is gone. */

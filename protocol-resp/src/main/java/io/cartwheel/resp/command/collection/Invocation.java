@@ -6,14 +6,13 @@ import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.resp.command.EncodingLimits;
 import java.util.Arrays;
-import java.util.Collections;
-import java.util.List;
 
 /**
  * A command as it travels.
  *
  * @param name its full one, in lower case
- * @param places of each key among its words, repeats included, among the keys of the request
+ * @param places of each key among its words, repeats included, among the keys of the request; -1 if
+ *     the request lacks it
  * @param protocolVersion of the client, 2 or 3
  * @param limits of the client's node
  */
@@ -36,13 +35,9 @@ record Invocation(
     return new Invocation(name, argv, places, protocolVersion, limits, true);
   }
 
-  /** For a request that has only the keys at these ascending places; the others get -1. */
-  Invocation onKeys(List<Integer> kept) {
-    int[] among =
-        Arrays.stream(places)
-            .map(place -> Math.max(-1, Collections.binarySearch(kept, place)))
-            .toArray();
-    return new Invocation(name, argv, among, protocolVersion, limits, isInTransaction);
+  /** With the words of fewer keys. */
+  Invocation withKeys(byte[][] words, int[] theirPlaces) {
+    return new Invocation(name, words, theirPlaces, protocolVersion, limits, isInTransaction);
   }
 
   Invocation withWords(byte[][] words) {

@@ -135,7 +135,7 @@ final class Claim {
   private Reply takeFirst(Interval within, long count) {
     PendingList pending = group.pending();
     StreamKey stream = group.stream();
-    Portion portion = Portion.toRead(step, count * ATTEMPTS);
+    Portion portion = Portion.toRead(step, count * ATTEMPTS, 1);
     List<StreamId> ids = pending.ids(pending.within(within).first(portion.entries() + 1));
     List<StreamId> tried = ids.subList(0, (int) Math.min(ids.size(), portion.entries()));
     List<Ranks> entries = stream.fitting(Together.map(tried, stream::withId), portion.bytes());

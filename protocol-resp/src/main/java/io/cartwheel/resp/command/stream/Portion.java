@@ -5,10 +5,14 @@ import io.cartwheel.resp.command.collection.Step;
 
 /** How much of one stream a step takes on, well within what {@link ExecutionContext} allows it. */
 record Portion(long entries, long bytes) {
-  /** For a reply that the client follows up anyway, and which may so have less than its COUNT. */
-  static Portion toRead(Step step, long count) {
-    long most = Math.max(1, ExecutionContext.MAX_CHANGED / 2 / step.keyCount());
-    return new Portion(Math.min(count, most), bytesOf(step) / step.keyCount());
+  /**
+   * For a reply that the client follows up anyway, and which may so have less than its COUNT.
+   *
+   * @param streams how many share the reply
+   */
+  static Portion toRead(Step step, long count, int streams) {
+    long most = Math.max(1, ExecutionContext.MAX_CHANGED / 2 / streams);
+    return new Portion(Math.min(count, most), bytesOf(step) / streams);
   }
 
   /** For a command that goes on in another step, which it cannot in a transaction. */

@@ -7,6 +7,7 @@ import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.collection.Action;
 import io.cartwheel.resp.command.collection.Demand;
+import io.cartwheel.resp.command.collection.KeyList;
 import io.cartwheel.resp.command.collection.Step;
 import io.cartwheel.resp.command.collection.Timeouts;
 import io.cartwheel.resp.command.collection.Together;
@@ -100,38 +101,59 @@ final class StreamRead implements Action {
   public Reply run(Step step) throws ReplyException {
     List<Integer> keys =
         IntStream.range(0, step.keyCount()).filter(key -> !step.isHidden(key)).boxed().toList();
-    if (isForGroup && keys.size() > 1) {
-      Together.map(keys, key -> group(step, key).exists());
-    }
     byte[][] again = argv.clone();
     StreamId[] after = new StreamId[step.keyCount()];
-    for (int key : keys) {
-      int at = keysAt + step.keyCount() + key;
-      after[key] = isForGroup ? idForGroup(step, key, argv[at]) : id(step, key, argv[at]);
-      if (Args.is(argv[at], "$")) {
-        again[at] = after[key].toString().getBytes(ISO_8859_1);
-      }
-    }
+    Together.forEach(
+        step.execution(),
+        keys,
+        key -> {
+          int at = keysAt + step.keyCount() + key;
+          after[key] = isForGroup ? idForGroup(step, key, argv[at]) : id(step, key, argv[at]);
+          if (Args.is(argv[at], "$")) {
+            again[at] = after[key].toString().getBytes(ISO_8859_1);
+          }
+        });
+    Portion portion = Portion.toRead(step, count, streamsInReply(step, keys, after));
     List<Reply> items = new ArrayList<>();
-    for (int key : keys) {
-      List<Reply> entries = read(step, key, after[key]);
-      if (!entries.isEmpty() || isHistory(after[key])) {
-        List<Reply> pair = List.of(Reply.bulk(argv[keysAt + key]), new Reply.Array(entries));
-        items.addAll(step.isResp3() ? pair : List.of(new Reply.Array(pair)));
-      }
-    }
+    Together.forEach(
+        step.execution(),
+        keys,
+        key -> {
+          List<Reply> entries = read(step, key, after[key], portion);
+          if (!entries.isEmpty() || isHistory(after[key])) {
+            List<Reply> pair = List.of(Reply.bulk(argv[keysAt + key]), new Reply.Array(entries));
+            items.addAll(step.isResp3() ? pair : List.of(new Reply.Array(pair)));
+          }
+        });
     if (!items.isEmpty()) {
       return step.isResp3() ? new Reply.Map(items) : new Reply.Array(items);
     }
     return timeoutMillis == NO_BLOCK ? Reply.NULL_ARRAY : step.block(Reply.NULL_ARRAY, again);
   }
 
+  /** At most how many streams share the reply; thousands of quiet ones must not shorten it. */
+  private int streamsInReply(Step step, List<Integer> keys, StreamId[] after) {
+    if (keys.size() <= 1 || minIdleMillis != NO_CLAIM) {
+      return Math.max(1, keys.size());
+    }
+    List<Boolean> shown = Together.map(keys, key -> mayShow(step, key, after[key]));
+    return Math.max(1, Collections.frequency(shown, true));
+  }
+
+  private boolean mayShow(Step step, int key, StreamId after) {
+    return isForGroup
+        ? isHistory(after) || group(step, key).backlog().size() > 0
+        : new StreamKey(step.key(key)).within(Interval.after(after)).size() > 0;
+  }
+
   @Override
   public @Nullable Demand demand() {
     if (timeoutMillis == NO_BLOCK) {
       return null;
-    } else if (!isForGroup) {
-      return new Demand(Demand.Mode.READ, ElementKind.ENTRY, timeoutMillis);
+    }
+    KeyList keyList = KeyList.withIds(keysAt);
+    if (!isForGroup) {
+      return new Demand(Demand.Mode.READ, ElementKind.ENTRY, keyList, "", 1, timeoutMillis, 0);
     }
     int idsAt = keysAt + (argv.length - keysAt) / 2;
     boolean wantsOnlyNew = IntStream.range(idsAt, argv.length).allMatch(i -> Args.is(argv[i], ">"));
@@ -139,6 +161,7 @@ final class StreamRead implements Action {
     return new Demand(
         wantsOnlyNew && !claims ? Demand.Mode.GROUP : Demand.Mode.GROUP_WITH_IDS,
         ElementKind.ENTRY,
+        keyList,
         Args.text(argv[groupAt]),
         1,
         timeoutMillis,
@@ -197,19 +220,18 @@ final class StreamRead implements Action {
     return new Group(new StreamKey(step.key(key)), argv[groupAt]);
   }
 
-  private List<Reply> read(Step step, int key, StreamId after) {
+  private List<Reply> read(Step step, int key, StreamId after, Portion portion) {
     if (isForGroup) {
-      return isHistory(after) ? deliverAgain(step, key, after) : claimAndDeliver(step, key);
+      return isHistory(after) ? deliverAgain(step, key, after, portion) : claimAndDeliver(step, key, portion);
     }
     StreamKey stream = new StreamKey(step.key(key));
-    Ranks shown = Portion.toRead(step, count).of(stream.within(Interval.after(after)));
+    Ranks shown = portion.of(stream.within(Interval.after(after)));
     return Entry.in(stream.withWholeIds(shown)).stream()
         .map(entry -> entry.shown(step.execution()))
         .toList();
   }
 
-  private List<Reply> claimAndDeliver(Step step, int key) {
-    Portion portion = Portion.toRead(step, count);
+  private List<Reply> claimAndDeliver(Step step, int key, Portion portion) {
     if (minIdleMillis == NO_CLAIM) {
       return deliver(step, key, portion).stream()
           .map(entry -> entry.shown(step.execution()))
@@ -253,11 +275,10 @@ final class StreamRead implements Action {
     return entries;
   }
 
-  private List<Reply> deliverAgain(Step step, int key, StreamId after) {
+  private List<Reply> deliverAgain(Step step, int key, StreamId after, Portion portion) {
     Group group = group(step, key);
     StreamKey stream = group.stream();
     byte[] consumer = argv[groupAt + 1];
-    Portion portion = Portion.toRead(step, count);
     List<Pending> owned =
         group.pending().read(portion.of(group.pending().of(consumer, Interval.after(after))));
     List<List<Entry>> entries =
