@@ -30,7 +30,8 @@ final class WaitQueue<M> {
 
   /**
    * The clients that have no request under way, by their arrivals. A client that is woken for
-   * another key stays until a call reaches it here, so that waking costs nothing for its other keys.
+   * another key stays until a call reaches it here, so that waking costs nothing for its other
+   * keys.
    */
   final NavigableMap<Long, Seat<M>> idle = new TreeMap<>();
 

@@ -124,8 +124,8 @@ public final class Waiter {
   }
 
   /**
-   * The next keys that the first pass has yet to ask for, if it pays to peek at them together: they are
-   * in several slots, and the first is not known to have elements. Otherwise none.
+   * The next keys that the first pass has yet to ask for, if it pays to peek at them together: they
+   * are in several slots, and the first is not known to have elements. Otherwise none.
    *
    * @param from the key after those of earlier peeks; none is returned until those are passed
    */

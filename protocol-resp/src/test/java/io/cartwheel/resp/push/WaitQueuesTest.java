@@ -73,8 +73,7 @@ class WaitQueuesTest {
   @Test
   void clientOnThreeKeys_countsAsAThirdAtEach() {
     Stream.of("u", "v", "w", "x", "y", "z").forEach(this::block);
-    Waiter single =
-        queues.join(new NodeName("self"), LINES.subList(0, 1), POP, attempt -> {});
+    Waiter single = queues.join(new NodeName("self"), LINES.subList(0, 1), POP, attempt -> {});
 
     assertEquals(2, single.nextOfFirstPass().claims().get(0).othersWaiting());
   }
@@ -198,10 +197,7 @@ class WaitQueuesTest {
   private Waiter block(String name) {
     Waiter member =
         queues.join(
-            new NodeName("self"),
-            LINES,
-            POP,
-            attempt -> attempts.add(name + attempt.keys()));
+            new NodeName("self"), LINES, POP, attempt -> attempts.add(name + attempt.keys()));
     for (var next = member.nextOfFirstPass(); next != null; next = member.nextOfFirstPass()) {
       attempts.add(name + next.keys());
       member.onAnswered(true, new BitSet());

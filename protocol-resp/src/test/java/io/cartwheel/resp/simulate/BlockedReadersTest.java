@@ -120,7 +120,19 @@ class BlockedReadersTest {
         List<Call> reads = new ArrayList<>();
         for (String name : List.of("x", "y", "z")) {
           reads.add(
-              block(node, "XREADGROUP", "GROUP", "g", name, "BLOCK", 0, "STREAMS", keys, ">", ">", ">"));
+              block(
+                  node,
+                  "XREADGROUP",
+                  "GROUP",
+                  "g",
+                  name,
+                  "BLOCK",
+                  0,
+                  "STREAMS",
+                  keys,
+                  ">",
+                  ">",
+                  ">"));
         }
 
         List<String> added = addToFirstAndLast(keys, "1-1");
@@ -156,7 +168,8 @@ class BlockedReadersTest {
         List<Call> reads = new ArrayList<>();
         List<String> ids = Collections.nCopies(keys.size(), ">");
         for (SimulatedNode node : simulation.allNodes()) {
-          reads.add(block(node, "XREADGROUP", "GROUP", "g", node, "BLOCK", 0, "STREAMS", keys, ids));
+          reads.add(
+              block(node, "XREADGROUP", "GROUP", "g", node, "BLOCK", 0, "STREAMS", keys, ids));
         }
         if (!isSetFirst) {
           simulation.query("PEXPIRE", keys.get(1), 500);

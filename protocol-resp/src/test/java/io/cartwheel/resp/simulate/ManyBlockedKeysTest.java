@@ -108,7 +108,8 @@ class ManyBlockedKeysTest {
 
     for (Cost cost : List.of(Cost.MESSAGES, Cost.BYTES, Cost.ALLOCATED)) {
       double growth = many.get(cost) / few.get(cost);
-      System.out.printf("%s %s: %.0f per key, %.1f times%n", command, cost, many.get(cost) / MANY, growth);
+      System.out.printf(
+          "%s %s: %.0f per key, %.1f times%n", command, cost, many.get(cost) / MANY, growth);
       assertTrue(growth <= 1.15 * MANY / FEW, cost + " grows " + growth + " times");
     }
   }
@@ -147,7 +148,10 @@ class ManyBlockedKeysTest {
     simulation.time.advanceMillis(1_000);
 
     simulation.query(
-        Call.transaction(Collections.nCopies(20, "*").stream().map(id -> new Call("XADD", "k7", id, "f", "v")).toList()));
+        Call.transaction(
+            Collections.nCopies(20, "*").stream()
+                .map(id -> new Call("XADD", "k7", id, "f", "v"))
+                .toList()));
 
     simulation.await("the entries", () -> blocked.reply != null);
     assertEquals(20, Collections.frequency(blocked.texts(), "v"));

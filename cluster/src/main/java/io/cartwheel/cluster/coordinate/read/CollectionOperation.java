@@ -321,7 +321,8 @@ public abstract class CollectionOperation<T extends PendingRequest> extends Oper
       request.requester().execute(drafts);
       if (isReadOnly() && drafts.drafts().get(0).execution().hasVisited() && !isProbe(request)) {
         // Fails every time, whereas the lost wake-up would need a write during the read-check.
-        throw new IllegalStateException("a query that visits a line of blocked clients lacks PROBE");
+        throw new IllegalStateException(
+            "a query that visits a line of blocked clients lacks PROBE");
       }
     } catch (CacheMiss | StepTooLarge expected) {
       throw expected;

@@ -197,7 +197,11 @@ class BlockedClientsTest {
   private void visit(BlockingQueues.Claim claim, BlockingQueues.Finding finding, boolean waits) {
     lines.onVisit(
         new BlockingQueues.Visit(
-            List.of(new BlockingQueues.Outcome(claim, LINE, finding, 0, false, BlockingQueues.Outcome.NEVER)), waits, List.of()),
+            List.of(
+                new BlockingQueues.Outcome(
+                    claim, LINE, finding, 0, false, BlockingQueues.Outcome.NEVER)),
+            waits,
+            List.of()),
         TRY);
   }
 

@@ -65,7 +65,9 @@ final class AttemptUpdates {
     hasWaited = true;
   }
 
-  /** An attempt has found nothing, and has given the words for the next: IDs in place of {@code $}. */
+  /**
+   * An attempt has found nothing, and has given the words for the next: IDs in place of {@code $}.
+   */
   void onBlocked(Request request, byte[][] words) {
     if (demand.readsAllKeys() && request.keys.size() == keys.size()) {
       command = command.withWords(words, parser);

@@ -1,7 +1,6 @@
 package io.cartwheel.resp.command.collection;
 
 import io.cartwheel.cluster.collection.BlockingQueues;
-import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.request.Caller;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.SingleStep;
@@ -60,7 +59,8 @@ final class BlockedCommand {
       Reply.err("a blocking command takes at most " + MAX_KEYS_APART + " keys of different slots");
 
   private static final Reply.Error NO_MEMORY =
-      Reply.err("blocking on so many keys would let blocked clients take over half of clients.max-memory");
+      Reply.err(
+          "blocking on so many keys would let blocked clients take over half of clients.max-memory");
 
   /**
    * Who queues behind others waits so long at least: they may just be leaving, or there may be
@@ -126,7 +126,10 @@ final class BlockedCommand {
     Plan.Task waiting =
         keys.size() > MAX_KEYS_APART && !SingleStep.shareCoordinator(keys)
             ? new Plan.Task(to -> to.accept(TOO_MANY_KEYS))
-            : new Plan.Task(to -> new BlockedCommand(call, new AttemptUpdates(call, keys, command, parser), to).start());
+            : new Plan.Task(
+                to ->
+                    new BlockedCommand(call, new AttemptUpdates(call, keys, command, parser), to)
+                        .start());
     Demand demand = Objects.requireNonNull(command.action().demand());
     return new Plan.Waiting(
         waiting, new Plan.Write(keys, command, null, 0), SupplyQuery.of(call, keys, demand));
@@ -137,7 +140,9 @@ final class BlockedCommand {
   }
 
   private void start() {
-    if (updates.isAcrossSlots && updates.keys.size() > KEYS_ALWAYS_SERVED && waitQueues().isFull()) {
+    if (updates.isAcrossSlots
+        && updates.keys.size() > KEYS_ALWAYS_SERVED
+        && waitQueues().isFull()) {
       answer(NO_MEMORY);
     } else if (demand.readsAllKeys()
         && (updates.isAcrossSlots || updates.needsTransaction(updates.keys))) {

@@ -18,7 +18,13 @@ import io.cartwheel.resp.push.Waiter;
  * @param pollMillis how often to try again although no key has changed; 0 for never
  */
 public record Demand(
-    Mode mode, ElementKind kind, KeyList keyList, String group, long count, long timeoutMillis, long pollMillis) {
+    Mode mode,
+    ElementKind kind,
+    KeyList keyList,
+    String group,
+    long count,
+    long timeoutMillis,
+    long pollMillis) {
   /** How the command uses its keys. */
   public enum Mode {
     /** It takes from the first key that has elements. */
@@ -45,7 +51,8 @@ public record Demand(
   public static Demand ofCountedKeys(ElementKind kind, byte[][] argv) throws ReplyException {
     boolean hasCount = argv.length > 4 + Arguments.integer(argv[2]);
     long count = hasCount ? Arguments.integer(argv[argv.length - 1]) : 1;
-    return new Demand(Mode.POP, kind, KeyList.afterCount(2), "", count, Timeouts.ofSeconds(argv[1]), 0);
+    return new Demand(
+        Mode.POP, kind, KeyList.afterCount(2), "", count, Timeouts.ofSeconds(argv[1]), 0);
   }
 
   boolean isOfGroup() {

@@ -12,13 +12,15 @@ import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.Waiter;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 
 /**
  * Spares a blocking pop on keys of several slots one attempt after the other at its empty keys. It
  * first <em>peeks</em> at a {@link RequestWindow} of keys at once, with quorum reads, and the pop
- * then skips those that were empty. A peek takes neither an element nor a {@linkplain Places place}.
+ * then skips those that were empty. A peek takes neither an element nor a {@linkplain Places
+ * place}.
  *
  * <p>A linearizable pop pays a round trip to lock its empty keys, and checks them under those
  * locks. So it first <em>guesses</em> from the nearest copies, and peeks only if that gets it
@@ -81,7 +83,7 @@ final class KeySurvey {
   private List<Integer> keysToPeek() {
     List<Integer> wanted = member.keysToPeek(peekedUpTo, RequestWindow.SIZE);
     return wanted.isEmpty()
-            || updates.keys.get(wanted.get(0)).equals(call.client().blocking().backlog())
+            || Objects.equals(updates.keys.get(wanted.get(0)), call.client().blocking().backlog())
         ? List.of()
         : wanted;
   }

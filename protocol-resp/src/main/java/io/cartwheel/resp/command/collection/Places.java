@@ -140,7 +140,8 @@ final class Places {
             call.client().caller(),
             probe.keys(),
             0,
-            result -> call.client().run(() -> onScouted(scout, key, Failures.orFailed(result), then)));
+            result ->
+                call.client().run(() -> onScouted(scout, key, Failures.orFailed(result), then)));
   }
 
   private void onScouted(Waiter scout, int key, UpdateResult result, Runnable then) {
@@ -176,7 +177,8 @@ final class Places {
       List<Integer> ofSlot, Map<Integer, BlockingQueues.Place> places, Runnable onEnded) {
     List<Key> at = List.of(updates.keys.get(ofSlot.get(0)));
     new LeaveUpdate(ofSlot.stream().map(places::get).toList())
-        .send(call.services().coordinator(), Caller.NONE, at, 0, left -> call.client().run(onEnded));
+        .send(
+            call.services().coordinator(), Caller.NONE, at, 0, left -> call.client().run(onEnded));
     return true;
   }
 }

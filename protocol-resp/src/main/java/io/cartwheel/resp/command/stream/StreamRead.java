@@ -222,7 +222,9 @@ final class StreamRead implements Action {
 
   private List<Reply> read(Step step, int key, StreamId after, Portion portion) {
     if (isForGroup) {
-      return isHistory(after) ? deliverAgain(step, key, after, portion) : claimAndDeliver(step, key, portion);
+      return isHistory(after)
+          ? deliverAgain(step, key, after, portion)
+          : claimAndDeliver(step, key, portion);
     }
     StreamKey stream = new StreamKey(step.key(key));
     Ranks shown = portion.of(stream.within(Interval.after(after)));
