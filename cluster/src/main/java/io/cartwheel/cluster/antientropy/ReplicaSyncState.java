@@ -176,6 +176,11 @@ public final class ReplicaSyncState implements InSyncState {
     return shards.stream().mapToInt(ShardSyncState::notCurrent).sum();
   }
 
+  /** As {@link ShardSyncState#addLagTo}, for all shards. */
+  public void addLagTo(BitSet behind, BitSet undelivered) {
+    shards.forEach(shard -> shard.addLagTo(behind, undelivered));
+  }
+
   /** Whether all own replicas are current; false without a table. From any thread. */
   public boolean areAllCurrent() {
     return shards.stream().allMatch(ShardSyncState::areAllCurrent);

@@ -73,8 +73,11 @@ public final class ShardSyncState {
       return current && epoch == now;
     }
 
-    /** Whether it is counted in {@link #notCurrent}. */
-    boolean counted;
+    /** Whether it is counted in {@link #notCurrent}; read from any thread. */
+    volatile boolean counted;
+
+    /** Whether it has lost a lock since all members were last reachable; read from any thread. */
+    volatile boolean mayLackRecord;
   }
 
   private final Share share;
@@ -182,6 +185,7 @@ public final class ShardSyncState {
     lostLocks.set(share.placeOf(partition));
     hasLostLocks = true;
     of(partition).hasBeenCurrent = false;
+    of(partition).mayLackRecord = true;
     of(partition).absence.forget();
     onMissed(partition);
   }
@@ -224,6 +228,21 @@ public final class ShardSyncState {
     return isCounted && notCurrent == 0;
   }
 
+  /**
+   * Adds the partitions whose replicas are not current, and those that may hold only a part of a
+   * transaction whose witnesses are unreachable; from any thread.
+   */
+  void addLagTo(BitSet behind, BitSet undelivered) {
+    for (int i = 0; i < replicas.length; i++) {
+      if (!isCounted || replicas[i].counted) {
+        behind.set(share.partitionAt(i));
+      }
+      if (replicas[i].mayLackRecord) {
+        undelivered.set(share.partitionAt(i));
+      }
+    }
+  }
+
   /** Called at least every {@link #TICK_MILLIS}. */
   void onTick() {
     wasPaused();
@@ -232,6 +251,11 @@ public final class ShardSyncState {
     boolean isDiskLow = ring.health().isDiskLow(ring.self());
     for (int i = 0; i < replicas.length; i++) {
       int partition = share.partitionAt(i);
+      if (replicas[i].mayLackRecord && (isDiskLow || ring.health().isWhole())) {
+        // The witnesses speak for themselves again. A full disk loses the locks of records that the
+        // other owners store, and the replica counts as behind for that.
+        replicas[i].mayLackRecord = false;
+      }
       if (isDiskLow || reports.areHintsForUs(partition)) {
         // Writes that it missed or refuses are still on their way, or may yet be given up.
         onMissed(partition);

@@ -57,6 +57,9 @@ public final class Draft {
   /** Set once a write of an earlier command must leave a version, for those who watch the key. */
   private boolean hasEarlierChanges;
 
+  private @Nullable Rewrite rewrite;
+  private boolean isMovedHere;
+
   public Draft(StoredKey stored, Keyspace keyspace, ExecutionContext execution) {
     this.stored = stored;
     this.keyspace = keyspace;
@@ -251,9 +254,27 @@ public final class Draft {
    *     nothing, if the elements have to be removed one by one
    */
   public OptionalLong tryKeepOnly(Ranking order, List<Rewrite.Range> kept) {
-    return keyspace.consistency().isTransactional() && before.row().count() == 1
-        ? new Rewrite(edits, floor, head).tryKeepOnly(order, kept)
-        : OptionalLong.empty();
+    if (!keyspace.consistency().isTransactional() || before.row().count() != 1) {
+      return OptionalLong.empty();
+    }
+    Rewrite tried = new Rewrite(edits, floor, head);
+    OptionalLong latestTime = tried.tryKeepOnly(order, kept);
+    rewrite = latestTime.isPresent() ? tried : rewrite;
+    return latestTime;
+  }
+
+  /** Null unless it has rewritten the key, and that has not been rolled back. */
+  @Nullable Rewrite rewrite() {
+    return edits.isCleared() ? rewrite : null;
+  }
+
+  /** The request deletes the key from which this one has got its contents. */
+  public void markMovedHere() {
+    isMovedHere = true;
+  }
+
+  boolean isMovedHere() {
+    return isMovedHere;
   }
 
   /** The hybrid time of this write. */

@@ -81,6 +81,14 @@ public enum ElementKind {
     return code == MEMBER.code || code == FIELD.code;
   }
 
+  /**
+   * Whether this stored name is that of a stream's gap or of its counters, the only state whose
+   * name is one byte.
+   */
+  static boolean recordsRemovals(byte[] stored) {
+    return stored[0] == GAP.code || (stored[0] == STREAM_STATE.code && stored.length == 2);
+  }
+
   /** Whether concurrent values are bit sets, which show as their union. */
   boolean isUnited() {
     return this == FILTER_BLOCK;

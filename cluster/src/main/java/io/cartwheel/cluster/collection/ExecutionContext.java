@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.collection;
 
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.threshold.ClusterThreshold;
 import io.cartwheel.cluster.threshold.Thresholds;
 import io.cartwheel.cluster.version.BlockLayout;
@@ -12,6 +13,7 @@ import io.cartwheel.cluster.version.RelativeExpiry;
 import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.cluster.version.Sibling;
 import java.util.SplittableRandom;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -122,6 +124,7 @@ public final class ExecutionContext {
   private long maxChanged = MAX_CHANGED;
   private long memoryLimitBytes = Long.MAX_VALUE;
   private long memoryUsedBytes;
+  private ToLongFunction<Key> reserveBytes = key -> Long.MAX_VALUE;
   private long command;
   private long firstNewExpiryMillis = Lifetimes.NEVER;
   private int importMark = Sibling.NOT_IMPORTED;
@@ -157,6 +160,19 @@ public final class ExecutionContext {
   public void limitMemory(long limitBytes, long usedBytes) {
     memoryLimitBytes = limitBytes;
     memoryUsedBytes = usedBytes;
+  }
+
+  /** Sets who knows the {@link #reserveBytes}. */
+  public void limitReserve(ToLongFunction<Key> bytes) {
+    reserveBytes = bytes;
+  }
+
+  /**
+   * How much a removal from this key may write to the disks beyond its tombstones; negative if it
+   * may write no value at all.
+   */
+  long reserveBytes(Key key) {
+    return reserveBytes.applyAsLong(key);
   }
 
   /** The memory limit of its transaction; {@link Long#MAX_VALUE} for a step at a coordinator. */

@@ -1,9 +1,11 @@
 package io.cartwheel.cluster.collection;
 
+import io.cartwheel.cluster.collection.tree.Item;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.version.ElementContext;
 import io.cartwheel.cluster.version.Frontier;
 import io.cartwheel.cluster.version.Row;
+import java.util.List;
 
 /**
  * The part of a {@link Draft} that deletes elements in bulk. It decides how far the key's floor
@@ -49,9 +51,7 @@ final class FloorDraft {
 
   /** Whether no write is in transit, so that the floor alone can delete all stored elements. */
   boolean canPassAll() {
-    ExecutionContext execution = edits.execution();
-    return execution.coordinator().completeness().isCurrentIn(keyspace, execution.nowMillis())
-        && removal().needsNoTombstones();
+    return ObservedRemoval.isCurrent(edits, keyspace) && removal().needsNoTombstones();
   }
 
   boolean deletePart() {
@@ -59,16 +59,23 @@ final class FloorDraft {
     if (removal.needsNoTombstones() || removal.seen().live() == 0) {
       return false;
     }
-    // Each rise of the floor has the whole index sifted, so only the first part raises it.
-    deleted = before.holds(edits.execution().request()) ? Frontier.EMPTY : removal.floor();
-    removal.removeSlice(edits);
+    List<Item> part = removal.firstPart(edits);
+    if (edits.execution().memoryLimitBytes() == Long.MAX_VALUE) {
+      // Each rise of the floor has the whole index sifted, so only the first part raises it.
+      deleted = before.holds(edits.execution().request()) ? Frontier.EMPTY : removal.floor();
+    } else if (part.size() == removal.seen().live()
+        || ObservedRemoval.canPassWritesInTransit(edits, keyspace)) {
+      // A transaction cannot hold the index to sift it, so only its delete raises the floor.
+      return false;
+    }
+    ObservedRemoval.remove(edits, part);
     return true;
   }
 
   void requireDeletable() {
     ExecutionContext execution = edits.execution();
     // Otherwise the writes in transit arrive while the key is being copied.
-    if (!execution.coordinator().completeness().isCurrentIn(keyspace, execution.nowMillis())) {
+    if (!ObservedRemoval.isCurrent(edits, keyspace)) {
       removal().aboveFloor(execution, execution.maxChanged() / 2);
     }
   }

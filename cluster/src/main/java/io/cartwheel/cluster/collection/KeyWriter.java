@@ -101,7 +101,7 @@ final class KeyWriter {
 
   /** The writes whose elements have all arrived here, unless they were overwritten. */
   Frontier completeWrites(Keyspace keyspace) {
-    long time = execution.coordinator().completeness().timeIn(keyspace);
+    long time = execution.coordinator().completeness().timeOf(stored.key(), keyspace);
     Frontier ofSnapshot = stored.completeWrites();
     if (ofSnapshot != null) {
       // A write that is complete by now, and has brought nothing since, was complete then.

@@ -2,6 +2,7 @@ package io.cartwheel.cluster.collection;
 
 import io.cartwheel.cluster.collection.StoredKey.Use;
 import io.cartwheel.cluster.collection.tree.Item;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.version.Frontier;
 import java.util.ArrayList;
@@ -19,6 +20,9 @@ import java.util.List;
 record ObservedRemoval(ElementIndex seen, Frontier floor) {
   private static final int SLICE_ITEMS = 8_192;
 
+  /** A part of a delete takes at most a transaction's memory limit divided by this. */
+  private static final int PART_SHARE = 8;
+
   /** A delete examines up to so many elements even if it could do without. */
   private static final int ALWAYS_EXAMINED = 16_384;
 
@@ -29,11 +33,20 @@ record ObservedRemoval(ElementIndex seen, Frontier floor) {
    */
   static boolean canPassWritesInTransit(Edits edits, Keyspace keyspace) {
     long live = edits.stored().index().live();
-    ExecutionContext execution = edits.execution();
     // The entries of a stream can be the smaller part of its elements, beside its pending lists.
-    return live > ALWAYS_EXAMINED
-        && edits.elementsRead() < live / 4
-        && execution.coordinator().completeness().isCurrentIn(keyspace, execution.nowMillis());
+    return live > ALWAYS_EXAMINED && edits.elementsRead() < live / 4 && isCurrent(edits, keyspace);
+  }
+
+  /** Whether no old write of the key is in transit. If one may be, the request is told. */
+  static boolean isCurrent(Edits edits, Keyspace keyspace) {
+    ExecutionContext execution = edits.execution();
+    Key key = edits.stored().key();
+    boolean isCurrent =
+        execution.coordinator().completeness().isCurrent(key, keyspace, execution.nowMillis());
+    if (!isCurrent) {
+      edits.stored().onWritesInTransit();
+    }
+    return isCurrent;
   }
 
   /** Whether the floor alone deletes them all. */
@@ -100,11 +113,14 @@ record ObservedRemoval(ElementIndex seen, Frontier floor) {
     }
   }
 
-  /** Writes tombstones for the first elements, as many as are sure to fit a step. */
-  void removeSlice(Edits edits) {
-    long bytesLeft = edits.execution().coordinator().maxBytes() / 4;
+  /** The first elements, as many as are sure to fit a step and a transaction. */
+  List<Item> firstPart(Edits edits) {
+    ExecutionContext execution = edits.execution();
+    long bytesLeft =
+        Math.min(execution.coordinator().maxBytes() / 4, execution.memoryLimitBytes() / PART_SHARE);
+    long most = Math.min(SLICE_ITEMS, 1 + bytesLeft / RemoteKey.ROW_OVERHEAD_BYTES);
     List<Item> items = new ArrayList<>();
-    for (Item item : slice(0)) {
+    for (Item item : seen.tree().items(0, Math.min(seen.live(), most))) {
       if (bytesLeft > 0) {
         items.add(item);
         bytesLeft -=
@@ -113,6 +129,11 @@ record ObservedRemoval(ElementIndex seen, Frontier floor) {
                 + Items.sizeBytes(item);
       }
     }
+    return items;
+  }
+
+  /** Writes a tombstone for each. */
+  static void remove(Edits edits, List<Item> items) {
     edits.getAll(namesOf(items), Use.READ).forEach(known -> ElementWrites.put(edits, known, null));
   }
 

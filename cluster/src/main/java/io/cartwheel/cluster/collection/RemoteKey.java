@@ -103,13 +103,14 @@ public final class RemoteKey implements StoredKey {
   private final Set<Long> wantedPages = new LinkedHashSet<>();
   private final Set<EntryId> wantedRows = new LinkedHashSet<>();
   private final List<Seek> seeks = new ArrayList<>(0);
+  private final DiskNeeds needs = new DiskNeeds();
   private StoredRow head;
 
   /** The head before the transaction's changes; null while there are none. */
   private @Nullable Row originalHead;
 
   private boolean isChanged;
-  private boolean hasNewValue;
+  private boolean hasMetWritesInTransit;
   private int fetches;
   private int fetchesOfCommand;
   private int nextRank;
@@ -303,6 +304,16 @@ public final class RemoteKey implements StoredKey {
     return elementsRead;
   }
 
+  @Override
+  public void onWritesInTransit() {
+    hasMetWritesInTransit = true;
+  }
+
+  /** Whether a removal would have taken less memory without old writes in transit. */
+  public boolean hasMetWritesInTransit() {
+    return hasMetWritesInTransit;
+  }
+
   /** A command on the key has ended. */
   public void onExecuted() {
     fetchesOfCommand = 0;
@@ -311,6 +322,7 @@ public final class RemoteKey implements StoredKey {
   /** This draft of the key is finished. */
   public void onFinished(Draft draft) {
     elementsRead = draft.elementsRead();
+    needs.onFinished(draft, grantedItems > 0);
   }
 
   @Override
@@ -409,7 +421,6 @@ public final class RemoteKey implements StoredKey {
   public void apply(List<Draft.Made> made) {
     for (Draft.Made one : made) {
       Row after = one.after().row();
-      hasNewValue |= after.hasValueBeside(one.before().row());
       if (one.id() instanceof Key) {
         if (Objects.requireNonNull(one.after().mint()).actor() != actor) {
           throw new AssertionError("a dot that was not granted");
@@ -422,6 +433,7 @@ public final class RemoteKey implements StoredKey {
         index.onHead(after.elements());
       } else {
         put(one.id(), after);
+        needs.onElement(one, !changed.containsKey(one.id()));
         sizeBytes +=
             changed.putIfAbsent(one.id(), one.before().row().isEmpty()) == null
                 ? key.bytes().length + one.id().element().length + after.sizeBytes()
@@ -507,9 +519,27 @@ public final class RemoteKey implements StoredKey {
     return grantedItems == 0 && !isChanged && rows.isEmpty() && missing() == 0;
   }
 
-  /** Whether a changed row needs space on a disk. */
-  public boolean hasNewValue() {
-    return hasNewValue;
+  public DiskNeeds needs() {
+    return needs;
+  }
+
+  /** What its changed rows store. */
+  public DiskNeeds.Content content() {
+    DiskNeeds.Content most = DiskNeeds.ofHead(originalHead(), head());
+    for (EntryId id : changed.keySet()) {
+      if (most == DiskNeeds.Content.NEW_VALUES) {
+        break;
+      }
+      DiskNeeds.Content one =
+          needs.ofElement(id, Objects.requireNonNull(rows.get(id)).siftedBy(head().elements()));
+      most = one.compareTo(most) > 0 ? one : most;
+    }
+    return most;
+  }
+
+  /** As {@link DiskNeeds#extraBytes}. */
+  public long extraBytes() {
+    return needs.extraBytes(originalHead(), head());
   }
 
   /** Shows the changed rows, the head first; none if nothing has changed. */

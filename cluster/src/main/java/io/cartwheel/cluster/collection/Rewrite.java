@@ -13,7 +13,8 @@ import org.jspecify.annotations.NullMarked;
  *
  * <p>Storing an element again would undo a concurrent removal, so this is only for keys whose
  * writes take locks. It is also not for linked sites, where the floor can arrive long before the
- * elements. Methods may throw as those of a {@link Draft} do.
+ * elements. The floor must not outlast a power loss without the elements, so the commit is synced
+ * ({@link DiskNeeds#isRewritten}). Methods may throw as those of a {@link Draft} do.
  */
 @NullMarked
 public final class Rewrite {
@@ -32,12 +33,16 @@ public final class Rewrite {
   /** An element that stays is held as it was read, as it is written, and in the commit record. */
   private static final int KEPT_ROW_BYTES = 2 * ExecutionContext.LEAST_ROW_BYTES;
 
+  /** About what a row takes on a disk, besides its name and value. */
+  private static final int STORED_ROW_BYTES = 48;
+
   /** Elements of one kind that stay. */
   private record Kept(Ranking order, Range range) {}
 
   private final Edits edits;
   private final FloorDraft floor;
   private final HeadDraft head;
+  private long extraBytes;
 
   Rewrite(Edits edits, FloorDraft floor, HeadDraft head) {
     this.edits = edits;
@@ -69,10 +74,19 @@ public final class Rewrite {
   private boolean pays(List<Kept> kept, long removed) {
     long count = kept.stream().mapToLong(some -> some.range.to - some.range.from).sum();
     long spareBytes = edits.execution().memoryLimitBytes() - count * KEPT_ROW_BYTES;
-    return count * REMOVED_PER_KEPT <= removed
-        && spareBytes > 0
-        && kept.stream().mapToLong(some -> some.order.bytesOf(some.range.from, some.range.to)).sum()
-            <= Math.min(removed * KEPT_BYTES_PER_REMOVED, spareBytes / 2);
+    if (count * REMOVED_PER_KEPT > removed || spareBytes <= 0) {
+      return false;
+    }
+    long bytes =
+        kept.stream().mapToLong(some -> some.order.bytesOf(some.range.from, some.range.to)).sum();
+    extraBytes = Math.max(0, bytes + (count - removed) * STORED_ROW_BYTES);
+    return bytes <= Math.min(removed * KEPT_BYTES_PER_REMOVED, spareBytes / 2)
+        && extraBytes <= edits.execution().reserveBytes(edits.stored().key());
+  }
+
+  /** How much more it writes to a disk than the single removals would. */
+  long extraBytes() {
+    return extraBytes;
   }
 
   private OptionalLong tryRewrite(List<Kept> kept) {

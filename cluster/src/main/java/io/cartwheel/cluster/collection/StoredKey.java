@@ -110,4 +110,7 @@ public interface StoredKey {
 
   /** The snapshot is no longer needed. */
   void dropSnapshot(long name);
+
+  /** A removal cannot use the floor alone, because old writes of the key may be in transit. */
+  default void onWritesInTransit() {}
 }

@@ -25,7 +25,8 @@ public interface DiskSpace {
       Reading reading = read();
       return reading == null || reading.leastFreeBytes == 0
           ? reading
-          : new Reading(reading.freeBytes, Math.max(reading.leastFreeBytes, leastBytes));
+          : new Reading(
+              reading.freeBytes, Math.max(reading.leastFreeBytes, leastBytes), leastBytes);
     };
   }
 
@@ -34,6 +35,11 @@ public interface DiskSpace {
    *
    * @param freeBytes that can still be written
    * @param leastFreeBytes that are to be left free
+   * @param compactionBytes the part of those that the engine needs to give space back
    */
-  record Reading(long freeBytes, long leastFreeBytes) {}
+  record Reading(long freeBytes, long leastFreeBytes, long compactionBytes) {
+    public Reading(long freeBytes, long leastFreeBytes) {
+      this(freeBytes, leastFreeBytes, 0);
+    }
+  }
 }

@@ -207,13 +207,13 @@ public enum Feature {
 
   // Release 1.7.0.
 
-  /** Heartbeats tell in which partitions, and from which time, writes may be in transit. */
-  TRANSIT_REPORTS(8),
-
   /** Every coordinator lets a restore write as many siblings as a merge can leave. */
   RESTORED_SIBLINGS(8),
 
-  /** Heartbeats tell which partitions a member has fetched, and whether its hints are full. */
+  /**
+   * Heartbeats tell which partitions a member has fetched, whether its hints are full, which writes
+   * may be in transit, and how much a low disk can spare.
+   */
   HEARTBEAT_HOLDINGS(8),
 
   /** Owners hold younger transactions off the keys of a plain read or write that waits. */
@@ -221,6 +221,12 @@ public enum Feature {
 
   /** A gateway has a member wait for other sites. */
   GATEWAY_SITE_WAIT(8),
+
+  /** A commit record can ask the owners to sync its rows before it is deleted. */
+  SYNCED_SLICES(8),
+
+  /** A node whose disk is low stores the values that a removal writes beside its tombstones. */
+  REMOVALS_ON_LOW_DISKS(8),
   ;
 
   private final int version;

@@ -140,6 +140,11 @@ final class MemberHealth implements PeerHealth {
   }
 
   @Override
+  public long spareBytes(NodeName node) {
+    return membership.heartbeats().spareBytesOf(node);
+  }
+
+  @Override
   public boolean isDiskLow(NodeName node) {
     return membership.heartbeats().isDiskLow(node);
   }

@@ -138,7 +138,9 @@ public final class MemberRing implements Ring {
 
   @Override
   public Completeness completeness() {
-    return membership.completeness().receivedUpTo(sites().receivedTime());
+    return membership
+        .completeness()
+        .receivedUpTo(Math.max(sites().receivedTime(), membership.reportedReceivedTime()));
   }
 
   @Override

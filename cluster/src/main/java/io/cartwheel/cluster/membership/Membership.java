@@ -102,6 +102,11 @@ public final class Membership {
     return parts.horizon.in(view());
   }
 
+  /** As {@link io.cartwheel.cluster.membership.health.SyncHorizon#receivedTime}. */
+  long reportedReceivedTime() {
+    return parts.horizon.receivedTime();
+  }
+
   /** Who is alive. */
   public Liveness liveness() {
     return parts.liveness;

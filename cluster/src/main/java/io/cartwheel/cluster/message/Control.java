@@ -242,6 +242,10 @@ public sealed interface Control extends Message {
    * @param counter in place of a {@link TellCounter}; null if there is no new value
    * @param isStalled whether its engine has stopped taking writes; from cluster version 4 on
    * @param holdings null before cluster version 8
+   * @param transit from cluster version 8 on; null if it is empty, or the sender cannot tell. Then
+   *     {@code isInSync} stands for all partitions
+   * @param spareBytes if its disk is low, the free space that no compaction needs; from cluster
+   *     version 8 on
    */
   record Heartbeat(
       NodeName from,
@@ -261,7 +265,9 @@ public sealed interface Control extends Message {
       Intake intake,
       @Nullable DiskCounter counter,
       boolean isStalled,
-      @Nullable Holdings holdings)
+      @Nullable Holdings holdings,
+      @Nullable Transit transit,
+      long spareBytes)
       implements Control {
     /** Of a node without a table. */
     public Heartbeat(
@@ -293,7 +299,9 @@ public sealed interface Control extends Message {
           Intake.NONE,
           null,
           false,
-          null);
+          null,
+          null,
+          0);
     }
   }
 

@@ -46,11 +46,13 @@ final class NodeFormats {
   private static final int COUNTED = 8;
   private static final int STALLED = 16;
   private static final int HOLDING = 32;
+  private static final int IN_TRANSIT = 64;
+  private static final int HAS_SPARE = 128;
 
   // Those that each cluster version allows.
   private static final int FLAGS_OF_3 = IN_SYNC | SCANNING | FETCHING | COUNTED;
   private static final int FLAGS_OF_4 = FLAGS_OF_3 | STALLED;
-  private static final int FLAGS_OF_8 = FLAGS_OF_4 | HOLDING;
+  private static final int FLAGS_OF_8 = FLAGS_OF_4 | HOLDING | IN_TRANSIT | HAS_SPARE;
 
   private static final byte[] NO_PARTITIONS = {};
 
@@ -352,6 +354,8 @@ final class NodeFormats {
     boolean withIntake = (allowedFlags & FETCHING) != 0 && !m.intake().equals(Intake.NONE);
     Control.DiskCounter counter = (allowedFlags & COUNTED) != 0 ? m.counter() : null;
     Control.Holdings holdings = (allowedFlags & HOLDING) != 0 ? m.holdings() : null;
+    Transit transit = (allowedFlags & IN_TRANSIT) != 0 ? m.transit() : null;
+    boolean withSpare = (allowedFlags & HAS_SPARE) != 0 && m.spareBytes() > 0;
     RingCodec.writeName(out, m.from());
     out.writeLong(m.losses()).writeBytes(m.hintsForYou()).writeBytes(m.handingOn());
     out.writeBoolean(m.diskLow()).writeBoolean(m.stopping()).writeLong(m.ring());
@@ -362,13 +366,15 @@ final class NodeFormats {
       KeyspaceCodec.writeReport(out, m.keyspaces());
     }
     out.writeBoolean(m.isDrained());
-    out.writeByte(
+    out.writeVarint(
         (m.isInSync() ? IN_SYNC : 0)
             | (withUnscanned ? SCANNING : 0)
             | (withIntake ? FETCHING : 0)
             | (counter != null ? COUNTED : 0)
             | (m.isStalled() ? allowedFlags & STALLED : 0)
-            | (holdings != null ? HOLDING : 0));
+            | (holdings != null ? HOLDING : 0)
+            | (transit != null ? IN_TRANSIT : 0)
+            | (withSpare ? HAS_SPARE : 0));
     if (withUnscanned) {
       out.writeBytes(m.unscanned());
     }
@@ -381,6 +387,12 @@ final class NodeFormats {
     }
     if (holdings != null) {
       out.writeBytes(holdings.fetched()).writeBoolean(holdings.hasFullHints());
+    }
+    if (transit != null) {
+      transit.write(out);
+    }
+    if (withSpare) {
+      out.writeVarint(m.spareBytes());
     }
   }
 
@@ -406,6 +418,8 @@ final class NodeFormats {
             : Intake.NONE,
         (flags & COUNTED) != 0 ? Control.DiskCounter.read(in) : null,
         (flags & STALLED) != 0,
-        (flags & HOLDING) != 0 ? new Control.Holdings(in.readBytes(), in.readBoolean()) : null);
+        (flags & HOLDING) != 0 ? new Control.Holdings(in.readBytes(), in.readBoolean()) : null,
+        (flags & IN_TRANSIT) != 0 ? Transit.read(in) : null,
+        (flags & HAS_SPARE) != 0 ? in.readVarint() : 0);
   }
 }

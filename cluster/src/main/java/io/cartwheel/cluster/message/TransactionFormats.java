@@ -144,6 +144,8 @@ public final class TransactionFormats {
   private static final int LAST_SLICE = 1;
   private static final int HAS_SWAPS = 2;
   private static final int HAS_PATCHES = 4;
+  private static final int SYNCED = 8;
+  private static final int REMOVAL = 16;
 
   private TransactionFormats() {}
 
@@ -184,7 +186,9 @@ public final class TransactionFormats {
     out.writeVarint(
         (slice.isLast() ? LAST_SLICE : 0)
             | (slice.swaps().isEmpty() ? 0 : HAS_SWAPS)
-            | (hasPatches ? HAS_PATCHES : 0));
+            | (hasPatches ? HAS_PATCHES : 0)
+            | (slice.isSynced() ? SYNCED : 0)
+            | (slice.isRemoval() ? REMOVAL : 0));
     if (hasPatches) {
       slice.rows().forEach(row -> Fields.patch(out, row));
     }
@@ -197,7 +201,7 @@ public final class TransactionFormats {
     int copies = count(in);
     NodeName coordinator = Fields.nullableName(in);
     List<KeyedRow> rows = Fields.rows(in);
-    int flags = in.readVarint(LAST_SLICE | HAS_SWAPS | HAS_PATCHES);
+    int flags = in.readVarint(LAST_SLICE | HAS_SWAPS | HAS_PATCHES | SYNCED | REMOVAL);
     if ((flags & HAS_PATCHES) != 0) {
       rows = new ArrayList<>(rows);
       rows.replaceAll(row -> Fields.patched(in, row));
@@ -206,7 +210,14 @@ public final class TransactionFormats {
         (flags & HAS_SWAPS) == 0
             ? List.of()
             : in.readList(swap -> PackSwap.readSummarized(Fields.key(swap), swap));
-    return new Slice(copies, coordinator, rows, swaps, (flags & LAST_SLICE) != 0);
+    return new Slice(
+        copies,
+        coordinator,
+        rows,
+        swaps,
+        (flags & LAST_SLICE) != 0,
+        (flags & SYNCED) != 0,
+        (flags & REMOVAL) != 0);
   }
 
   static ByteWriter id(ByteWriter out, RequestId id) {

@@ -119,13 +119,27 @@ public final class TransactionMessages {
    * @param coordinator of one of their locks, if that was not the first owner; else null
    * @param swaps summarized writes of further keys, which are packs
    * @param isLast whether the locks on the keys with these owners end with it
+   * @param isSynced whether it is confirmed only once it is on the disk, with all earlier slices
+   * @param isRemoval whether its values are part of a removal, and are stored on a low disk too
    */
   public record Slice(
       int copies,
       @Nullable NodeName coordinator,
       List<KeyedRow> rows,
       List<PackSwap> swaps,
-      boolean isLast) {
+      boolean isLast,
+      boolean isSynced,
+      boolean isRemoval) {
+    /** One that is stored as its keyspaces ask. */
+    public Slice(
+        int copies,
+        @Nullable NodeName coordinator,
+        List<KeyedRow> rows,
+        List<PackSwap> swaps,
+        boolean isLast) {
+      this(copies, coordinator, rows, swaps, isLast, false, false);
+    }
+
     /** Whether it only ends locks. */
     public boolean isEmpty() {
       return rows.isEmpty() && swaps.isEmpty();

@@ -78,6 +78,7 @@ final class LocalData {
     this.freshness = freshness(shards, control.store, control.lostRows);
     metrics.register(NodeMetrics.NOT_CURRENT, (Gauge<Integer>) freshness::notCurrent);
     membership.heartbeats().reportSync(freshness::areAllCurrent);
+    membership.heartbeats().reportSpare(control.space::spareBytes);
     membership.heartbeats().reportLostLocks(freshness::hasLostLocks);
     membership.heartbeats().reportFetched(freshness::fetched, freshness::hasFetched);
     membership.heartbeats().reportFullHints(hints::isFull);

@@ -7,12 +7,14 @@ import io.cartwheel.cluster.antientropy.VoteKeeper;
 import io.cartwheel.cluster.handoff.Handoff;
 import io.cartwheel.cluster.handoff.HandoffShard;
 import io.cartwheel.cluster.handoff.OwnershipShard;
+import io.cartwheel.cluster.message.Transit;
 import io.cartwheel.cluster.reap.ExpiryShard;
 import io.cartwheel.cluster.reap.ReapShard;
 import io.cartwheel.cluster.shard.ShardService;
 import io.cartwheel.cluster.stream.RateLimit;
 import io.cartwheel.cluster.stream.StreamMeter;
 import io.cartwheel.cluster.stream.StreamShard;
+import java.util.BitSet;
 import java.util.List;
 
 /** Assembles the services that move, repair and remove rows in the background. */
@@ -44,6 +46,13 @@ final class MaintenanceServices {
     StreamMeter meter =
         new StreamMeter(data.shards.size(), control.ports.clock(), assembly.metrics());
     control.membership.heartbeats().reportIntake(meter::intake);
+    if (!control.membership.isGateway()) {
+      control
+          .membership
+          .heartbeats()
+          .reportTransit(
+              () -> transit(control, data, requests.transactions.undeliveredPartitions()));
+    }
     this.streamLimit = new RateLimit(control.ports.clock());
     this.streams = assembly.streams(meter, streamLimit);
     List<CursorSaver> cursors = assembly.cursorSavers(data.disk, control.store);
@@ -67,6 +76,14 @@ final class MaintenanceServices {
             cursors,
             votes,
             keyspaceWork);
+  }
+
+  private static Transit transit(ControlPlane control, LocalData data, BitSet undelivered) {
+    BitSet behind = new BitSet();
+    data.freshness.addLagTo(behind, undelivered);
+    // Without linked sites the time has no limit, which would be wrong once one is linked.
+    long receivedTime = control.siteView.receivedTime();
+    return new Transit(behind, undelivered, receivedTime == Long.MAX_VALUE ? 0 : receivedTime);
   }
 
   List<ShardService> ofShard(int i) {

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.replica;
 
+import io.cartwheel.cluster.collection.DiskNeeds;
 import io.cartwheel.cluster.collection.PackSwap;
 import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.message.MergeMessages;
@@ -151,7 +152,7 @@ final class PeerMerges {
 
     @Override
     public StoredRow apply(StoredRow ours) {
-      StoredRow merged = merge(rebuilt(asked.rows().get(0), ours.row()), ours);
+      StoredRow merged = merge(asked.rows().get(0), ours);
       if (heldMore) {
         // The answer must not be delayed or refused because of the size of what it tells besides.
         boolean isLarge = KeyedRow.sizeOf(asked.entry(), ours.row()) > RowComparison.LARGE_BYTES;
@@ -163,7 +164,7 @@ final class PeerMerges {
     private List<StoredRow> mergeAll(List<StoredRow> ours) {
       List<StoredRow> merged = new ArrayList<>(ours.size());
       for (int i = 0; i < ours.size(); i++) {
-        merged.add(merge(rebuilt(asked.rows().get(i), ours.get(i).row()), ours.get(i)));
+        merged.add(merge(asked.rows().get(i), ours.get(i)));
       }
       return accept(merged) ? merged : ours;
     }
@@ -189,9 +190,12 @@ final class PeerMerges {
       return whole == null ? Row.EMPTY : whole;
     }
 
-    private StoredRow merge(Row theirs, StoredRow ours) {
+    private StoredRow merge(KeyedRow sent, StoredRow ours) {
+      Row theirs = rebuilt(sent, ours.row());
       StoredRow merged = ours.merge(theirs);
-      lacksSpace |= ring.health().isDiskLow(ring.self()) && merged.row().hasValueBeside(ours.row());
+      lacksSpace |=
+          ring.health().isDiskLow(ring.self())
+              && DiskNeeds.addsData(sent.entry(), merged.row(), ours.row());
       for (int i = 0; i < ours.row().count(); i++) {
         Sibling sibling = ours.row().sibling(i);
         heldMore |=

@@ -195,6 +195,13 @@ public final class WorkingSet {
     }
   }
 
+  /** As {@link Draft#markMovedHere}. Without drafts, all keys are stored in one batch. */
+  public void markMovedHere(int key) {
+    if (drafts != null) {
+      drafts.get(key).markMovedHere();
+    }
+  }
+
   /** For a delete that has found the key missing: its row may still need a tombstone. */
   public void deleteHidden(int key) {
     if (values != null) {

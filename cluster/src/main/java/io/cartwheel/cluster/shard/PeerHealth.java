@@ -146,6 +146,11 @@ public interface PeerHealth {
   /** Whether a node last said that it takes no more values, because its disk is low on space. */
   boolean isDiskLow(NodeName node);
 
+  /** The free space of a node with a low disk that no compaction needs, as it last said. */
+  default long spareBytes(NodeName node) {
+    return 0;
+  }
+
   /** Whether a node last said that its storage engine has made no progress for seconds. */
   boolean isStalled(NodeName node);
 

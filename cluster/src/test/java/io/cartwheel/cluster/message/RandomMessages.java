@@ -38,6 +38,7 @@ import java.lang.reflect.Type;
 import java.lang.reflect.WildcardType;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -181,7 +182,9 @@ final class RandomMessages {
       return value(any.getUpperBounds()[0], name);
     }
     if (type == long.class || type == Long.class) {
-      return name.equals("epoch") || name.equals("counter") ? count() : random.nextLong();
+      return name.equals("epoch") || name.equals("counter") || name.equals("spareBytes")
+          ? count()
+          : random.nextLong();
     } else if (type == Seek.class) {
       return random.nextBoolean()
           ? Seek.toKey(random.nextLong(), bytes(random.nextInt(100)))
@@ -292,6 +295,8 @@ final class RandomMessages {
       return value(kinds[random.nextInt(kinds.length)], name);
     } else if (type instanceof Class<?> known && known.isRecord()) {
       return record(known);
+    } else if (type == BitSet.class) {
+      return BitSet.valueOf(new long[] {random.nextLong()});
     }
     throw new AssertionError("teach this test to make a " + type);
   }

@@ -41,6 +41,7 @@ import io.cartwheel.cluster.shard.ShardService;
 import io.cartwheel.cluster.shard.TransactionStorage;
 import io.cartwheel.cluster.version.RequestId;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -226,6 +227,13 @@ public final class Transactions implements TransactionRoute {
    */
   public boolean hasOverdueRecords() {
     return overdueRecords.get() > 0;
+  }
+
+  /** The partitions of the records that this node has yet to deliver in place of an executor. */
+  public BitSet undeliveredPartitions() {
+    BitSet partitions = new BitSet();
+    shards.forEach(shard -> shard.witness().addUndeliveredTo(partitions));
+    return partitions;
   }
 
   /** Whether this node holds any record, so that a transaction may be stored only in part. */

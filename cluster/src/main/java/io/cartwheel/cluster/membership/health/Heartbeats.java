@@ -5,6 +5,7 @@ import io.cartwheel.cluster.message.Control.DiskCounter;
 import io.cartwheel.cluster.message.Control.Heartbeat;
 import io.cartwheel.cluster.message.Control.Holdings;
 import io.cartwheel.cluster.message.Control.KeyspaceReport;
+import io.cartwheel.cluster.message.Transit;
 import io.cartwheel.cluster.ring.Intake;
 import io.cartwheel.cluster.ring.Load;
 import io.cartwheel.cluster.ring.NodeName;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +42,8 @@ public final class Heartbeats {
   private Supplier<byte[]> fetched = () -> new byte[0];
   private IntPredicate hasFetched = partition -> false;
   private BooleanSupplier hasFullHints = () -> false;
+  private Supplier<@Nullable Transit> transit = () -> null;
+  private LongSupplier spareBytes = () -> 0;
   private volatile Load load = Load.NONE;
   private volatile byte[] applicationState = {};
 
@@ -83,6 +87,33 @@ public final class Heartbeats {
   /** Whether a node, perhaps this one, has missed no write; from any thread. */
   public boolean isInSync(NodeName node) {
     return node.equals(self) ? isInSync.getAsBoolean() : reports.isInSync(node);
+  }
+
+  /** Sets who knows, on any thread, which writes are on their way; before the start. */
+  public void reportTransit(Supplier<@Nullable Transit> present) {
+    transit = present;
+  }
+
+  /** As {@link Heartbeat#transit}, of a node that may be this one; from any thread. */
+  @Nullable Transit transitOf(NodeName node) {
+    if (!node.equals(self)) {
+      return reports.transitOf(node);
+    }
+    Transit own = transit.get();
+    return own == null || own.isEmpty() ? null : own;
+  }
+
+  /** Sets who knows, on any thread, the free space that no compaction needs; before the start. */
+  public void reportSpare(LongSupplier bytes) {
+    spareBytes = bytes;
+  }
+
+  /** As {@link Heartbeat#spareBytes}, of a node that may be this one; from any thread. */
+  public long spareBytesOf(NodeName node) {
+    if (!node.equals(self)) {
+      return reports.spareBytesOf(node);
+    }
+    return diskLow.getAsBoolean() ? spareBytes.getAsLong() : 0;
   }
 
   /** Sets who knows, on any thread, whether this node has lost locks; before the start. */
@@ -212,7 +243,9 @@ public final class Heartbeats {
         intake.get(),
         takeCounter(peer),
         isStalled.getAsBoolean(),
-        new Holdings(fetched.get(), hasFullHints.getAsBoolean()));
+        new Holdings(fetched.get(), hasFullHints.getAsBoolean()),
+        transitOf(self),
+        spareBytesOf(self));
   }
 
   /** Has the next heartbeat to a peer carry this counter. */

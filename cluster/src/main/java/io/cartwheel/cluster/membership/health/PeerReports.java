@@ -3,6 +3,7 @@ package io.cartwheel.cluster.membership.health;
 import io.cartwheel.cluster.message.Control.Heartbeat;
 import io.cartwheel.cluster.message.Control.Holdings;
 import io.cartwheel.cluster.message.Control.KeyspaceReport;
+import io.cartwheel.cluster.message.Transit;
 import io.cartwheel.cluster.ring.Intake;
 import io.cartwheel.cluster.ring.Load;
 import io.cartwheel.cluster.ring.NodeName;
@@ -157,6 +158,16 @@ public final class PeerReports {
   public boolean isHandingOnAny(NodeName peer) {
     Heartbeat heartbeat = last.get(peer);
     return heartbeat == null || !BitSet.valueOf(heartbeat.handingOn()).isEmpty();
+  }
+
+  @Nullable Transit transitOf(NodeName peer) {
+    Heartbeat heartbeat = last.get(peer);
+    return heartbeat == null ? null : heartbeat.transit();
+  }
+
+  long spareBytesOf(NodeName peer) {
+    Heartbeat heartbeat = last.get(peer);
+    return heartbeat == null ? 0 : heartbeat.spareBytes();
   }
 
   Intake intakeOf(NodeName peer) {

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.replica.elements;
 
+import io.cartwheel.cluster.collection.DiskNeeds;
 import io.cartwheel.cluster.collection.Items;
 import io.cartwheel.cluster.collection.tree.CountedTree;
 import io.cartwheel.cluster.collection.tree.Item;
@@ -289,7 +290,8 @@ final class RangeSync {
     if (!theirs.isWhole()
         || shard.hybrid().nowMillis() - askedMillis > open.ports.oldestMergeMillis()
         || (merged >= MAX_FOREIGN_ROWS && !owners.isSelfKeeper())
-        || (shard.health().isDiskLow(shard.self()) && theirs.hasValueBeside(own.row()))) {
+        || (shard.health().isDiskLow(shard.self())
+            && DiskNeeds.addsData(entry, theirs, own.row()))) {
       end(null);
       return own;
     }

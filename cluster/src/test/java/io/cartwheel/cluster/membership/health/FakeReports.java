@@ -30,6 +30,8 @@ public final class FakeReports {
             Intake.NONE,
             null,
             true,
-            null));
+            null,
+            null,
+            0));
   }
 }

@@ -9,6 +9,7 @@ import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.resp.command.plan.AtomicParts;
 import io.cartwheel.resp.command.plan.Fanout;
+import io.cartwheel.resp.command.plan.KeyDeletion;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.update.DeleteUpdate;
 import io.cartwheel.resp.command.update.UpdateResult;
@@ -116,8 +117,16 @@ final class PageDeletion {
             ? WriteRequest.readModifyWrite(key, DeleteUpdate.ALL, 0)
             : WriteRequest.plain(key, DeleteUpdate.ALL, 0),
         result -> {
-          results[index] = result;
-          end.run();
+          if (KeyDeletion.isNeeded(coordinator, key.get(0), result)) {
+            KeyDeletion.run(coordinator, key.get(0), (last, any) -> onDeleted(index, last, end));
+          } else {
+            onDeleted(index, result, end);
+          }
         });
+  }
+
+  private void onDeleted(int index, Result<?> result, Runnable end) {
+    results[index] = result;
+    end.run();
   }
 }

@@ -177,6 +177,7 @@ record CopyElementsUpdate(
     }
     if (renames) {
       source.delete();
+      target.markMovedHere();
     }
     return done(source, target, events);
   }

@@ -1,7 +1,9 @@
 package io.cartwheel.resp.command.keys;
 
+import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.resp.command.update.Opcode;
+import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.command.update.ValueUpdate;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.KeyEvent;
@@ -28,6 +30,12 @@ public record RenameUpdate(boolean replaces, boolean moves) implements ValueUpda
     return copied.changes().get(1) instanceof Change.Put copy
         ? new Decision(List.of(Change.DELETE, copy), replaces ? Reply.OK : Reply.ONE)
         : copied;
+  }
+
+  @Override
+  public UpdateResult execute(WorkingSet keys) {
+    keys.markMovedHere(1);
+    return ValueUpdate.super.execute(keys);
   }
 
   @Override

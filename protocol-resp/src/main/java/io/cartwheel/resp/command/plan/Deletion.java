@@ -6,6 +6,7 @@ import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.TransactionRequest;
 import io.cartwheel.cluster.request.TransactionRun;
 import io.cartwheel.cluster.request.ValueNeed;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A lone DEL or UNLINK of transactional keys. It is one transaction if that fits into memory, and
- * otherwise one for each group of keys.
+ * otherwise one for each group of keys, or several for a large key.
  *
  * <p>An attempt that fills the memory costs several times as much as all groups together, and locks
  * every key meanwhile. So a long command first measures a sample of its keys, in a transaction that
@@ -46,6 +47,7 @@ final class Deletion {
 
   private final Coordinator coordinator;
   private final BiConsumer<List<? extends Plan.Single>, Consumer<Result<UpdateResult>>> transact;
+  private final BiConsumer<Key, Consumer<Reply>> deleteInParts;
   private final List<? extends Plan.Single> deletes;
   private final Recipient to;
 
@@ -55,14 +57,17 @@ final class Deletion {
 
   /**
    * @param transact runs some of the plan's parts as one transaction
+   * @param deleteInParts runs a {@link KeyDeletion}
    */
   Deletion(
       Coordinator coordinator,
       BiConsumer<List<? extends Plan.Single>, Consumer<Result<UpdateResult>>> transact,
+      BiConsumer<Key, Consumer<Reply>> deleteInParts,
       Plan.Each plan,
       Recipient to) {
     this.coordinator = coordinator;
     this.transact = transact;
+    this.deleteInParts = deleteInParts;
     this.deletes = plan.parts();
     this.to = to;
   }
@@ -157,6 +162,13 @@ final class Deletion {
             int half = group.size() / 2;
             deleteGroup(
                 group.subList(0, half), () -> deleteGroup(group.subList(half, group.size()), end));
+          } else if (isTooLarge(result)) {
+            deleteInParts.accept(
+                group.get(0).keys().get(0),
+                reply -> {
+                  count(reply);
+                  end.run();
+                });
           } else {
             count(result);
             end.run();
@@ -176,11 +188,19 @@ final class Deletion {
     Failure failure = result.failure();
     if (failure == null) {
       for (UpdateResult one : ((UpdateResult.Sequence) result.value()).results()) {
-        deleted += one.reply().equals(Reply.ONE) ? 1 : 0;
+        count(one.reply());
       }
+    } else {
+      count(Failures.reply(failure));
+    }
+  }
+
+  private synchronized void count(Reply reply) {
+    if (!(reply instanceof Reply.Error failed)) {
+      deleted += reply.equals(Reply.ONE) ? 1 : 0;
     } else if (error == null || !Failures.isUnsure(error)) {
       // A group in doubt must not hide behind the error of one that has written nothing.
-      error = Failures.reply(failure);
+      error = failed;
     }
   }
 

@@ -158,19 +158,59 @@ public final class PlanExecutor {
   }
 
   private void runEach(Plan.Each each, Recipient to) {
-    if (!each.needsJoin()) {
+    if (each.isDeletion() && !each.needsJoin()) {
+      deleteOne((Plan.Write) each.parts().get(0), to, to);
+    } else if (!each.needsJoin()) {
       runSingle(each.parts().get(0), to);
     } else if (!each.isWatch()
         && areAtomic(each.parts(), part -> part.keys().get(0))
         && !each.isRetry()) {
       if (each.isDeletion() && !hasLinearizableKey(each)) {
-        new Deletion(coordinator, this::sendAtomically, each, to).run();
+        new Deletion(coordinator, this::sendAtomically, this::deleteInParts, each, to).run();
       } else {
         runAtomically(each.parts(), each::join, to);
       }
     } else {
-      new JoinedReplies(this::runSingle, each, to, gatheredBytes).run();
+      new JoinedReplies(
+              each.isDeletion()
+                  ? (part, done) -> deleteOne((Plan.Write) part, done, to)
+                  : this::runSingle,
+              each,
+              to,
+              gatheredBytes)
+          .run();
     }
+  }
+
+  /**
+   * @param client whose command this key belongs to
+   */
+  private void deleteOne(Plan.Write delete, Consumer<Reply> done, Recipient client) {
+    Key key = delete.keys().get(0);
+    write(
+        delete,
+        result -> {
+          if (KeyDeletion.isNeeded(coordinator, key, result)) {
+            client.onLongWait();
+            deleteInParts(key, done);
+          } else {
+            done.accept(record(delete, result).reply());
+          }
+        });
+  }
+
+  private void deleteInParts(Key key, Consumer<Reply> done) {
+    KeyDeletion.run(
+        coordinator,
+        key,
+        (result, hasDeletedPart) -> {
+          ledger.note(List.of(key), result);
+          Reply reply = Failures.orFailed(result).reply();
+          done.accept(
+              hasDeletedPart && reply instanceof Reply.Error error
+                  ? Failures.afterCommit(error)
+                  : reply);
+        });
   }
 
   private boolean hasLinearizableKey(Plan.Each each) {

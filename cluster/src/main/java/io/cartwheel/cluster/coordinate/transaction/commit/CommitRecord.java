@@ -138,19 +138,22 @@ public final class CommitRecord {
         return slices.get(slices.size() - 1);
       }
 
-      private List<Slice> build(int copies) {
+      private List<Slice> build(int copies, boolean isSynced, boolean isRemoval) {
         if (slices.isEmpty()) {
           return List.of(new Slice(copies, coordinator, List.of(), List.of(), true));
         }
         List<Slice> built = new ArrayList<>(slices.size());
         for (Writes writes : slices) {
+          boolean isLast = built.size() == slices.size() - 1;
           built.add(
               new Slice(
                   copies,
                   coordinator,
                   writes.rows,
                   writes.swaps,
-                  built.size() == slices.size() - 1));
+                  isLast,
+                  isSynced && isLast,
+                  isRemoval));
         }
         return built;
       }
@@ -181,10 +184,27 @@ public final class CommitRecord {
       return share;
     }
 
+    /** In how many steps all owners together merge one copy of the rows. */
+    public int slicesWithRows() {
+      return shares.values().stream().mapToInt(share -> share.slices.size()).sum();
+    }
+
+    /** Whether some owner merges its share in several steps. */
+    public boolean hasSlicedShare() {
+      return shares.values().stream().anyMatch(share -> share.slices.size() > 1);
+    }
+
     public CommitRecord build() {
+      return build(false, false);
+    }
+
+    /** The arguments are those of a {@link Slice}. */
+    public CommitRecord build(boolean isSynced, boolean isRemoval) {
       List<Share> built = new ArrayList<>(shares.size());
       shares.forEach(
-          (id, share) -> built.add(new Share(id.partition, share.w, share.build(id.copies))));
+          (id, share) ->
+              built.add(
+                  new Share(id.partition, share.w, share.build(id.copies, isSynced, isRemoval))));
       return new CommitRecord(built, thresholds);
     }
   }

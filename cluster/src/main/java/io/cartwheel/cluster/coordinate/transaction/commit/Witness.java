@@ -18,6 +18,7 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.TransactionStorage;
 import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.storage.Durability;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,6 +51,7 @@ public final class Witness {
   private final RecordQueue queue;
   private final Confirmations confirmations;
   private final RecoveryHistory history = new RecoveryHistory();
+  private final UndeliveredRecords undelivered = new UndeliveredRecords();
 
   /**
    * @param budget for the records of all shards
@@ -166,6 +168,11 @@ public final class Witness {
     return kept;
   }
 
+  /** Adds the partitions of its {@link UndeliveredRecords}; from any thread. */
+  public void addUndeliveredTo(BitSet partitions) {
+    undelivered.addPartitionsTo(partitions);
+  }
+
   /** The executor has delivered the record. */
   public void onForget(RequestId attempt) {
     queue.remove(attempt);
@@ -269,7 +276,7 @@ public final class Witness {
   }
 
   /** A record, until it is delivered. */
-  private final class Kept extends Operation {
+  private final class Kept extends Operation implements RecordDelivery.Listener {
     private final StoredRecord record;
     private final OverdraftBudget<RequestId>.Account memory;
     private boolean isStored;
@@ -336,13 +343,20 @@ public final class Witness {
       } else if (shard.ring().table() == null || !isStored) {
         setTimer(shard.settings().retryPauseNanos());
       } else if (delivery == null && !shard.ring().isSelfRemoved()) {
-        delivery =
-            new RecordDelivery(shard, record.attempt().id(), record.decode(), this::onDelivered);
+        CommitRecord decoded = record.decode();
+        undelivered.add(record.attempt().id(), decoded);
+        delivery = new RecordDelivery(shard, record.attempt().id(), decoded, this);
         delivery.start();
       }
     }
 
-    private void onDelivered(boolean isDelivered) {
+    @Override
+    public void onQuorum(int owners) {
+      undelivered.remove(record.attempt().id());
+    }
+
+    @Override
+    public void onEnded(boolean isDelivered) {
       boolean hasLostOnlyPatch = Objects.requireNonNull(delivery).hasLostOnlyPatch();
       delivery = null;
       hasTried = true;
@@ -365,6 +379,9 @@ public final class Witness {
       }
       end();
       records.remove(record.attempt().id());
+      if (isTakenOver) {
+        undelivered.remove(record.attempt().id());
+      }
       for (StoredChunk chunk : record.chunks()) {
         storage.stageChunk(chunk.name(), null);
       }

@@ -40,6 +40,8 @@ record Abort(
     BLOCKED,
     /** It needs more memory than one attempt may take. */
     TOO_LARGE,
+    /** The same for its only member, but it may fit once the writes of its key have arrived. */
+    IN_TRANSIT,
     /** It needs the memory for a large attempt, which another one has. */
     AWAITS_MEMORY,
     /** It would store a value, and disks are low on space. */
@@ -58,6 +60,10 @@ record Abort(
 
   static Abort of(Cause cause) {
     return new Abort(cause, null, null, AttemptResult.NOT_SERVING);
+  }
+
+  static Abort inTransit(Key key) {
+    return new Abort(Cause.IN_TRANSIT, key, null, AttemptResult.NOT_SERVING);
   }
 
   static Abort stale(Key key) {

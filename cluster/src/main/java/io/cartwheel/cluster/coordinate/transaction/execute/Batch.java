@@ -70,6 +70,7 @@ final class Batch extends Operation implements BatchAttempt.Listener {
   private final Set<Key> contended = new LinkedHashSet<>();
   private int optimisticAttempts;
   private int lateAttempts;
+  private @Nullable TransitWait transitWait;
 
   /** How many members it has had, those included that have left. */
   private int admitted;
@@ -186,7 +187,8 @@ final class Batch extends Operation implements BatchAttempt.Listener {
         failConcerned(why, running, member -> true);
       }
       case BLOCKED -> onBlocked(Objects.requireNonNull(why.key()), running);
-      case TOO_LARGE -> split(new Failure.TransactionTooLarge(executor.memory().limitBytes()));
+      case TOO_LARGE -> split(tooLarge());
+      case IN_TRANSIT -> faultNanos = NO_FAULT;
       case NO_SPACE -> split(new Failure.NoSpace(why.refusal().answered(), why.refusal().needed()));
       case W_TOO_LARGE -> split(shard.failureOf(why.refusal(), shard.time().machineNanos(), false));
       case STALE, UNCONFIRMED -> onNotValidated(why.key());
@@ -205,11 +207,28 @@ final class Batch extends Operation implements BatchAttempt.Listener {
           .memory()
           .openLarge(
               memory -> shard.loop().execute(() -> attemptLarge(memory, shard.time().deadline())));
+    } else if (why.cause() == Abort.Cause.IN_TRANSIT) {
+      awaitWritesOf(Objects.requireNonNull(why.key()));
     } else if (why.cause() == Abort.Cause.FAULT) {
       setTimer(shard.settings().retryPauseNanos());
     } else {
       start();
     }
+  }
+
+  private Failure tooLarge() {
+    return new Failure.TransactionTooLarge(executor.memory().limitBytes());
+  }
+
+  private void awaitWritesOf(Key key) {
+    transitWait = transitWait == null ? new TransitWait(shard) : transitWait;
+    transitWait.await(
+        key,
+        this::start,
+        () -> {
+          split(tooLarge());
+          start();
+        });
   }
 
   /**

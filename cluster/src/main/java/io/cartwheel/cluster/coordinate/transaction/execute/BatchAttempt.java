@@ -9,6 +9,7 @@ import io.cartwheel.cluster.coordinate.transaction.commit.OutcomeInquiry.Finding
 import io.cartwheel.cluster.coordinate.transaction.commit.RecordDelivery;
 import io.cartwheel.cluster.coordinate.transaction.commit.RecordSender;
 import io.cartwheel.cluster.coordinate.transaction.commit.WitnessMerges;
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.Attempt;
 import io.cartwheel.cluster.message.ForwardMessages.Forwarded.Outcome;
 import io.cartwheel.cluster.request.Publication;
@@ -304,6 +305,10 @@ final class BatchAttempt implements Run.Host {
       return;
     }
     if (why.cause() == Abort.Cause.TOO_LARGE && members.size() == 1) {
+      Key inTransit = runner.keyInTransit();
+      if (inTransit != null) {
+        why = Abort.inTransit(inTransit);
+      }
       if (lookahead != null && lookahead.hasGuessed()) {
         // The memory may have gone to rows that no command needs.
         members.get(0).stopReadingAhead();
@@ -354,9 +359,10 @@ final class BatchAttempt implements Run.Host {
     }
     List<KeyReplicas> replicas = new ArrayList<>(keys.size());
     CommitRecord.Builder builder = new CommitRecord.Builder(shard.thresholds());
+    boolean isRemoval = RecordStorage.isRemoval(shard.ring(), keys);
     for (WorkspaceKey key : keys) {
       Quorum w = CommitCheck.quorumOf(key.replicas(), members);
-      Abort refusal = CommitCheck.refusal(sources, key, w);
+      Abort refusal = CommitCheck.refusal(sources, key, w, isRemoval);
       if (refusal != null) {
         workspace.abort(refusal);
         return;
@@ -369,12 +375,14 @@ final class BatchAttempt implements Run.Host {
       workspace.abort(Abort.of(Abort.Cause.FAULT));
       return;
     }
-    CommitRecord record = builder.build();
+    boolean isSynced = RecordStorage.endangersOldData(keys, builder);
+    CommitRecord record =
+        builder.build(isSynced && shard.ring().isActive(Feature.SYNCED_SLICES), isRemoval);
     if (record.hasRows() && !record.isSmall() && splitIfShared()) {
       return;
     }
     isRecordSent = true;
-    boolean toDisk = KeyReplicas.durability(replicas) == Durability.SYNCED;
+    boolean toDisk = isSynced || KeyReplicas.durability(replicas) == Durability.SYNCED;
     executor.delivered().tell(attempt.witnesses());
     merges.plan(attempt, record);
     new RecordSender(shard, attempt, record, merges, toDisk, decision -> onSent(record, decision))

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +46,7 @@ final class CommandRunner {
   private final int sharedVersion;
   private final Completeness completeness;
   private final LinkedSites sites;
+  private final ToLongFunction<Key> reserveBytes;
 
   /** The keys of the last command: its own in their order, then the undeclared ones. */
   private final List<WorkspaceKey> used = new ArrayList<>();
@@ -55,6 +57,7 @@ final class CommandRunner {
   /** Whether the last command may change its keys. */
   private boolean isWrite;
 
+  private @Nullable Key inTransit;
   private long changes;
   private long work;
 
@@ -68,6 +71,7 @@ final class CommandRunner {
     this.sharedVersion = ring.sharedVersion();
     this.completeness = ring.completeness();
     this.sites = ring.sites();
+    this.reserveBytes = key -> RecordStorage.reserveBytes(ring, workspace.entryOf(key));
   }
 
   /** Whether the cluster still has the version by which it executes commands. */
@@ -89,20 +93,23 @@ final class CommandRunner {
     WorkspaceKey first = workspace.entryOf(of.get(0));
     int place =
         Math.max(0, first.replicas().owners().preferenceList().indexOf(first.coordinator()));
-    return new ExecutionContext(
-        new ExecutionContext.Coordinator(
-            RemoteKey.DOTS,
-            shard.hybrid(),
-            place,
-            maxBytes,
-            clusterVersion,
-            sites.ownNumber(),
-            sharedVersion,
-            completeness,
-            shard.settings().blocks(),
-            shard.thresholds()),
-        request,
-        time.instantMillis());
+    ExecutionContext context =
+        new ExecutionContext(
+            new ExecutionContext.Coordinator(
+                RemoteKey.DOTS,
+                shard.hybrid(),
+                place,
+                maxBytes,
+                clusterVersion,
+                sites.ownNumber(),
+                sharedVersion,
+                completeness,
+                shard.settings().blocks(),
+                shard.thresholds()),
+            request,
+            time.instantMillis());
+    context.limitReserve(reserveBytes);
+    return context;
   }
 
   /**
@@ -152,9 +159,21 @@ final class CommandRunner {
       throw failure;
     } finally {
       work += context.work() + (long) KEY_WORK * used.size();
+      noteWritesInTransit();
       shared.limitMemory(used);
       used.forEach(workspace::recount);
     }
+  }
+
+  private void noteWritesInTransit() {
+    for (WorkspaceKey key : used) {
+      inTransit = key.hasMetWritesInTransit() ? key.key() : inTransit;
+    }
+  }
+
+  /** The last key as in {@link RemoteKey#hasMetWritesInTransit}; null if there is none. */
+  @Nullable Key keyInTransit() {
+    return inTransit;
   }
 
   private boolean isAnyValuePartial() {

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.coordinate.transaction.execute;
 
+import io.cartwheel.cluster.collection.DiskNeeds;
 import io.cartwheel.cluster.coordinate.operation.AttemptResult;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.ReachableQuorum;
@@ -54,11 +55,16 @@ final class CommitCheck {
     return w;
   }
 
-  /** Why a write quorum cannot store the key's changes; null if it can. */
-  static @Nullable Abort refusal(KeySources sources, WorkspaceKey key, Quorum w) {
+  /**
+   * Why a write quorum cannot store the key's changes; null if it can.
+   *
+   * @param isRemoval as {@link RecordStorage#isRemoval}
+   */
+  static @Nullable Abort refusal(
+      KeySources sources, WorkspaceKey key, Quorum w, boolean isRemoval) {
     RequestShard shard = sources.executor().shard();
     AttemptResult noSpace =
-        key.hasNewValue()
+        !isRemoval && key.content() != DiskNeeds.Content.NO_VALUES
             ? KeyReplicas.noSpace(
                 shard.ring(), List.of(key.replicas()), w.size(), key.coordinator())
             : null;

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.coordinate.transaction.execute;
 
+import io.cartwheel.cluster.collection.DiskNeeds;
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.ExecutionContext;
 import io.cartwheel.cluster.collection.KeyDigest;
@@ -84,6 +85,7 @@ final class WorkspaceKey {
   /** What the commit record has in place of the new value; null if it has the value. */
   private @Nullable StringPatch patch;
 
+  private DiskNeeds.@Nullable Content content;
   private long originalBytes;
   private long originalExpiryMillis;
   private boolean isOriginalExpired;
@@ -194,6 +196,11 @@ final class WorkspaceKey {
   /** Whether a command has missed rows or index pages of it. */
   boolean missesElements() {
     return copy != null && copy.missing() > 0;
+  }
+
+  /** As {@link RemoteKey#hasMetWritesInTransit}. */
+  boolean hasMetWritesInTransit() {
+    return copy != null && copy.hasMetWritesInTransit();
   }
 
   boolean mayMissElements() {
@@ -436,9 +443,18 @@ final class WorkspaceKey {
         key(), sequencer, isOriginalExpired ? originalExpiryMillis : Lifetimes.NEVER);
   }
 
-  /** As {@link RemoteKey#hasNewValue}. */
-  boolean hasNewValue() {
-    return copy != null && copy.hasNewValue();
+  /** Null unless a command has changed the key; once no command follows. */
+  @Nullable RemoteKey changedCopy() {
+    return copy != null && copy.isChanged() ? copy : null;
+  }
+
+  /** As {@link RemoteKey#content}; once no command follows. */
+  DiskNeeds.Content content() {
+    if (content == null) {
+      RemoteKey changed = changedCopy();
+      content = changed == null ? DiskNeeds.Content.NO_VALUES : changed.content();
+    }
+    return content;
   }
 
   /** Adds its changes to a commit record: as a swap if it stays a pack, or else as rows. */

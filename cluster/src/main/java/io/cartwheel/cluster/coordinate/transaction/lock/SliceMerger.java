@@ -116,9 +116,14 @@ final class SliceMerger {
       return storage.tryMerge(rows, ours -> merge(rows, ours, isDiskLow()), this::onStored);
     }
 
-    /** A stored lock must not end without its rows, so they go into the disk's reserve. */
+    /**
+     * A stored lock must not end without its rows, so they go into the disk's reserve. So do those
+     * of a removal, whose executor has checked that they leave the room for a compaction.
+     */
     private boolean isDiskLow() {
-      return shard.health().isDiskLow(shard.self()) && !holders.isStrict(asked.attemptId());
+      return shard.health().isDiskLow(shard.self())
+          && !slice.isRemoval()
+          && !holders.isStrict(asked.attemptId());
     }
 
     private List<StoredRow> merge(List<KeyedRow> rows, List<StoredRow> ours, boolean isDiskLow) {
@@ -141,7 +146,7 @@ final class SliceMerger {
       if (lacksSpace) {
         return ours;
       }
-      boolean isSynced = false;
+      boolean isSynced = slice.isSynced();
       ActorLoan loan = null;
       for (int i = 0; i < ours.size(); i++) {
         KeyedRow theirs = rows.get(i);

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.coordinate.write.execute;
 
+import io.cartwheel.cluster.collection.DiskNeeds;
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.ExecutionContext;
 import io.cartwheel.cluster.collection.PackSwap;
@@ -9,6 +10,7 @@ import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.read.CollectionOperation;
 import io.cartwheel.cluster.coordinate.write.PendingWrite;
 import io.cartwheel.cluster.coordinate.write.replicate.Mutation;
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.ForwardMessages.Forwarded.Outcome;
 import io.cartwheel.cluster.message.ForwardMessages.Write;
 import io.cartwheel.cluster.message.KeyedRow;
@@ -158,7 +160,7 @@ final class CollectionExecutor extends CollectionOperation<PendingWrite> {
           sharedBytes += one.after().row().sizeBytes();
           bytesBeforeEdits += one.before().row().sizeBytes();
         }
-        takesSpace |= one.after().row().hasValueBeside(one.before().row());
+        takesSpace |= takesSpace(one);
       }
     }
     if (bytes > maxBytes() || write.exceedsBacklog(shard.events())) {
@@ -237,5 +239,12 @@ final class CollectionExecutor extends CollectionOperation<PendingWrite> {
   @Override
   protected void onFinished() {
     operation.finish();
+  }
+
+  /** An older release refuses a stream's counters while its disk is low. */
+  private boolean takesSpace(Draft.Made one) {
+    return shard.ring().isActive(Feature.REMOVALS_ON_LOW_DISKS)
+        ? DiskNeeds.addsData(one.id(), one.after().row(), one.before().row())
+        : one.after().row().hasValueBeside(one.before().row());
   }
 }

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.coordinate.write.execute;
 
+import io.cartwheel.cluster.collection.DiskNeeds;
 import io.cartwheel.cluster.coordinate.operation.AttemptResult;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
@@ -54,7 +55,8 @@ final class MergeExecutor {
     boolean takesSpace = false;
     for (int i = 0; i < own.size(); i++) {
       merged.add(own.get(i).merge(remote.rows().get(i).row()));
-      takesSpace |= merged.get(i).row().hasValueBeside(own.get(i).row());
+      takesSpace |=
+          DiskNeeds.addsData(remote.rows().get(i).entry(), merged.get(i).row(), own.get(i).row());
     }
     // An old row may hold a value whose tombstone has been purged since.
     if (!shard.isRecent(remote.readTime())

@@ -239,7 +239,7 @@ final class RowExecutor {
               isFresh && learned.isRead(),
               shard.events().areWanted() && shard.freshness().isCurrent(keys.get(k).partition()),
               keys.get(k).showsNewest(),
-              completeness.timeIn(keys.get(k).keyspace()));
+              completeness.timeOf(keys.get(k).entry(), keys.get(k).keyspace()));
     }
 
     return new WriteVersioner(operation.versionerPorts(), Arrays.asList(known));

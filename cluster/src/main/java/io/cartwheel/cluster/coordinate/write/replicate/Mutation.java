@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.coordinate.write.replicate;
 
+import io.cartwheel.cluster.collection.DiskNeeds;
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.PackChange;
 import io.cartwheel.cluster.collection.PackSwap;
@@ -74,7 +75,7 @@ public final class Mutation {
 
   /** Adds the row of a key, or of one of its elements. */
   public void add(KeyReplicas key, EntryId entry, Row before, Row after) {
-    hasNewValue |= after.hasValueBeside(before);
+    hasNewValue |= DiskNeeds.addsData(entry, after, before);
     sizeBytes += KeyedRow.sizeOf(entry, after);
     isSyncedOnlyHere |= key.keyspace().fsync() == Keyspace.Fsync.ONE;
     StringPatch patch =
@@ -92,7 +93,8 @@ public final class Mutation {
     PackChange change = swap.change();
     hasNewValue = change.next().head().row().hasValueBeside(change.headBefore().row());
     for (Draft.Made element : change.requireElements()) {
-      hasNewValue |= element.after().row().hasValueBeside(element.before().row());
+      hasNewValue |=
+          DiskNeeds.addsData(element.id(), element.after().row(), element.before().row());
     }
     ReplicaSet set = setOf(key);
     set.rows = KeyedRow.of(swap);

@@ -42,6 +42,7 @@ public final class FreeSpace {
   private final LowWatermark water = new LowWatermark();
   private volatile boolean low;
   private volatile long freeBytes = -1;
+  private volatile long spareBytes;
   private volatile long allowanceBytes = Long.MAX_VALUE;
   private final AtomicLong writtenBytes = new AtomicLong();
 
@@ -80,6 +81,11 @@ public final class FreeSpace {
   /** Whether no more values may be stored here; from any thread. */
   public boolean isLow() {
     return low;
+  }
+
+  /** The free space that no compaction needs; from any thread. */
+  public long spareBytes() {
+    return spareBytes;
   }
 
   /** A batch of this size has been committed; from any thread. */
@@ -134,6 +140,7 @@ public final class FreeSpace {
     freeBytes = reading.freeBytes();
     // Never below 0: where no room is asked for, no disk is low.
     long leftBytes = Math.max(0, freeBytes - waiting);
+    spareBytes = Math.max(0, leftBytes - reading.compactionBytes());
     boolean hasChanged = water.onRead(new DiskSpace.Reading(leftBytes, reading.leastFreeBytes()));
     // Deletes may use the reserve.
     long budgetBytes = water.isLow() ? leftBytes : leftBytes - reading.leastFreeBytes();

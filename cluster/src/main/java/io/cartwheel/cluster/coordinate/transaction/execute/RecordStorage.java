@@ -1,0 +1,96 @@
+package io.cartwheel.cluster.coordinate.transaction.execute;
+
+import io.cartwheel.cluster.collection.DiskNeeds;
+import io.cartwheel.cluster.collection.DiskNeeds.Content;
+import io.cartwheel.cluster.collection.RemoteKey;
+import io.cartwheel.cluster.coordinate.operation.AttemptResult;
+import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
+import io.cartwheel.cluster.coordinate.transaction.commit.CommitRecord;
+import io.cartwheel.cluster.format.Feature;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.shard.Ring;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** Decides whether a commit record is synced, and whether it may use the reserve of low disks. */
+@NullMarked
+final class RecordStorage {
+  /** A byte takes room in the record, the log and the engine, and other removals want some too. */
+  private static final int SPARE_PARTS = 8;
+
+  /** So little fits into the room that every node keeps for deletes. */
+  private static final long LEAST_RESERVE_BYTES = 256 << 10;
+
+  private RecordStorage() {}
+
+  /**
+   * Whether a power loss could keep the deletion of old data, and lose the rows that store it
+   * again. The record is then synced before any owner merges it, and kept until the owners have
+   * synced.
+   *
+   * <p>A rewrite needs that even as one slice, because repair can pass its floor on first. Any
+   * command that replaces a large collection may have made the new elements from the old.
+   */
+  static boolean endangersOldData(List<WorkspaceKey> keys, CommitRecord.Builder rows) {
+    boolean isCleared = false;
+    boolean isMoved = false;
+    for (WorkspaceKey key : keys) {
+      RemoteKey changed = key.changedCopy();
+      if (changed != null) {
+        DiskNeeds needs = changed.needs();
+        if (needs.isRewritten()) {
+          return true;
+        }
+        isCleared |= needs.isCleared();
+        isMoved |= needs.isMovedHere();
+      }
+    }
+    return (isMoved && rows.slicesWithRows() > 1)
+        || (isCleared && rows.hasSlicedShare() && hasContent(keys, Content.NEW_VALUES));
+  }
+
+  /** Whether the changes only remove, but store values that low disks are to take. */
+  static boolean isRemoval(Ring ring, List<WorkspaceKey> keys) {
+    if (!ring.isActive(Feature.REMOVALS_ON_LOW_DISKS)
+        || hasContent(keys, Content.NEW_VALUES)
+        || !hasContent(keys, Content.REMAINDER)) {
+      return false;
+    }
+    long extraBytes = 0;
+    for (WorkspaceKey key : keys) {
+      RemoteKey changed = key.changedCopy();
+      extraBytes += changed == null ? 0 : changed.extraBytes();
+    }
+    return extraBytes <= reserveBytes(ring);
+  }
+
+  private static boolean hasContent(List<WorkspaceKey> keys, Content content) {
+    for (WorkspaceKey key : keys) {
+      if (key.content() == content) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** As {@code ExecutionContext.reserveBytes}; from any thread. */
+  static long reserveBytes(Ring ring, WorkspaceKey key) {
+    AttemptResult noSpace =
+        KeyReplicas.noSpace(ring, List.of(key.replicas()), 0, key.coordinator());
+    if (noSpace == null || !noSpace.tooFewHaveSpace()) {
+      return Long.MAX_VALUE;
+    }
+    return ring.isActive(Feature.REMOVALS_ON_LOW_DISKS) ? reserveBytes(ring) : -1;
+  }
+
+  /** Any member can be a witness, so the fullest one decides. */
+  private static long reserveBytes(Ring ring) {
+    long bytes = Long.MAX_VALUE;
+    for (NodeName member : ring.members()) {
+      if (ring.health().isDiskLow(member) && ring.health().isReachable(member)) {
+        bytes = Math.min(bytes, ring.health().spareBytes(member) / SPARE_PARTS);
+      }
+    }
+    return Math.max(LEAST_RESERVE_BYTES, bytes);
+  }
+}

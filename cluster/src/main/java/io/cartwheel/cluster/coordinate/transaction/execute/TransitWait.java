@@ -1,0 +1,46 @@
+package io.cartwheel.cluster.coordinate.transaction.execute;
+
+import io.cartwheel.cluster.collection.Completeness;
+import io.cartwheel.cluster.coordinate.operation.Deadline;
+import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.Keyspace;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The wait of a removal that is too large only while old writes of its key may be in transit. The
+ * owners need a moment to rule that out whenever a member comes or goes. On its shard's loop only.
+ */
+@NullMarked
+final class TransitWait {
+  /** In request timeouts. The key's other transactions at this node wait too. */
+  private static final int PATIENCE = 4;
+
+  private final RequestShard shard;
+  private final Deadline deadline;
+
+  TransitWait(RequestShard shard) {
+    this.shard = shard;
+    this.deadline = shard.time().deadlineIn(PATIENCE * shard.settings().requestTimeoutNanos());
+  }
+
+  /** Runs one of the tasks, in a later turn. */
+  void await(Key key, Runnable onArrived, Runnable onGivenUp) {
+    shard.loop().schedule(shard.settings().lockPollMillis(), () -> poll(key, onArrived, onGivenUp));
+  }
+
+  private void poll(Key key, Runnable onArrived, Runnable onGivenUp) {
+    Completeness known = shard.ring().completeness();
+    Keyspace keyspace = shard.ring().keyspaces().of(key);
+    long nowMillis = shard.hybrid().nowMillis();
+    if (deadline.leftNanos() <= 0) {
+      onGivenUp.run();
+    } else if (known.isCurrent(key, keyspace, nowMillis)) {
+      onArrived.run();
+    } else if (known.canBecomeCurrent(keyspace, nowMillis)) {
+      await(key, onArrived, onGivenUp);
+    } else {
+      onGivenUp.run();
+    }
+  }
+}
