@@ -1,6 +1,7 @@
 package io.cartwheel.server;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.cartwheel.server.settings.Settings;
 import java.io.BufferedReader;
@@ -92,6 +93,7 @@ final class OneNode implements AutoCloseable {
   @Override
   public void close() {
     server.close();
+    assertEquals(0, server.metrics().counter("connections.stuck").getCount(), "stuck connections");
   }
 
   /** Sends words, and returns the lines of the answer, joined by spaces. */

@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 
 import io.cartwheel.conformance.kit.Await;
 import io.cartwheel.conformance.kit.LocalCluster;
+import io.cartwheel.conformance.kit.StuckConnections;
 import io.cartwheel.conformance.kit.TestCluster;
 import io.cartwheel.conformance.packaging.Job;
 import io.cartwheel.conformance.packaging.Network;
@@ -121,6 +122,7 @@ final class InitCluster implements AutoCloseable {
     try (Job job = running.remove(node)) {
       Path logs = Files.createDirectories(Path.of("target", "recommended-setup"));
       Files.writeString(logs.resolve(node.port + "-" + job.pid() + ".log"), job.output());
+      StuckConnections.assertNoneIn(job.output());
     }
   }
 

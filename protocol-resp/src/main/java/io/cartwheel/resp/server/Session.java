@@ -426,14 +426,15 @@ final class Session implements SessionTurn.Host {
 
   /**
    * Reads the socket as long as commands are wanted and there is room. A client that takes no
-   * replies may be one that sends all its commands before it reads any: it is read on, because it
-   * would wait for ever otherwise.
+   * replies may be one that sends all its commands before it reads any: it is read on while its
+   * commands cannot run, because it would wait for ever otherwise.
    */
   private void pauseOrRead() {
     boolean enough = input.hasEnough();
     boolean seeksEnd =
         enough && isHeldUp() && input.maySeekEnd(services.config().queryBufferLimitBytes());
-    boolean pause = (enough && !watch.isDeaf() && !seeksEnd) || !memory.mayRead();
+    boolean awaitsClient = watch.isDeaf() && !replies.isExecuting() && !awaited.isQueued();
+    boolean pause = (enough && !awaitsClient && !seeksEnd) || !memory.mayRead();
     input.pause(pause);
     if (pause || enough) {
       scheduler.watch(this);

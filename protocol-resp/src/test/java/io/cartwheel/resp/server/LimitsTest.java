@@ -4,8 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.cartwheel.cluster.transport.loop.Io;
 import io.cartwheel.resp.command.OutputLimits;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -16,8 +18,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The finer points of Redis's limits; that each of them holds is in {@link RespServerTest}. */
@@ -89,6 +93,29 @@ class LimitsTest {
 
       assertTrue(System.nanoTime() - startNanos >= TimeUnit.SECONDS.toNanos(1));
       assertEquals(1, server.server.services().frontMetrics().connectionsClosedOutput.getCount());
+    }
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @EnumSource(names = {"EPOLL", "NIO"})
+  void stallTimeout_sparesASlowReader_whoseSocketNeverBecomesWritable(Io io) throws Exception {
+    assumeTrue(io.isAvailable(), "only Linux has it");
+    try (TestServer node = new TestServer(io);
+        RawClient slow = new RawClient(node.address, InetAddress.getLoopbackAddress(), 8192);
+        RawClient deaf = new RawClient(node.address, InetAddress.getLoopbackAddress(), 8192)) {
+      node.config.stallTimeoutMillis = 3000;
+      InputStream replies = slow.send("BIG 20000000\r\n").socket.getInputStream();
+      deaf.send("BIG 20000000\r\n");
+
+      for (int i = 0; i < 120; i++) {
+        replies.skipNBytes(1000);
+        Thread.sleep(50);
+      }
+
+      TestServer.await(() -> node.server.services().clients().count() < 2);
+      replies.skipNBytes(19_000_000);
+      assertEquals(1, node.server.services().frontMetrics().connectionsClosedOutput.getCount());
     }
   }
 

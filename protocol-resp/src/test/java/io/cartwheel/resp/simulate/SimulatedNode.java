@@ -491,6 +491,9 @@ final class SimulatedNode implements LastingFault.Host {
   void close() {
     kill();
     disk.close();
+    if (total("connections.stuck") > 0) {
+      throw new AssertionError(this + " has had a stuck connection");
+    }
   }
 
   @Override

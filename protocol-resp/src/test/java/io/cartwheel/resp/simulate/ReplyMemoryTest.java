@@ -1,0 +1,118 @@
+package io.cartwheel.resp.simulate;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.server.flow.SessionThreshold;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Long replies stay within {@code clients.max-memory}, however the clients read. */
+class ReplyMemoryTest {
+  private static final int LIMIT_BYTES = 8 << 20;
+  private static final int SOCKET_BYTES = 64 << 10;
+  private static final String LARGE = "x".repeat(500_000);
+  private static final Reply VALUE = Reply.bulk(LARGE);
+
+  private final LoneFrontEnd node = new LoneFrontEnd(1, SessionThreshold.STANDARD);
+
+  @BeforeEach
+  void storeValues() {
+    node.config.clientsMaxMemoryBytes = LIMIT_BYTES;
+    node.connect().add(Reply.OK, "SET", "large", LARGE).add(Reply.OK, "SET", "small", "1").send();
+    node.awaitReplies();
+  }
+
+  @AfterEach
+  void allMemoryComesBack() {
+    node.close();
+  }
+
+  /** Reads about 5 MB a second. */
+  private LoneFrontEnd.Client slowReader() {
+    return node.connect(SOCKET_BYTES, false, bytes -> 200L * bytes);
+  }
+
+  private static LoneFrontEnd.Client addTransaction(LoneFrontEnd.Client client, String key) {
+    return client
+        .add(Reply.OK, "MULTI")
+        .add(new Reply.Simple("QUEUED"), "GET", key)
+        .add(new Reply.Array(List.of(key.equals("large") ? VALUE : Reply.bulk("1"))), "EXEC");
+  }
+
+  private void assertServedWithin(long bytes, List<LoneFrontEnd.Client> clients) {
+    clients.forEach(LoneFrontEnd.Client::send);
+    node.awaitReplies();
+    assertTrue(clients.stream().allMatch(LoneFrontEnd.Client::isAnswered), "a client is closed");
+    assertTrue(node.peakBytes <= bytes, node.peakBytes + " bytes were held");
+  }
+
+  @Test
+  void pipelinedTransactions_waitForTheirClient() {
+    LoneFrontEnd.Client client = slowReader();
+    IntStream.range(0, 80).forEach(i -> addTransaction(client, "large"));
+
+    assertServedWithin(LIMIT_BYTES / 2, List.of(client));
+  }
+
+  @Test
+  void writesWithValues_startSlowly_evenAfterShortReads() {
+    LoneFrontEnd.Client loader = node.connect();
+    IntStream.range(0, 40).forEach(i -> loader.add(Reply.OK, "SET", "job" + i, LARGE));
+    LoneFrontEnd.Client client = slowReader().add(Reply.bulk("1"), "GET", "small");
+    loader.send();
+    client.send();
+    node.awaitReplies();
+    node.peakBytes = 0;
+
+    IntStream.range(0, 40).forEach(i -> client.add(VALUE, "GETDEL", "job" + i));
+
+    assertServedWithin(LIMIT_BYTES / 2, List.of(client));
+  }
+
+  @Test
+  void transactionsOfManyClients_takeTurnsForMemory() {
+    assertServedWithin(LIMIT_BYTES, List.of(node.connect().add(VALUE, "GET", "large")));
+
+    assertServedWithin(
+        LIMIT_BYTES,
+        Stream.generate(() -> addTransaction(slowReader(), "large")).limit(60).toList());
+  }
+
+  @Test
+  void repliesFarBeyondTheirEstimates_closeConnectionsBeforeTheHeapIsFull() {
+    List<LoneFrontEnd.Client> clients =
+        Stream.generate(() -> addTransaction(slowReader(), "small")).limit(60).toList();
+    assertServedWithin(LIMIT_BYTES, clients);
+
+    clients.forEach(client -> addTransaction(client, "large").send());
+    node.awaitReplies();
+
+    assertTrue(node.peakBytes < 2 * LIMIT_BYTES, node.peakBytes + " bytes were held");
+    long closed = clients.stream().filter(client -> !client.isAnswered()).count();
+    assertEquals(closed, node.count("connections.evicted"));
+    assertTrue(closed > 0 && closed < 40, closed + " clients are closed");
+  }
+
+  @ParameterizedTest(name = "{0} long replies first, and {1} reads after each write")
+  @CsvSource({"1, 0, 4000000", "1, 1, 4000000", "3, 0, 8388608"})
+  void pipelineThatIsWrittenFirst_mayExceedTheMemory(int longReplies, int reads, long maxBytes) {
+    LoneFrontEnd.Client client = node.connect(SOCKET_BYTES, true, bytes -> 0);
+    IntStream.range(0, longReplies)
+        .forEach(i -> client.add(VALUE, "GET", "large").add(Reply.integer(0), "PERSIST", "large"));
+    String page = "y".repeat(20_000);
+    for (int i = 0; i < 2 * LIMIT_BYTES / page.length(); i++) {
+      client.add(Reply.OK, "SET", "page", page);
+      IntStream.range(0, reads).forEach(k -> client.add(Reply.bulk("1"), "GET", "small"));
+    }
+
+    assertServedWithin(maxBytes, List.of(client));
+  }
+}
