@@ -183,6 +183,19 @@ class CommandSimulationTest {
   @Test
   @Tag("long")
   @Tag("safety")
+  void conflicts_areCopied() throws IOException {
+    Seeds.chosenOr(Tier.size(2, 100, 500))
+        .run(
+            "CommandSimulationTest#conflicts*",
+            seed -> "seed " + seed,
+            seed ->
+                CarryRuns.conflicts(
+                    seed, new CommandCopies(), Files.createTempDirectory(directory, "seed")));
+  }
+
+  @Test
+  @Tag("long")
+  @Tag("safety")
   void gatewaysThatDieAndPause_keepTheGuarantees() throws IOException {
     Seeds seeds = Seeds.chosenOr(Tier.size(3, 100, 500));
     seeds.run(
