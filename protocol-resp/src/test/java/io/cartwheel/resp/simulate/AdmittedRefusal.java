@@ -10,17 +10,12 @@ import org.jspecify.annotations.NullMarked;
 enum AdmittedRefusal {
   QUORUM_OF_ALL_OWNERS("reference/failures.md", "It assumes N = 3, R = 2, W = 2"),
 
-  TRIM_AT_LINKED_SITES(
-      "using/limits.md",
-      "That does not apply with linked sites, or to a stream that has gaps from `XDEL`."),
+  TRIM_AT_LINKED_SITES("using/limits.md", "That does not apply with linked sites"),
 
   PARTS_OF_A_LINEARIZABLE_KEY(
       "reference/transactions.md",
       "That never happens in a `MULTI` or script, or on `linearizable` keys: there the command is"
-          + " refused."),
-
-  OVERWRITE_DURING_CATCH_UP(
-      "using/collections.md", "they are refused until the cluster has caught up.");
+          + " refused.");
 
   /** Relative to the directory of the manual. */
   final String page;

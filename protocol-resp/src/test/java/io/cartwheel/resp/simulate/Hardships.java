@@ -53,10 +53,17 @@ record Hardships(Combination combination, Simulation first) {
    * @return the features that have really happened
    */
   List<Feature> runPhases() {
+    if (Collections.disjoint(combination.features(), EVIDENCE.keySet())) {
+      return List.of();
+    }
+    first.sites.forEach(Simulation::expectLastingFault);
+    if (!combination.sizes().tiny().isEmpty()) {
+      // With a round trip for every few bytes, a large key would take minutes.
+      Restarts.withTransactionBytes(first, Restarts.AMPLE_BYTES);
+    }
     if (combination.has(Feature.DISTANCE)) {
       HotKeyPhase.run(first);
     }
-    first.sites.forEach(Simulation::expectLastingFault);
     if (combination.has(Feature.POWER_LOSS)) {
       PowerLossPhase.run(first);
     }

@@ -62,6 +62,7 @@ final class ImpairedPhase {
     old.forEach(client::fill);
     site.awaitAllSites();
     Restarts.withTransactionBytes(site, LargeKey.TRANSACTION_BYTES);
+    Restarts.settle(site);
 
     site.log(() -> victim + " is impaired: " + impairment);
     site.count("impaired by " + impairment);

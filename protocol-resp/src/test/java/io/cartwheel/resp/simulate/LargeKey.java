@@ -23,7 +23,7 @@ record LargeKey(
     List<String> read,
     List<String> left) {
   /** A transaction holds about 400 elements. */
-  static final long TRANSACTION_BYTES = 256 << 10;
+  static final int TRANSACTION_BYTES = 256 << 10;
 
   private static final int SIZE = 600;
   private static final int PER_FILL = 150;
@@ -34,12 +34,12 @@ record LargeKey(
     ATOMIC_TRIM,
     /** The command may take several transactions. */
     LONE_TRIM,
-    /** The command deletes the key, and may take several transactions. */
+    /** The command deletes the key, and counts it. */
     DELETE,
-    /** The command replaces the key, and has to be one transaction. */
-    OVERWRITE,
-    /** The command touches a few elements. */
-    EDIT
+    /** The command deletes all keys of its database. */
+    FLUSH,
+    /** The command replaces the key, or touches a few elements. */
+    OTHER
   }
 
   /** The names vary, so that the impaired member may or may not own the keys. */
@@ -52,6 +52,7 @@ record LargeKey(
         halvedList(name + "queue"),
         deleted(name + "deleted", "DEL"),
         deleted(name + "unlinked", "UNLINK"),
+        flushed(name + "flushed"),
         overwritten(name + "overwritten"),
         edited(name + "edited"));
   }
@@ -110,9 +111,19 @@ record LargeKey(
         List.of());
   }
 
+  private static LargeKey flushed(String key) {
+    return new LargeKey(
+        Kind.FLUSH,
+        fill("SADD", key, i -> List.of("e" + i)),
+        () -> List.of(new Call("FLUSHDB")),
+        OK,
+        List.of("SMEMBERS", key),
+        List.of());
+  }
+
   private static LargeKey overwritten(String key) {
     return new LargeKey(
-        Kind.OVERWRITE,
+        Kind.OTHER,
         fill("HSET", key, i -> List.of("f" + i, "v")),
         () -> List.of(new Call("SET", key, "text")),
         OK,
@@ -122,7 +133,7 @@ record LargeKey(
 
   private static LargeKey edited(String key) {
     return new LargeKey(
-        Kind.EDIT,
+        Kind.OTHER,
         fill("HSET", key, i -> List.of("f" + i, "v")),
         () -> Call.transaction(List.of(new Call("HDEL", key, "f1", "f2"), new Call("HLEN", key))),
         List.of("2", "" + (SIZE - 2)),
@@ -130,8 +141,8 @@ record LargeKey(
         List.of("v", "v"));
   }
 
-  String name() {
-    return read.get(1);
+  List<List<String>> words() {
+    return command.get().stream().map(call -> call.words).toList();
   }
 
   private static List<Call> fill(String command, String key, IntFunction<List<Object>> element) {

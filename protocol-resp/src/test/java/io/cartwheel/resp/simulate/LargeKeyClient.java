@@ -17,6 +17,7 @@ final class LargeKeyClient {
   static final String ACCEPTED = "commands on large keys beside an impaired member";
 
   private static final int DATABASE = 5;
+  private static final int FLUSHED_DATABASE = 8;
   private static final String TOO_LARGE = "ERR transaction exceeds";
 
   /** Gateways learn the members' state from heartbeats, so they may be behind for that long. */
@@ -35,7 +36,7 @@ final class LargeKeyClient {
 
   /** Returns false if a write has ended in doubt, so that the contents are unknown. */
   boolean fill(LargeKey key) {
-    return key.filling().stream().allMatch(call -> !isInDoubt(send(anyNode(), List.of(call))));
+    return key.filling().stream().allMatch(call -> !isInDoubt(send(anyNode(), key, List.of(call))));
   }
 
   void change(LargeKey key) {
@@ -44,7 +45,7 @@ final class LargeKeyClient {
     if (call.isRefused()) {
       AdmittedRefusal admitted = admission(key);
       if (admitted == null) {
-        throw new AssertionError(node + " has refused " + key.command().get() + ": " + call);
+        throw new AssertionError(node + " has refused " + key.words() + ": " + call);
       }
       site.count(admitted.name());
       call = site.gateways.all.contains(node) ? compareWithMember(node, key) : call;
@@ -72,30 +73,24 @@ final class LargeKeyClient {
       SimulatedNode member = site.any(healthy);
       if (!attempt(member, key).isRefused()) {
         throw new AssertionError(
-            "%s accepts %s, which %s refuses: %s"
-                .formatted(member, key.command().get(), gateway, again));
+            "%s accepts %s, which %s refuses: %s".formatted(member, key.words(), gateway, again));
       }
     }
     return again;
   }
 
   private @Nullable AdmittedRefusal admission(LargeKey key) {
-    boolean isLinked = site.sites.size() > 1;
-    boolean mayCatchUp = isLinked || site.nodes.size() > Setup.N;
     return switch (key.kind()) {
-      case ATOMIC_TRIM -> isLinked ? AdmittedRefusal.TRIM_AT_LINKED_SITES : null;
+      case ATOMIC_TRIM -> site.sites.size() > 1 ? AdmittedRefusal.TRIM_AT_LINKED_SITES : null;
       case LONE_TRIM -> site.isLinearizable() ? AdmittedRefusal.PARTS_OF_A_LINEARIZABLE_KEY : null;
-      case DELETE ->
-          site.isLinearizable() && mayCatchUp ? AdmittedRefusal.OVERWRITE_DURING_CATCH_UP : null;
-      case OVERWRITE -> mayCatchUp ? AdmittedRefusal.OVERWRITE_DURING_CATCH_UP : null;
-      case EDIT -> null;
+      case DELETE, FLUSH, OTHER -> null;
     };
   }
 
   private Call attempt(SimulatedNode node, LargeKey key) {
     List<Call> calls = key.command().get();
     Call.last(calls).orError(TOO_LARGE);
-    return send(node, calls);
+    return send(node, key, calls);
   }
 
   private boolean isInDoubt(Call call) {
@@ -108,14 +103,15 @@ final class LargeKeyClient {
   }
 
   private void check(SimulatedNode node, LargeKey key) {
-    Call read = send(node, List.of(new Call(key.read())));
+    Call read = send(node, key, List.of(new Call(key.read())));
     if (!read.texts().equals(key.left()) && !site.excuses(read, Excuse.FALLBACKS)) {
-      throw new AssertionError("after " + key.command().get() + ", " + node + " answers " + read);
+      throw new AssertionError("after " + key.words() + ", " + node + " answers " + read);
     }
   }
 
-  private Call send(SimulatedNode node, List<Call> calls) {
-    return site.query(new Connection(site, node, DATABASE), calls);
+  private Call send(SimulatedNode node, LargeKey key, List<Call> calls) {
+    int database = key.kind() == LargeKey.Kind.FLUSH ? FLUSHED_DATABASE : DATABASE;
+    return site.query(new Connection(site, node, database), calls);
   }
 
   private SimulatedNode anyNode() {

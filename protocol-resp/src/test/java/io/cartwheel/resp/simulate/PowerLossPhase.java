@@ -18,7 +18,7 @@ final class PowerLossPhase {
   static final String DIFFERENT_PREFIXES = "power losses that undid writes";
 
   private static final int DATABASE = 7;
-  private static final long TRANSACTION_BYTES = 1 << 20;
+  private static final int TRANSACTION_BYTES = 1 << 20;
 
   /** Enough for the trim to be a rewrite, where the level and the sites allow one. */
   private static final int MANY_ITEMS = 3_000;
@@ -49,6 +49,7 @@ final class PowerLossPhase {
     keys.forEach(key -> ask(key.fill()));
     first.awaitAllSites();
     Restarts.withTransactionBytes(first, TRANSACTION_BYTES);
+    Restarts.settle(first);
     Map<String, List<String>> untouched = lastingKeysOfTheWorkloads();
 
     change();

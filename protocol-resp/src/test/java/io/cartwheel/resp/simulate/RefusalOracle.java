@@ -5,6 +5,8 @@ import io.cartwheel.cluster.ring.Keyspace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -13,6 +15,9 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class RefusalOracle implements Consumer<Call> {
+  private static final Predicate<String> IS_OF_FAULT =
+      Pattern.compile("^-(NOQUORUM|BUSY|CLUSTERDOWN|MISCONF) ").asPredicate();
+
   private final Simulation site;
 
   RefusalOracle(Simulation site) {
@@ -21,7 +26,7 @@ final class RefusalOracle implements Consumer<Call> {
 
   @Override
   public void accept(Call call) {
-    if (!call.isRefused() || !call.hasFaultError() || call.node.isJoining) {
+    if (!call.isRefused() || call.node.isJoining || call.texts().stream().noneMatch(IS_OF_FAULT)) {
       return;
     }
     List<SimulatedNode> faulty = new ArrayList<>();

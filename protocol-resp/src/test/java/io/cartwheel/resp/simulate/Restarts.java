@@ -1,37 +1,33 @@
 package io.cartwheel.resp.simulate;
 
-import io.cartwheel.cluster.node.NodeSettings;
+import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
-/** Restarts a whole site, for the phases that need other limits than the workloads. */
+/** Restarts all nodes, for the phases that need other limits than the workloads. */
 @NullMarked
 final class Restarts {
-  /** By then every node has synced its log, and knows how far the others' writes have arrived. */
+  static final int AMPLE_BYTES = 64 << 20;
+
   private static final int SETTLE_MILLIS = 2_500;
 
   private Restarts() {}
 
-  static void withTransactionBytes(Simulation site, long bytes) {
-    for (SimulatedNode node : site.allNodes()) {
-      NodeSettings.Limits old = node.nodeLimits;
-      node.nodeLimits =
-          new NodeSettings.Limits(
-              old.maxValueSizeBytes(),
-              old.vectorEntries(),
-              old.liveSiblings(),
-              old.tombstoneGraceMillis(),
-              old.clockToleranceMillis(),
-              old.rowCacheBytes(),
-              old.versionCacheBytes(),
-              old.waitingBytes(),
-              bytes,
-              old.packing(),
-              old.blocks());
+  /** With the thresholds of production, and so much memory for a transaction. */
+  static void withTransactionBytes(Simulation first, int bytes) {
+    Sizes sizes =
+        new Sizes(
+            Map.of(Sizes.Limit.TRANSACTION_MEMORY, bytes, Sizes.Limit.CLIENT_MEMORY, AMPLE_BYTES));
+    for (Simulation site : first.sites) {
+      site.allNodes().forEach(node -> sizes.applyTo(node, crossed -> {}));
+      killAll(site);
+      site.allNodes().forEach(SimulatedNode::start);
     }
-    killAll(site);
-    site.allNodes().forEach(SimulatedNode::start);
-    awaitSync(site);
-    site.time.advanceMillis(SETTLE_MILLIS);
+    awaitSync(first);
+  }
+
+  /** Lets every node sync its log, and learn how far the others' writes have arrived. */
+  static void settle(Simulation first) {
+    first.time.advanceMillis(SETTLE_MILLIS);
   }
 
   static void killAll(Simulation site) {
