@@ -227,6 +227,9 @@ public enum Feature {
 
   /** A node whose disk is low stores the values that a removal writes beside its tombstones. */
   REMOVALS_ON_LOW_DISKS(8),
+
+  /** A count of a channel's subscribers can include those of the patterns that match it. */
+  RECEIVER_COUNTS(8),
   ;
 
   private final int version;

@@ -42,6 +42,7 @@ public final class ClientUsage implements UsageView, ShardService {
 
   private final Shard shard;
   private final Supplier<List<NodeName>> members;
+  private final long requestTimeoutMillis;
   private final long timeoutMillis;
   private final AccessTimes times;
   private final IdleTimeQueries idleTimes;
@@ -65,6 +66,7 @@ public final class ClientUsage implements UsageView, ShardService {
       Shard first, Supplier<List<NodeName>> members, int requestTimeoutMillis, long tableBytes) {
     this.shard = first;
     this.members = members;
+    this.requestTimeoutMillis = requestTimeoutMillis;
     this.timeoutMillis = (long) Inspector.BUSY_TIMEOUTS * requestTimeoutMillis;
     this.times =
         new AccessTimes(
@@ -105,6 +107,17 @@ public final class ClientUsage implements UsageView, ShardService {
   }
 
   @Override
+  public void pollSubscriptions(byte[] question, Consumer<List<byte[]>> done) {
+    Census census =
+        new Census(
+            shard,
+            Topic.SUBSCRIPTIONS,
+            question,
+            (outcome, answers) -> done.accept(given(answers)));
+    shard.loop().execute(() -> census.start(members.get(), requestTimeoutMillis));
+  }
+
+  @Override
   public void serveClients(UnaryOperator<byte[]> answerer) {
     clients = answerer;
   }
@@ -121,11 +134,12 @@ public final class ClientUsage implements UsageView, ShardService {
             topic,
             question,
             (outcome, answers) ->
-                done.accept(
-                    outcome == Census.Outcome.TIMED_OUT
-                        ? null
-                        : answers.values().stream().filter(answer -> answer.length > 0).toList()));
+                done.accept(outcome == Census.Outcome.TIMED_OUT ? null : given(answers)));
     shard.loop().execute(() -> census.start(members.get(), timeoutMillis));
+  }
+
+  private static List<byte[]> given(Map<NodeName, byte[]> answers) {
+    return answers.values().stream().filter(answer -> answer.length > 0).toList();
   }
 
   @Override

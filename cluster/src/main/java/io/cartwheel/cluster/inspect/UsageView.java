@@ -37,6 +37,9 @@ public interface UsageView {
    */
   void askSubscriptions(byte[] question, Consumer<@Nullable List<byte[]>> done);
 
+  /** As {@link #askSubscriptions}, but gives the answers that arrive within one request timeout. */
+  void pollSubscriptions(byte[] question, Consumer<List<byte[]>> done);
+
   /** Sets the function that answers {@link #askClients} here. It must not block. */
   void serveClients(UnaryOperator<byte[]> answerer);
 

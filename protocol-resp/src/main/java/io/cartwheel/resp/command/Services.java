@@ -83,7 +83,10 @@ public interface Services {
   /** What clients are told without having asked. */
   PushRouter switchboard();
 
-  /** The subscriptions of all nodes; null if PUBSUB at this port reports only on this node. */
+  /** The subscriptions of all nodes. */
+  ClusterChannels clusterChannels();
+
+  /** The same; null if PUBSUB at this port reports only on this node. */
   default @Nullable ClusterChannels pubSubScope() {
     return null;
   }

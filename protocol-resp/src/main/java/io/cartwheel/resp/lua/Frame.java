@@ -34,6 +34,9 @@ final class Frame {
   /** How many calls have given up their frames for this one. */
   int tailCalls;
 
+  /** Whether this builtin returns a status and then the results of its callee, as pcall does. */
+  boolean isProtectedCall;
+
   /** Allocated while it was the top frame. */
   long allocatedBytes;
 
@@ -139,6 +142,27 @@ final class Frame {
       case ITERATE -> new Name("local", "(for generator)");
       default -> Name.NONE;
     };
+  }
+
+  /**
+   * Whether the callers are certain to drop this call's first result. A function that returns the
+   * result at once, or a protected call, leaves that to its own caller.
+   */
+  boolean isResultDiscarded() {
+    int precedingResults = 0;
+    for (Frame frame = caller; frame != null; frame = frame.caller) {
+      if (frame.isProtectedCall) {
+        precedingResults++;
+      } else if (frame.chunk == null) {
+        return false;
+      } else if (frame.current().opcode() != Opcode.TAIL_CALL) {
+        Instruction call = frame.current();
+        return call.opcode() == Opcode.CALL
+            && call.c() != Instruction.ALL
+            && call.c() <= precedingResults;
+      }
+    }
+    return false;
   }
 
   /** Of the innermost function that is written in Lua. */

@@ -112,6 +112,17 @@ public final class Sandbox {
     return machine.top();
   }
 
+  /** Whether the script is certain to drop the result of the builtin that is running. */
+  public boolean isResultDiscarded() {
+    return frame().isResultDiscarded();
+  }
+
+  /** As {@link #call}, for a builtin that returns a status and then the function's results. */
+  public Varargs callProtected(LuaValue function, Varargs arguments) {
+    frame().isProtectedCall = true;
+    return call(function, arguments);
+  }
+
   /** What a library remembers during this run. */
   public <T> T state(Class<T> kind, Supplier<T> first) {
     return kind.cast(states.computeIfAbsent(kind, unused -> first.get()));

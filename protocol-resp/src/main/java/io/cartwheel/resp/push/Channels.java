@@ -108,6 +108,15 @@ public final class Channels {
     return audience == null ? 0 : audience.receivers.size();
   }
 
+  /** How many have subscribed to patterns that match the channel; a client counts for each. */
+  int countByPatterns(String channel) {
+    byte[] name = channel.getBytes(ISO_8859_1);
+    return patterns.values().stream()
+        .filter(audience -> audience.pattern.matches(name))
+        .mapToInt(audience -> audience.receivers.size())
+        .sum();
+  }
+
   boolean isEmpty() {
     return channels.isEmpty() && patterns.isEmpty() && shards.isEmpty();
   }

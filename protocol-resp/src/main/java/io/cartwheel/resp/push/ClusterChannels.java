@@ -2,6 +2,7 @@ package io.cartwheel.resp.push;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.inspect.UsageView;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
@@ -26,9 +27,11 @@ import org.jspecify.annotations.Nullable;
  * use by all threads.
  *
  * <pre>
- * counts: question = false, kind, names;              answer = a count for each name
+ * counts: question = false, kind, names, [true];      answer = a count for each name
  * names:  question = true, kind, pattern, first name; answer = names, the next name if there is one
  * </pre>
+ *
+ * <p>With the optional flag, a count includes the subscribers of matching patterns.
  */
 @NullMarked
 public final class ClusterChannels {
@@ -98,6 +101,30 @@ public final class ClusterChannels {
   }
 
   /**
+   * Counts the subscribers that a message would reach. A node that does not answer in time has
+   * none, because the script that asks holds locks, and PUBLISH has no error for it.
+   */
+  public void countReceivers(
+      Channels.Kind kind, String channel, int clusterVersion, Consumer<Long> done) {
+    ByteWriter question =
+        question(false, kind).writeList(List.of(channel), ClusterChannels::writeName);
+    if (kind == Channels.Kind.CHANNEL && Feature.RECEIVER_COUNTS.isActiveAt(clusterVersion)) {
+      question.writeBoolean(true);
+    }
+    cluster.pollSubscriptions(
+        question.finish(),
+        answers -> done.accept(answers.stream().mapToLong(ClusterChannels::countIn).sum()));
+  }
+
+  private static long countIn(byte[] answer) {
+    try {
+      return new ByteReader(answer).readVarint();
+    } catch (MalformedException e) {
+      return 0;
+    }
+  }
+
+  /**
    * Replies with the matching names that have subscribers, unless they take more than {@code
    * maxBytes}.
    */
@@ -152,9 +179,12 @@ public final class ClusterChannels {
     Channels.Kind kind = KINDS.get(question.readVarint(KINDS.size() - 1));
     ByteWriter out = new ByteWriter();
     if (!asksForNames) {
-      question
-          .readList(ClusterChannels::readName)
-          .forEach(name -> out.writeVarint(own.count(kind, name)));
+      List<String> channels = question.readList(ClusterChannels::readName);
+      boolean addsPatterns = question.remaining() > 0 && question.readBoolean();
+      for (String channel : channels) {
+        out.writeVarint(
+            own.count(kind, channel) + (addsPatterns ? own.countByPatterns(channel) : 0));
+      }
       return out.finish();
     }
     GlobPattern pattern = new GlobPattern(question.readBytes());

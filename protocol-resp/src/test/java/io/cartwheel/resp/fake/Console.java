@@ -43,6 +43,7 @@ import io.cartwheel.resp.metrics.FrontMetrics;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.protocol.ReplyReader;
 import io.cartwheel.resp.protocol.RespEncoder;
+import io.cartwheel.resp.push.ClusterChannels;
 import io.cartwheel.resp.push.MessageBudget;
 import io.cartwheel.resp.push.PushRouter;
 import io.cartwheel.resp.push.Trackers;
@@ -293,6 +294,11 @@ public final class Console implements Services {
   @Override
   public ManualClock clock() {
     return clock;
+  }
+
+  @Override
+  public ClusterChannels clusterChannels() {
+    return new ClusterChannels(switchboard(), ring().usage());
   }
 
   @Override

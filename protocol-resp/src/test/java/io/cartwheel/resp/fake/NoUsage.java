@@ -10,9 +10,12 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** A cluster whose clients read no key and subscribe to nothing. */
+/** A cluster whose other nodes' clients read no key and subscribe to nothing. */
 @NullMarked
 final class NoUsage implements UsageView {
+  private volatile BiConsumer<byte[], Consumer<byte[]>> own =
+      (question, reply) -> reply.accept(new byte[1]);
+
   @Override
   public void touch(Key key) {}
 
@@ -27,7 +30,14 @@ final class NoUsage implements UsageView {
   }
 
   @Override
-  public void serveSubscriptions(BiConsumer<byte[], Consumer<byte[]>> answerer) {}
+  public void serveSubscriptions(BiConsumer<byte[], Consumer<byte[]>> answerer) {
+    own = answerer;
+  }
+
+  @Override
+  public void pollSubscriptions(byte[] question, Consumer<List<byte[]>> done) {
+    own.accept(question, answer -> done.accept(List.of(answer)));
+  }
 
   @Override
   public void askSubscriptions(byte[] question, Consumer<@Nullable List<byte[]>> done) {

@@ -2,6 +2,7 @@ package io.cartwheel.resp.command.script;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.ByteReader;
@@ -31,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  * @param permissions of the client's user when the script began
  * @param denials logs a denial and returns its error; null away from the client's node
  * @param trace as {@link Call#newScriptListener}
- * @param subscribers at that node, of those of the script's keys that name a channel with any
+ * @param subscribers at that node, of those of the script's keys that name a channel with any. Only
+ *     a coordinator of release 1.6.0 or earlier reads them, as the reply of PUBLISH
  */
 record Caller(
     int protocolVersion,
@@ -48,19 +50,7 @@ record Caller(
   record Channel(String name, boolean isSharded) {}
 
   static Caller of(Call call) {
-    Channels channels = call.services().switchboard().channels();
-    Map<Channel, Integer> subscribers = new LinkedHashMap<>();
-    for (Key key : call.keys()) {
-      String name = Args.text(key.bytes());
-      for (Channels.Kind kind : List.of(Channels.Kind.CHANNEL, Channels.Kind.SHARD)) {
-        int count = channels.count(kind, name);
-        if (count > 0) {
-          subscribers.put(new Channel(name, kind == Channels.Kind.SHARD), count);
-        }
-      }
-    }
     Account account = call.account();
-
     return new Caller(
         call.protocolVersion(),
         call.database(),
@@ -75,7 +65,24 @@ record Caller(
           return denial.errorInScript(account.name());
         },
         call.newScriptListener(),
-        subscribers);
+        Feature.RECEIVER_COUNTS.isActiveAt(call.clusterVersion())
+            ? Map.of()
+            : subscribersOfKeys(call));
+  }
+
+  private static Map<Channel, Integer> subscribersOfKeys(Call call) {
+    Channels channels = call.services().switchboard().channels();
+    Map<Channel, Integer> subscribers = new LinkedHashMap<>();
+    for (Key key : call.keys()) {
+      String name = Args.text(key.bytes());
+      for (Channels.Kind kind : List.of(Channels.Kind.CHANNEL, Channels.Kind.SHARD)) {
+        int count = channels.count(kind, name);
+        if (count > 0) {
+          subscribers.put(new Channel(name, kind == Channels.Kind.SHARD), count);
+        }
+      }
+    }
+    return subscribers;
   }
 
   /** At another node the script ends here, and runs again at the client's, which has the log. */

@@ -15,6 +15,7 @@ import io.cartwheel.resp.lua.Halt;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /** The commands of one run of a script: which are allowed, and what they answer. */
 final class InnerCommands {
@@ -88,10 +89,11 @@ final class InnerCommands {
   }
 
   /**
+   * @param isReplyDiscarded whether the script is certain to ignore the reply
    * @throws Halt if it needs what no transaction has: the script must not be left half done for
    *     that
    */
-  Reply run(byte[][] argv, int protocolVersion) {
+  Reply run(byte[][] argv, int protocolVersion, BooleanSupplier isReplyDiscarded) {
     CommandSpec spec = table.resolve(argv);
     if (spec == null) {
       return Reply.err("Unknown Redis command called from script");
@@ -128,7 +130,7 @@ final class InnerCommands {
       trace.onCommand(call);
     }
     recorder.onBegun();
-    Reply reply = execute(spec, call);
+    Reply reply = isMessage ? publish(call, isReplyDiscarded) : execute(spec, call);
     recorder.onAnswered(spec, call, reply);
     return reply;
   }
@@ -136,7 +138,7 @@ final class InnerCommands {
   private Reply execute(CommandSpec spec, Call call) {
     byte[][] argv = call.argv();
     boolean isAtNode = AT_NODE.contains(spec.name());
-    if (isAtNode || (spec.hasKeys() && spec.order() != CommandSpec.Order.MESSAGE)) {
+    if (isAtNode || spec.hasKeys()) {
       keys.beginCommand(call);
       call.touch(call.keys(), TouchRules.of(spec));
       Reply reply =
@@ -145,7 +147,6 @@ final class InnerCommands {
       return reply;
     }
     return switch (spec.name()) {
-      case "publish", "spublish" -> publish(call);
       case "ping" ->
           argv.length > 2
               ? Arguments.wrongArity("ping")
@@ -177,13 +178,12 @@ final class InnerCommands {
     }
   }
 
-  private Reply publish(Call call) {
+  /** Counting the receivers asks all nodes, so a script that ignores the reply is spared that. */
+  private Reply publish(Call call, BooleanSupplier isReplyDiscarded) {
     boolean isSharded = call.name().equals("spublish");
     effects.publish(call.arg(1), call.arg(2), isSharded);
-    return Reply.integer(
-        script
-            .caller()
-            .subscribers()
-            .getOrDefault(new Caller.Channel(Args.text(call.arg(1)), isSharded), 0));
+    return isReplyDiscarded.getAsBoolean()
+        ? Reply.ZERO
+        : Reply.integer(keys.countReceivers(new Caller.Channel(Args.text(call.arg(1)), isSharded)));
   }
 }

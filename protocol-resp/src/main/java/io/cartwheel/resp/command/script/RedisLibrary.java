@@ -18,6 +18,7 @@ import io.cartwheel.resp.lua.ScriptError;
 import io.cartwheel.resp.lua.Varargs;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.StringJoiner;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /** The table {@code redis} of one run. */
@@ -89,7 +90,7 @@ final class RedisLibrary {
 
   private Varargs call(Passed in) {
     in.sandbox().meter().onSlowCall();
-    Reply reply = run(words(in));
+    Reply reply = run(words(in), in.sandbox()::isResultDiscarded);
     LuaValue value = new ReplyToLua(in.sandbox(), isResp3()).of(reply);
     if (reply instanceof Reply.Error) {
       throw in.sandbox().raise(value);
@@ -97,9 +98,9 @@ final class RedisLibrary {
     return value;
   }
 
-  private Reply run(byte[][] words) {
+  private Reply run(byte[][] words, BooleanSupplier isReplyDiscarded) {
     try {
-      return commands.run(words, protocolVersion);
+      return commands.run(words, protocolVersion, isReplyDiscarded);
     } catch (RuntimeException ofTheStep) {
       throw new Halt(ofTheStep);
     }

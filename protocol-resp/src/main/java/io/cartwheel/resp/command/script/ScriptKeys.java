@@ -34,6 +34,9 @@ interface ScriptKeys {
   /** Carries out a command that reads the client's node or the whole cluster, such as KEYS. */
   Reply runAtNode(CommandSpec spec, Call call);
 
+  /** What PUBLISH answers: the subscribers at all nodes that a message would reach. */
+  long countReceivers(Caller.Channel channel);
+
   /** As {@link Call#touch}. A run at a coordinator leaves this to the script's end. */
   default void touch(List<Key> used, Touch touch) {}
 }

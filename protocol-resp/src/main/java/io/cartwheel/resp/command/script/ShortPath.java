@@ -111,6 +111,11 @@ final class ShortPath implements ScriptKeys, Meter.Supervisor {
     throw new Exceeded();
   }
 
+  @Override
+  public long countReceivers(Caller.Channel channel) {
+    throw new Exceeded();
+  }
+
   private int indexOf(Key key) {
     Integer index = indices.get(key);
     if (index == null) {

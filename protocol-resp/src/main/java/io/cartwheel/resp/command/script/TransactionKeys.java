@@ -19,8 +19,12 @@ import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.lua.Halt;
 import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.push.Channels;
+import io.cartwheel.resp.push.ClusterChannels;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
@@ -43,6 +47,10 @@ final class TransactionKeys implements ScriptKeys {
   private final UncommittedKeys uncommitted = new UncommittedKeys();
   private final KeyReadAhead readAhead;
   private final FamilyReadAhead families;
+
+  /** The run is one instant to its scripts, so the nodes are asked once for each channel. */
+  private final Map<Caller.Channel, Long> receivers = new HashMap<>();
+
   private Runnable onCommand = () -> {};
   private Set<Key> declared = Set.of();
   private boolean hasUsedUndeclared;
@@ -227,6 +235,21 @@ final class TransactionKeys implements ScriptKeys {
     task.begin().accept(reply::set);
     atNode.scans().onAnswered();
     return Objects.requireNonNull(reply.get());
+  }
+
+  @Override
+  public long countReceivers(Caller.Channel channel) {
+    Long count = receivers.get(channel);
+    if (count == null) {
+      onCommand.run();
+      Channels.Kind kind = channel.isSharded() ? Channels.Kind.SHARD : Channels.Kind.CHANNEL;
+      ClusterChannels cluster = call.services().clusterChannels();
+      int version = call.clusterVersion();
+      count =
+          threads.<Long>await(done -> cluster.countReceivers(kind, channel.name(), version, done));
+      receivers.put(channel, count);
+    }
+    return count;
   }
 
   private Reading read(Key key) {

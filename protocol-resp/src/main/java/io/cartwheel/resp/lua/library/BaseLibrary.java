@@ -147,7 +147,7 @@ final class BaseLibrary {
   private static Varargs pcall(Passed in) {
     LuaValue function = in.any(1);
     try {
-      return in.sandbox().call(function, in.all().skip(1)).after(TRUE);
+      return in.sandbox().callProtected(function, in.all().skip(1)).after(TRUE);
     } catch (ScriptError error) {
       LuaValue value = in.sandbox().caught(error);
       if (!(value instanceof LuaTable)) {
@@ -161,7 +161,7 @@ final class BaseLibrary {
   private static Varargs xpcall(Passed in) {
     LuaValue handler = in.any(2);
     try {
-      return in.sandbox().call(in.at(1), Varargs.none()).after(TRUE);
+      return in.sandbox().callProtected(in.at(1), Varargs.none()).after(TRUE);
     } catch (ScriptError error) {
       return Varargs.of(FALSE, handle(in.sandbox(), handler, in.sandbox().caught(error)));
     }
