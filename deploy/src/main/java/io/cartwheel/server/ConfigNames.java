@@ -32,6 +32,7 @@ final class ConfigNames {
           "proto-max-bulk-len",
           "protected-mode",
           "requirepass",
+          "resp.redis-version",
           "slowlog-log-slower-than",
           "slowlog-max-len",
           "tcp-keepalive",

@@ -26,7 +26,12 @@ final class InheritedSettings {
   /** The live settings that change replies. A gateway also inherits the cluster-wide ones. */
   static final List<String> LIVE =
       Stream.concat(
-              Stream.of(EVENTS, "acl-pubsub-default", "busy-reply-threshold", "proto-max-bulk-len"),
+              Stream.of(
+                  EVENTS,
+                  "acl-pubsub-default",
+                  "busy-reply-threshold",
+                  "proto-max-bulk-len",
+                  "resp.redis-version"),
               EncodingLimits.NAMES.stream())
           .toList();
 

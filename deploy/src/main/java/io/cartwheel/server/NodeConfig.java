@@ -49,6 +49,7 @@ final class NodeConfig implements ServerConfig {
   private volatile OutputLimits outputLimits;
   private volatile EncodingLimits encodingLimits;
   private volatile EventFilter keyspaceEvents;
+  private volatile String redisVersion;
   private volatile InheritedSettings inherited;
   private volatile Runnable afterSet = () -> {};
   private Consumer<ClusterLimits> onLimits = limits -> {};
@@ -96,6 +97,7 @@ final class NodeConfig implements ServerConfig {
     clientsMaxMemoryBytes = settings.bytes("clients.max-memory");
     stallTimeoutMillis = settings.number("clients.stall-timeout");
     keyspaceEvents = new EventFilter(settings.text("notify-keyspace-events"));
+    redisVersion = settings.text("resp.redis-version");
     outputLimits = OutputLimits.DEFAULT.with(settings.text("client-output-buffer-limit"));
   }
 
@@ -211,6 +213,7 @@ final class NodeConfig implements ServerConfig {
         passwordChanged = true;
       }
       case "notify-keyspace-events" -> keyspaceEvents = new EventFilter(value);
+      case "resp.redis-version" -> redisVersion = value;
       case "maxclients" -> maxClients = Integer.parseInt(value);
       case "protected-mode" -> protectedMode = value.equals("yes");
       case "timeout" -> idleTimeoutMillis = Long.parseLong(value) * 1000L;
@@ -296,6 +299,11 @@ final class NodeConfig implements ServerConfig {
   @Override
   public EventFilter keyspaceEvents() {
     return keyspaceEvents;
+  }
+
+  @Override
+  public String redisVersion() {
+    return redisVersion;
   }
 
   @Override

@@ -35,6 +35,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
@@ -129,7 +130,11 @@ final class Server implements AutoCloseable {
     OptionalLong checkpointMillis = CheckpointMark.find(data);
     OpeningEngine engine = role.openEngine(files.engineFiles(), checkpointMillis.isPresent());
     OptimizingCompiler.yieldToRequests();
-    Commands.Catalogue commands = Commands.forNode(new PooledThreads());
+    // The configuration needs the node, which runs no script before it has started.
+    AtomicReference<@Nullable NodeConfig> configured = new AtomicReference<>();
+    Commands.Catalogue commands =
+        Commands.forNode(
+            new PooledThreads(), () -> Objects.requireNonNull(configured.get()).redisVersion());
     NodeMemory memory;
     NettyNode node;
     AtomicReference<@Nullable NettyNode> opened = new AtomicReference<>();
@@ -177,6 +182,7 @@ final class Server implements AutoCloseable {
     try {
       role.beforeStart();
       NodeConfig config = config(settings, file, files, security, node.ring().admin().keyspaces());
+      configured.set(config);
       node.limitTransfers(config::transferMaxRate);
       node.start();
       security.start(node::changeSecurity);

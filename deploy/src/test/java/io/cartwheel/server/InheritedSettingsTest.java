@@ -2,11 +2,14 @@ package io.cartwheel.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.server.settings.SettingSources;
 import io.cartwheel.server.settings.Settings;
+import io.cartwheel.server.support.UserError;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,6 +72,22 @@ class InheritedSettingsTest {
     assertNull(config.rewrite());
     assertFalse(config.hasUnsavedEvents());
     assertFalse(Files.readString(file).contains("busy-reply-threshold"));
+  }
+
+  @Test
+  void announcedVersion_followsTheMembers_andMustBeThreeNumbers() {
+    NodeConfig member = new NodeConfig(new Settings(Map.of()));
+    NodeConfig gateway = new NodeConfig(plain);
+    assertEquals("7.4.0", gateway.redisVersion());
+
+    for (String wrong : List.of("8", "8.2", "8.2.x", "8.256.0", "8.2.0\r\nrole:slave", "")) {
+      assertNotNull(member.set(Map.of("resp.redis-version", wrong)), wrong);
+      assertThrows(UserError.class, () -> new Settings(Map.of("resp.redis-version", wrong)));
+    }
+    assertNull(member.set(Map.of("resp.redis-version", "8.2.0")));
+    gateway.inherit(List.of(member.inheritable()));
+
+    assertEquals("8.2.0", gateway.redisVersion());
   }
 
   @Test

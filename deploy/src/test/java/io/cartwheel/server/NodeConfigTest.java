@@ -190,6 +190,7 @@ class NodeConfigTest {
                       "proto-max-bulk-len",
                       "protected-mode",
                       "requirepass",
+                      "resp.redis-version",
                       "slowlog-log-slower-than",
                       "slowlog-max-len",
                       "busy-reply-threshold",

@@ -49,7 +49,7 @@ public final class ConfigValues {
               ? null
               : "argument must be '" + String.join("' or '", setting.choices()) + "'";
       case SIZE -> wrongSize(setting, value);
-      case MEMORY, DURATION ->
+      case MEMORY, DURATION, VERSION ->
           isParsed(setting, value) ? null : "argument must be " + setting.allowed();
       case TEXT -> setting.name().startsWith("tls-") ? null : wrongText(setting, value);
       default -> null;

@@ -52,6 +52,8 @@ public record Setting(
     LIST,
     /** {@link BindAddress}es, as a list or separated by spaces or commas; one at least. */
     BIND,
+    /** Three numbers, such as {@code 8.2.0}. */
+    VERSION,
     CHOICE
   }
 
@@ -59,6 +61,7 @@ public record Setting(
   private static final int MAX_PERCENT = 90;
 
   private static final Pattern SHARE = Pattern.compile("(\\d{1,2})\\s*%");
+  private static final Pattern THREE_NUMBERS = Pattern.compile("[1-9]?\\d(\\.[1-9]?\\d){2}");
   private static final Pattern QUANTITY = Pattern.compile("(\\d{1,18})\\s*([a-zA-Z]*)");
 
   /** The environment variable that sets it. */
@@ -101,6 +104,8 @@ public record Setting(
         return "host:port, ... ";
       case BIND:
         return "addresses of this machine, as 127.0.0.1 or '127.0.0.1 -::1'";
+      case VERSION:
+        return "three numbers from 0 to 99, as 8.2.0";
       case CHOICE:
         return String.join(", ", choices);
       default:
@@ -132,6 +137,11 @@ public record Setting(
         return parseList(text);
       case BIND:
         return parseBind(text);
+      case VERSION:
+        if (!THREE_NUMBERS.matcher(text).matches()) {
+          throw wrong(text);
+        }
+        return text;
       case CHOICE:
         if (!choices.contains(text)) {
           throw wrong(text);

@@ -10,12 +10,14 @@ import static io.cartwheel.server.settings.Setting.Kind.RESERVE;
 import static io.cartwheel.server.settings.Setting.Kind.SECRET;
 import static io.cartwheel.server.settings.Setting.Kind.SIZE;
 import static io.cartwheel.server.settings.Setting.Kind.TEXT;
+import static io.cartwheel.server.settings.Setting.Kind.VERSION;
 
 import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.node.NodeSettings;
 import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.KeyspaceOptions;
 import io.cartwheel.cluster.ring.Position;
+import io.cartwheel.resp.command.ServerFacts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -133,6 +135,15 @@ public final class SettingTable {
               List.of("cluster", "standalone"),
               false,
               "which kind of Redis resp.port presents in INFO, HELLO and CLUSTER"),
+          new Setting(
+              "resp.redis-version",
+              VERSION,
+              ServerFacts.DEFAULT_REDIS_VERSION,
+              0,
+              0,
+              List.of(),
+              false,
+              "the version of Redis that INFO, HELLO and scripts announce; up to 8.4.0 is safe"),
           new Setting(
               "resp.pubsub-scope",
               CHOICE,

@@ -101,6 +101,9 @@ public interface ServerConfig {
   /** Which keyspace notifications the subscribers at this node get. */
   EventFilter keyspaceEvents();
 
+  /** The version of Redis that clients are told, as three numbers. */
+  String redisVersion();
+
   /** Whether PUBSUB reports on all members and gateways, and not only on this node. */
   boolean isPubSubClusterWide();
 

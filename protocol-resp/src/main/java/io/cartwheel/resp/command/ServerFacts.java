@@ -35,8 +35,8 @@ public record ServerFacts(
     long startHeapBytes,
     ServerMode mode,
     boolean usesTls) {
-  /** What clients are told this server is: the Redis whose commands it speaks. */
-  public static final String REDIS_VERSION = "7.4.0";
+  /** The newest Redis that has no data type which this server lacks. */
+  public static final String DEFAULT_REDIS_VERSION = "7.4.0";
 
   /** At a port without TLS. */
   public ServerFacts(

@@ -172,7 +172,7 @@ final class SentinelCommands {
     ServerFacts facts = call.services().facts();
     List<String> server =
         List.of(
-            "redis_version:" + ServerFacts.REDIS_VERSION,
+            "redis_version:" + call.services().config().redisVersion(),
             "cartwheel_version:" + facts.cartwheelVersion(),
             "redis_mode:" + facts.mode().text(),
             "run_id:" + facts.runId(),

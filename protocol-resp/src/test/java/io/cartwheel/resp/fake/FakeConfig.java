@@ -6,6 +6,7 @@ import io.cartwheel.resp.acl.Passwords;
 import io.cartwheel.resp.command.EncodingLimits;
 import io.cartwheel.resp.command.OutputLimits;
 import io.cartwheel.resp.command.ServerConfig;
+import io.cartwheel.resp.command.ServerFacts;
 import io.cartwheel.resp.push.EventFilter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -35,6 +36,7 @@ public class FakeConfig implements ServerConfig {
   public volatile EncodingLimits encodingLimits = EncodingLimits.DEFAULT;
   public volatile boolean protectedMode = true;
   public volatile boolean isPubSubClusterWide;
+  public volatile String redisVersion = ServerFacts.DEFAULT_REDIS_VERSION;
   public volatile boolean isClientListClusterWide;
   public volatile long idleTimeoutMillis;
   public volatile long trackingTableMaxKeys = 1_000_000;
@@ -161,6 +163,11 @@ public class FakeConfig implements ServerConfig {
   @Override
   public EncodingLimits encodingLimits() {
     return encodingLimits;
+  }
+
+  @Override
+  public String redisVersion() {
+    return redisVersion;
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.cartwheel.resp.command.catalogue;
 
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.CommandTable;
+import io.cartwheel.resp.command.ServerFacts;
 import io.cartwheel.resp.command.backup.RestorerCommands;
 import io.cartwheel.resp.command.backup.SnapshotCommand;
 import io.cartwheel.resp.command.cluster.ClusterCommands;
@@ -26,6 +27,7 @@ import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.command.update.Updates;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** Everything that this server understands, collected from the groups of commands. */
 public final class Commands {
@@ -38,13 +40,22 @@ public final class Commands {
    */
   public record Catalogue(CommandTable table, Updates updates) {}
 
-  /** Table and updates share one cache of compiled scripts. */
+  /** For a node that announces the default version of Redis. */
   public static Catalogue forNode(ScriptThreads threads) {
+    return forNode(threads, () -> ServerFacts.DEFAULT_REDIS_VERSION);
+  }
+
+  /**
+   * Table and updates share one cache of compiled scripts.
+   *
+   * @param redisVersion what the scripts that run at this node are told, also those of other nodes
+   */
+  public static Catalogue forNode(ScriptThreads threads, Supplier<String> redisVersion) {
     List<Opcode> opcodes = opcodes();
     CommandTable table =
         new CommandTable(
             unfinished -> {
-              ScriptCommands scripts = new ScriptCommands(unfinished, threads);
+              ScriptCommands scripts = new ScriptCommands(unfinished, threads, redisVersion);
               opcodes.addAll(scripts.opcodes());
               return specs(unfinished, scripts);
             });

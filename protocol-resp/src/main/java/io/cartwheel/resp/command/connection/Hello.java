@@ -2,7 +2,6 @@ package io.cartwheel.resp.command.connection;
 
 import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
-import io.cartwheel.resp.command.ServerFacts;
 import io.cartwheel.resp.command.ServerMode;
 import io.cartwheel.resp.protocol.RedisNumbers;
 import io.cartwheel.resp.protocol.Reply;
@@ -73,7 +72,7 @@ final class Hello {
     return new Reply.Map(
         List.of(
             Reply.bulk("server"), Reply.bulk("redis"),
-            Reply.bulk("version"), Reply.bulk(ServerFacts.REDIS_VERSION),
+            Reply.bulk("version"), Reply.bulk(call.services().config().redisVersion()),
             Reply.bulk("proto"), new Reply.Int(version),
             Reply.bulk("id"), new Reply.Int(call.client().id()),
             Reply.bulk("mode"), Reply.bulk(mode.text()),

@@ -10,6 +10,7 @@ import io.cartwheel.resp.lua.ScriptError;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.List;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,17 +23,19 @@ record Engine(
     RecentlyUsed<Chunk> libraries,
     DistinctMicros micros,
     WriteHistory writes,
-    LongSupplier clockNanos) {
+    LongSupplier clockNanos,
+    Supplier<String> redisVersion) {
   private static final long COMPILED_BYTES = 8 << 20;
 
-  Engine(CommandTable commands, LongSupplier clockNanos) {
+  Engine(CommandTable commands, LongSupplier clockNanos, Supplier<String> redisVersion) {
     this(
         commands,
         new RecentlyUsed<>(COMPILED_BYTES, Chunk::sizeBytes),
         new RecentlyUsed<>(COMPILED_BYTES, Chunk::sizeBytes),
         new DistinctMicros(),
         new WriteHistory(),
-        clockNanos);
+        clockNanos,
+        redisVersion);
   }
 
   /** Null unless it has been compiled lately. */

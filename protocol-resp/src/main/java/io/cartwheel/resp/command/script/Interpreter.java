@@ -59,7 +59,7 @@ final class Interpreter {
     InnerCommands commands = new InnerCommands(engine, call, keys, effects, recorder);
     RedisLibrary redis = new RedisLibrary(commands, effects);
     Sandbox sandbox = new Sandbox(meter, call.caller().seed(), Libraries.STRING_METATABLE);
-    ReadOnlyTable api = redis.table();
+    ReadOnlyTable api = redis.table(engine.redisVersion().get());
     ReadOnlyTable globals = Libraries.globals().with("redis", api).with(RedisLibrary.ALIAS, api);
     meter.onSlowCall();
     boolean hasReturned = false;
@@ -96,7 +96,7 @@ final class Interpreter {
   private LuaValue runFunction(
       Sandbox sandbox, Chunk library, ReadOnlyTable globals, Effects effects) {
     // What the top level logs was written by FUNCTION LOAD.
-    Registration registration = new Registration(new Effects());
+    Registration registration = new Registration(new Effects(), engine.redisVersion().get());
     registration.run(sandbox, library, true);
     LuaValue callback = registration.takeCallback(call.source().function(), effects);
     return sandbox.run(callback, Varargs.of(keys(sandbox), arguments(sandbox)), globals);

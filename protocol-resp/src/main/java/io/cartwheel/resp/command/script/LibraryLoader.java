@@ -50,7 +50,7 @@ final class LibraryLoader {
     String sha = ScriptCache.sha1(code);
     Chunk chunk = engine.compileLibrary(sha, code);
     Effects effects = new Effects();
-    Registration registration = new Registration(effects);
+    Registration registration = new Registration(effects, engine.redisVersion().get());
     boolean hasAlias = Feature.LUA_SERVER.isActiveAt(call.clusterVersion());
     try {
       Sandbox sandbox = new Sandbox(new Meter(BOUNDS), 0, Libraries.STRING_METATABLE);

@@ -33,15 +33,8 @@ final class RedisLibrary {
   private static final String BAD_ARGUMENT = "wrong number or type of arguments";
 
   /** What the top level of a library sees too. */
-  static final ReadOnlyTable CONSTANTS =
-      new ReadOnlyTable()
-          .with("REDIS_VERSION", valueOf(ServerFacts.REDIS_VERSION))
-          .with(
-              "REDIS_VERSION_NUM",
-              valueOf(
-                  Stream.of(ServerFacts.REDIS_VERSION.split("\\."))
-                      .mapToInt(Integer::parseInt)
-                      .reduce(0, (high, low) -> high << Byte.SIZE | low)))
+  private static final ReadOnlyTable CONSTANTS =
+      withVersion(new ReadOnlyTable(), ServerFacts.DEFAULT_REDIS_VERSION)
           .with("LOG_DEBUG", valueOf(0))
           .with("LOG_VERBOSE", valueOf(1))
           .with("LOG_NOTICE", valueOf(LOG_NOTICE))
@@ -75,8 +68,30 @@ final class RedisLibrary {
     this.effects = effects;
   }
 
-  ReadOnlyTable table() {
-    return new ReadOnlyTable(SHARED)
+  /** A new table with the constants alone. */
+  static ReadOnlyTable constants(String redisVersion) {
+    return copyOf(CONSTANTS, redisVersion);
+  }
+
+  private static ReadOnlyTable copyOf(ReadOnlyTable shared, String redisVersion) {
+    ReadOnlyTable copy = new ReadOnlyTable(shared);
+    return redisVersion.equals(ServerFacts.DEFAULT_REDIS_VERSION)
+        ? copy
+        : withVersion(copy, redisVersion);
+  }
+
+  private static ReadOnlyTable withVersion(ReadOnlyTable table, String redisVersion) {
+    int number =
+        Stream.of(redisVersion.split("\\."))
+            .mapToInt(Integer::parseInt)
+            .reduce(0, (high, low) -> high << Byte.SIZE | low);
+    return table
+        .with("REDIS_VERSION", valueOf(redisVersion))
+        .with("REDIS_VERSION_NUM", valueOf(number));
+  }
+
+  ReadOnlyTable table(String redisVersion) {
+    return copyOf(SHARED, redisVersion)
         .function("call", this::call)
         .function("pcall", this::protectedCall)
         .function("setresp", this::setProtocol)

@@ -36,6 +36,7 @@ final class Registration {
           + " character long";
 
   private final Map<String, Registered> functions = new LinkedHashMap<>();
+  private final String redisVersion;
 
   /** Where {@code redis.log} writes; a function may have kept that from the top level. */
   private Effects effects;
@@ -45,7 +46,8 @@ final class Registration {
 
   private record Registered(Library.Function function, LuaValue callback) {}
 
-  Registration(Effects effects) {
+  Registration(Effects effects, String redisVersion) {
+    this.redisVersion = redisVersion;
     this.effects = effects;
   }
 
@@ -55,7 +57,7 @@ final class Registration {
    */
   void run(Sandbox sandbox, Chunk library, boolean hasAlias) {
     ReadOnlyTable redis =
-        new ReadOnlyTable(RedisLibrary.CONSTANTS)
+        RedisLibrary.constants(redisVersion)
             .function("register_function", this::register)
             .function("log", in -> RedisLibrary.log(in, effects));
     ReadOnlyTable globals = new ReadOnlyTable().with("redis", Libraries.strict(redis));

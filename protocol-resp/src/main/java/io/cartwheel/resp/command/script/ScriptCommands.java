@@ -20,6 +20,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalLong;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -39,8 +40,8 @@ public final class ScriptCommands {
    *
    * @param table has the commands that scripts may call
    */
-  public ScriptCommands(CommandTable table, ScriptThreads threads) {
-    this.engine = new Engine(table, threads::monotonicNanos);
+  public ScriptCommands(CommandTable table, ScriptThreads threads, Supplier<String> redisVersion) {
+    this.engine = new Engine(table, threads::monotonicNanos, redisVersion);
     this.resources = new ScriptResources(threads);
   }
 

@@ -110,7 +110,7 @@ public final class InfoSections {
     long nowMillis = services.coordinator().nowMillis();
     long upSeconds = facts.uptimeSeconds();
     Map<String, Object> fields = new LinkedHashMap<>();
-    fields.put("redis_version", ServerFacts.REDIS_VERSION);
+    fields.put("redis_version", services.config().redisVersion());
     fields.put("cartwheel_version", facts.cartwheelVersion());
     fields.put("cartwheel_commit", facts.cartwheelCommit());
     fields.put("redis_git_sha1", "00000000");

@@ -6,9 +6,11 @@ import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.EncodingLimits;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.plan.ReplyException;
+import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** The options of XADD and XTRIM, and the trimming that they ask for. Not changed once parsed. */
@@ -48,10 +50,20 @@ final class TrimOptions {
         Replies.require(limit >= 0, "The LIMIT argument must be >= 0.");
       } else if (isAdding && Args.is(argv[end], "nomkstream")) {
         makesStream = false;
+      } else if (isAdding && (Args.is(argv[end], "idmp") || Args.is(argv[end], "idmpauto"))) {
+        throw new ReplyException(noIdempotency(argv[end]));
       } else {
         break;
       }
     }
+  }
+
+  /** Some libraries add these options by themselves if the server announces Redis 8.6. */
+  private static Reply.Error noIdempotency(byte[] option) {
+    return Reply.err(
+        "the XADD option "
+            + Args.text(option).toUpperCase(Locale.ROOT)
+            + " is not supported; if a library adds it, set resp.redis-version below 8.6.0");
   }
 
   private byte[] threshold() throws ReplyException {

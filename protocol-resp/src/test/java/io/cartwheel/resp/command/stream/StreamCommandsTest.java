@@ -44,6 +44,14 @@ class StreamCommandsTest {
   }
 
   @Test
+  void idempotentAdd_isRefusedByTheNameOfItsOption() {
+    assertTrue(console.line("XADD none IDMPAUTO p * f v").contains("option IDMPAUTO is not"));
+    assertTrue(console.line("XADD none MAXLEN 5 idmp p 1 * f v").contains("option IDMP is not"));
+    assertEquals(":0\r\n", console.line("EXISTS none"));
+    assertTrue(console.line("XADD fields * IDMPAUTO v").startsWith("$"));
+  }
+
+  @Test
   void madeUpIds_followTheClock_andTellTheCoordinatorsPlace() {
     assertEquals("1700000000000-0", add("*"));
     assertEquals("1700000000000-1", add("*"));
