@@ -14,7 +14,11 @@ import io.cartwheel.resp.command.collection.Step;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.protocol.Reply;
 
-/** MEMORY USAGE. A collection is estimated from its first elements of each kind, as in Redis. */
+/**
+ * MEMORY USAGE. A collection is estimated from its first elements of each kind, as in Redis.
+ * Programs compare the result with limits that were chosen for Redis, so each name counts once,
+ * although rows and the index repeat it.
+ */
 record KeyUsage(long samples) implements Action {
   private static final int USUAL_SAMPLES = 5;
 
@@ -44,17 +48,15 @@ record KeyUsage(long samples) implements Action {
     if (key.type() == Draft.NONE) {
       return Reply.NULL;
     }
-    long keyBytes = key.key().bytes().length;
-    long bytes = keyBytes + headBytes(key.reading());
+    long bytes = key.key().bytes().length + headBytes(key.reading());
     for (ElementKind kind : ElementKind.ofType(key.type())) {
       Ranking all = key.elements(kind).byName();
-      // A name is in its row, and in the index.
       double meanBytes =
           all.range(0, all.fitting(0, samples, false, MAX_SAMPLED_BYTES)).stream()
-              .mapToLong(one -> 2L * one.name().length + one.valueBytes())
+              .mapToLong(one -> (long) one.name().length + one.valueBytes())
               .average()
               .orElse(0);
-      bytes += Math.round(all.size() * (meanBytes + keyBytes + ELEMENT_BYTES));
+      bytes += Math.round(all.size() * (meanBytes + ELEMENT_BYTES));
     }
     return Reply.integer(bytes);
   }

@@ -64,4 +64,18 @@ class KeysOfAllTypesTest {
     console.line("RPUSH k" + (" " + "v".repeat(1_000)).repeat(100));
     assertEquals(110_000, Double.parseDouble(console.line("MEMORY USAGE k").substring(1)), 10_000);
   }
+
+  /** The expected sizes are those of Redis 8.8, in which the key's name counts once. */
+  @ParameterizedTest
+  @CsvSource({"SADD %s %s, 256272", "HSET %s %s 1, 247272", "ZADD %s 1 %s, 292296"})
+  void memoryUsage_ofLongMembers_isCloseToRediss(String command, double inRedis) {
+    String key = "k".repeat(100);
+    for (int i = 10_000; i < 11_000; i++) {
+      console.line(command.formatted(key, "x".repeat(195) + i));
+    }
+
+    double bytes = Double.parseDouble(console.line("MEMORY USAGE " + key).substring(1));
+
+    assertEquals(inRedis, bytes, inRedis / 10);
+  }
 }
