@@ -8,6 +8,8 @@ import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.ServerMode;
 import io.cartwheel.resp.command.catalogue.Commands;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -175,6 +177,32 @@ return {count > 10, open}
             spec.name() + ": " + reply);
       }
     }
+  }
+
+  @Test
+  void commandsThatDescribeTheServer_answerAsOutsideAScript() throws IOException {
+    List<String> commands = new ArrayList<>();
+    Collections.addAll(
+        commands,
+        "COMMAND INFO hsetex missing",
+        "COMMAND COUNT",
+        "COMMAND GETKEYS MSET a 1 b 2",
+        "COMMAND GETKEYSANDFLAGS GET a",
+        "COMMAND LIST FILTERBY PATTERN hset*",
+        "COMMAND DOCS get",
+        "COMMAND",
+        "LOLWUT");
+    Commands.table().all().stream()
+        .flatMap(spec -> spec.subcommands().stream())
+        .filter(spec -> spec.name().endsWith("|help") && !spec.has("noscript"))
+        .forEach(spec -> commands.add(spec.name().replace('|', ' ')));
+
+    for (String command : commands) {
+      String script = "redis.call('set', KEYS[1], 1) return redis.call('%s')";
+      assertEquals(
+          client.ask(command.split(" ")), eval(script.formatted(command.replace(" ", "', '"))));
+    }
+    assertTrue(commands.contains("object help"), commands::toString);
   }
 
   @Test

@@ -35,6 +35,14 @@ final class InnerCommands {
           "info",
           "lastsave",
           "cluster|keyslot",
+          "command",
+          "command|count",
+          "command|docs",
+          "command|getkeys",
+          "command|getkeysandflags",
+          "command|info",
+          "command|list",
+          "lolwut",
           "object|idletime",
           "pubsub|channels",
           "pubsub|numpat",
@@ -137,7 +145,7 @@ final class InnerCommands {
 
   private Reply execute(CommandSpec spec, Call call) {
     byte[][] argv = call.argv();
-    boolean isAtNode = AT_NODE.contains(spec.name());
+    boolean isAtNode = AT_NODE.contains(spec.name()) || spec.name().endsWith("|help");
     if (isAtNode || spec.hasKeys()) {
       keys.beginCommand(call);
       call.touch(call.keys(), TouchRules.of(spec));
