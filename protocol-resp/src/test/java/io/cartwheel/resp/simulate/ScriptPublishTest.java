@@ -44,6 +44,14 @@ class ScriptPublishTest extends GatewayFixture {
   }
 
   @Test
+  void patterns_countAtEveryNode() {
+    List<SimulatedNode> nodes = startWithSubscribers(Consistency.TRANSACTIONAL);
+    nodes.forEach(node -> at(node).expect("PSUBSCRIBE n*", "*3").expect("PSUBSCRIBE ?ews", "*3"));
+
+    at(nodes.get(3)).expect(eval(COUNTING), ":15");
+  }
+
+  @Test
   void everyWayToUseTheReply_getsTheCount() {
     InlineClient client = at(startWithSubscribers(Consistency.TRANSACTIONAL).get(3));
 

@@ -18,6 +18,7 @@ import org.jspecify.annotations.NullMarked;
  *   <li>No idle time reaches back beyond an acknowledged read, whatever fails. In the end, idle
  *       times grow.
  *   <li>No subscriber counts twice or after it has unsubscribed, and a healthy cluster misses none.
+ *       That holds for PUBSUB, and for the reply of PUBLISH in a script.
  * </ul>
  */
 @NullMarked
@@ -25,6 +26,7 @@ final class UsageWorkload implements Workload {
   private static final List<String> KEYS = List.of("usage:0", "usage:1", "usage:2", "usage:3");
   private static final String READ = "return redis.call('GET', KEYS[1])";
   private static final String ASK = "return redis.call('OBJECT', 'IDLETIME', KEYS[1])";
+  private static final String PUBLISH = "return redis.call('PUBLISH', ARGV[1], 'news')";
 
   /** The resolution of a node's access times. */
   private static final long TICK_NANOS = 250_000_000;
@@ -106,11 +108,16 @@ final class UsageWorkload implements Workload {
         new Subscription(
             connection, new Call("SUBSCRIBE", channel), new Call("UNSUBSCRIBE", channel));
     subscriptions.add(added);
+    connection.onMessage = (from, payload) -> {};
     connection.send(added.subscribe, done);
   }
 
   private void count(Connection connection, Runnable done) {
-    Call count = new Call("PUBSUB", "NUMSUB", channel);
+    Call count =
+        simulation.any(
+            List.of(
+                new Call("PUBSUB", "NUMSUB", channel),
+                new Call("EVAL", PUBLISH, 1, "usage:publisher", channel)));
     connection.send(
         count,
         () -> {
