@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** All machines lose power while a transaction deletes old data and stores it again. */
+/** All machines lose power during a change that is stored in several steps. */
 @Tag("slow")
 class PowerLossRemovalsTest extends RemovalFixture {
   private static final int SIZE = 4_000;
@@ -99,6 +99,19 @@ class PowerLossRemovalsTest extends RemovalFixture {
     losePower(node -> losing.contains(node) ? 0 : node.disk().unsyncedBytes().size());
 
     assertEquals(List.of("1"), ask("EXISTS", "old", renamed));
+  }
+
+  @Test
+  void restorePosition_outlastsNoKeyBeforeIt() {
+    start(7);
+    List<String> keys = IntStream.range(0, 50).mapToObj(i -> "k" + i).toList();
+    syncAll();
+    keys.forEach(key -> ask("SET", key, "restored"));
+
+    at(member(0)).expect("RESTORER PROGRESS position", "+OK");
+    losePower(node -> 0);
+
+    assertEquals(List.of("50"), ask("EXISTS", keys));
   }
 
   private void syncAll() {

@@ -31,6 +31,9 @@ public final class RestorerCommands {
   /** The most parts that can share a restore. Each has a ring key like {@link #PROGRESS}. */
   public static final int MAX_PARTS = 256;
 
+  private static final Reply NOT_SYNCED =
+      new Reply.Error("TRYAGAIN the keys before this position are not on the disks yet");
+
   private static final int FIRST_PIECE = 4;
   private static final String PAGE = "fingerprint id milliseconds piece [piece ...]";
 
@@ -156,7 +159,15 @@ public final class RestorerCommands {
     }
     KeyPart text =
         new KeyPart(Sibling.STRING, true, true, Sibling.NO_EXPIRY, call.arg(textAt), List.of());
-    return new LoadUpdate(text, false).on(ringKey);
+    Plan store = new LoadUpdate(text, false).on(ringKey);
+    return new Plan.Deferred(
+        next ->
+            OwnerSync.run(
+                call.services().ring(),
+                call.services().coordinator(),
+                isSynced ->
+                    call.client()
+                        .run(() -> next.accept(isSynced ? store : Plan.answering(NOT_SYNCED)))));
   }
 
   private static Reply latest(Reading reading) {
