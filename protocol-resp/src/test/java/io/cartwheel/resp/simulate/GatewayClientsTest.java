@@ -300,6 +300,17 @@ class GatewayClientsTest extends GatewayFixture {
     remote.expect("GET h:k", "$1 1");
   }
 
+  @Test
+  void silentGateway_isNotTakenForOneThatHasStoppedFlushing() {
+    start(3, Consistency.TRANSACTIONAL);
+    SimulatedNode gateway = startGateway();
+    gateway.pause();
+
+    String reply = at(member(0)).send("RING FLUSH STOP").reply();
+
+    assertTrue(reply.contains("name=" + gateway.name + " answered=no"), reply);
+  }
+
   /** A node that has left asks the first member to pass its messages on, as a gateway does. */
   @Test
   void memberThatLeavesALinkedSite_publishesEachMessageOnce() {

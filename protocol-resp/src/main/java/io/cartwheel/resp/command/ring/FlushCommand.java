@@ -48,7 +48,9 @@ final class FlushCommand {
                 .flushes(stops, answers -> done.accept(reply(ring, answers, stops, silence))));
   }
 
-  /** A line for each member, and for each other node that has answered. */
+  /**
+   * A line for each member and gateway, also a silent one, and for each other node that answers.
+   */
   private static Reply reply(
       RingView ring,
       SortedMap<NodeName, FlushesView.OfNode> answers,
@@ -56,6 +58,7 @@ final class FlushCommand {
       String silence) {
     SortedSet<NodeName> nodes = new TreeSet<>(answers.keySet());
     ring.members().forEach(peer -> nodes.add(peer.member().name()));
+    ring.gateways().forEach(gateway -> nodes.add(gateway.member().name()));
     StringBuilder text = new StringBuilder();
     for (NodeName node : nodes) {
       FlushesView.OfNode answer = answers.get(node);
