@@ -6,12 +6,14 @@ import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.PartitionSet;
+import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.stream.Cursor;
 import io.cartwheel.cluster.stream.Refills;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -84,6 +86,8 @@ public final class FullCopies implements Refills {
 
   /** The replicas by their places in the share. */
   private final Replica[] replicas;
+
+  private volatile BitSet fetched = new BitSet();
 
   /**
    * @param nextGeneration begins one for the exchanges of a partition, and returns it
@@ -225,8 +229,25 @@ public final class FullCopies implements Refills {
     return cursorsOf(partition).values().stream().mapToDouble(Cursor::shareLeft).min().orElse(1);
   }
 
+  /** The partitions that need no fetching; from any thread. The caller must not change the set. */
+  BitSet fetched() {
+    return fetched;
+  }
+
+  /**
+   * @param table the one up to which {@link #onNewOwner} has been called; the ring's may be newer
+   */
+  void publishFetched(@Nullable PartitionTable table) {
+    BitSet now = new BitSet();
+    for (int i = 0; table != null && i < replicas.length; i++) {
+      int partition = share.partitionAt(i);
+      now.set(partition, table.entry(partition).isKeeper(ring.self()) && hasFetched(partition));
+    }
+    fetched = now;
+  }
+
   /** Whether the replica is not empty, or its stream from another owner has reached the end. */
-  boolean hasFetched(int partition) {
+  private boolean hasFetched(int partition) {
     return !isEmpty(partition) || (isOwn(partition) && shareToFetch(partition) == 0);
   }
 

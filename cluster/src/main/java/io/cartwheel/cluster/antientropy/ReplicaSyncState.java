@@ -59,13 +59,13 @@ public final class ReplicaSyncState implements InSyncState {
 
   /** As {@link io.cartwheel.cluster.shard.PeerHealth#hasFetched}; from any thread. */
   public boolean hasFetched(int partition) {
-    return of(partition).fetched().get(partition);
+    return of(partition).copies().fetched().get(partition);
   }
 
   /** All such partitions, as the bitmap of a heartbeat; from any thread. */
   public byte[] fetched() {
     BitSet all = new BitSet();
-    shards.forEach(shard -> all.or(shard.fetched()));
+    shards.forEach(shard -> all.or(shard.copies().fetched()));
     return all.toByteArray();
   }
 

@@ -112,9 +112,6 @@ public final class ShardSyncState {
   /** How many own replicas are not current; written only on this loop, read from any thread. */
   private volatile int notCurrent;
 
-  /** The partitions that need no fetching, by {@link #table}. Replaced, and never changed. */
-  private volatile BitSet fetched = new BitSet();
-
   /** Set once {@link #notCurrent} has been counted by a table. */
   private volatile boolean isCounted;
 
@@ -269,24 +266,8 @@ public final class ShardSyncState {
         look(i);
       }
     }
-    publishFetched();
+    copies.publishFetched(table);
     lastTickNanos = clock.monotonicNanos();
-  }
-
-  /** From any thread; the caller must not change the set. */
-  BitSet fetched() {
-    return fetched;
-  }
-
-  private void publishFetched() {
-    BitSet now = new BitSet();
-    for (int i = 0; table != null && i < replicas.length; i++) {
-      int partition = share.partitionAt(i);
-      if (table.entry(partition).isKeeper(ring.self()) && copies.hasFetched(partition)) {
-        now.set(partition);
-      }
-    }
-    fetched = now;
   }
 
   private void followStalledPeers() {
@@ -334,7 +315,7 @@ public final class ShardSyncState {
       }
     }
     isCounted = now != null;
-    publishFetched();
+    copies.publishFetched(table);
   }
 
   private boolean isNew(PartitionTable.Entry now, PartitionTable.Entry before) {
