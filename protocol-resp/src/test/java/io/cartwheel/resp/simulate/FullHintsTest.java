@@ -27,13 +27,16 @@ class FullHintsTest extends GatewayFixture {
   private SimulatedNode gateway;
   private int keys;
 
-  private void startWithDead(int... dead) {
+  private void startWithADeadMember(long hintAgeMillis) {
     prepare(5);
-    simulation.nodes.forEach(member -> member.limitHints(HINT_BYTES));
+    for (SimulatedNode member : simulation.nodes) {
+      member.dropHintsAfter(hintAgeMillis);
+      member.limitHints(HINT_BYTES);
+    }
     simulation.startSteadyAt(Consistency.TRANSACTIONAL);
     gateway = startGateway();
     pass(1_000);
-    IntStream.of(dead).forEach(index -> member(index).kill());
+    member(2).kill();
     pass(5_000);
   }
 
@@ -59,7 +62,8 @@ class FullHintsTest extends GatewayFixture {
 
   @Test
   void deadMember_holdsUpNoWrite_andCatchesUp() {
-    startWithDead(2);
+    // So the hints fill up, expire, and fill up again.
+    startWithADeadMember(7_000);
     InlineClient client = at(gateway);
 
     for (int round = 0; round < 4; round++) {
@@ -85,7 +89,7 @@ class FullHintsTest extends GatewayFixture {
    */
   @Test
   void writeThatNeedsAFullFallback_isRefusedBeforeItCommits() {
-    startWithDead(2);
+    startWithADeadMember(3_600_000);
     InlineClient client = at(gateway);
     writePromptly(client, 300);
     member(3).kill();
