@@ -169,6 +169,11 @@ public final class FrontEnd {
     return acl;
   }
 
+  /** For tests, each on its loop. */
+  List<SessionScheduler> schedulers() {
+    return shares;
+  }
+
   /** What the commands use. */
   public Services services() {
     return services;

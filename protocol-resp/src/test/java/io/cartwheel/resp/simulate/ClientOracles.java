@@ -2,9 +2,11 @@ package io.cartwheel.resp.simulate;
 
 import io.cartwheel.cluster.memory.MemoryUse;
 import io.cartwheel.cluster.node.NodeProbe;
+import io.cartwheel.resp.server.FrontEndProbe;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -34,6 +36,12 @@ final class ClientOracles {
         throw new AssertionError("no answer on " + connection);
       }
     }
+    // A node wakes a stuck session after a second, which would hide the hang from its client.
+    for (SimulatedNode node : nodes(first).toList()) {
+      if (node.total("connections.stuck") > 0) {
+        throw new AssertionError("no answer on a stuck connection to " + node);
+      }
+    }
     first.time.afterMillis(PERIOD_MILLIS, () -> demandAnswers(first));
   }
 
@@ -45,13 +53,16 @@ final class ClientOracles {
     first.sites.forEach(site -> site.clients.setAway(false));
   }
 
+  private static Stream<SimulatedNode> nodes(Simulation first) {
+    return first.sites.stream().flatMap(site -> site.allNodes().stream());
+  }
+
   private static List<Connection> connections(Simulation first) {
     return first.sites.stream().flatMap(site -> site.connections.stream()).toList();
   }
 
   private static @Nullable String holdings(Simulation first) {
-    return first.sites.stream()
-        .flatMap(site -> site.allNodes().stream())
+    return nodes(first)
         .flatMap(node -> holdings(node).map(held -> held + " at " + node))
         .findFirst()
         .orElse(null);
@@ -63,6 +74,10 @@ final class ClientOracles {
             .map(use -> "memory." + use.name().toLowerCase(Locale.ROOT) + ".used")
             .filter(metric -> node.gauge(metric) != 0)
             .map(metric -> node.gauge(metric) + " bytes of " + metric);
-    return Stream.concat(memory, Stream.ofNullable(NodeProbe.holdings(node.process().node())));
+    Stream<@Nullable String> others =
+        Stream.of(
+            NodeProbe.holdings(node.process().node()),
+            FrontEndProbe.holdings(node.process().frontEnd()));
+    return Stream.concat(memory, others.filter(Objects::nonNull));
   }
 }

@@ -142,6 +142,19 @@ class CommandMutantTest {
     }
   }
 
+  /** Ends at the first failure, unlike the combined simulation's own test. */
+  @Test
+  @Tag("long")
+  void combinedFeatures_answerEveryCommand() throws IOException {
+    for (int seed = 0; seed < Pairs.SEEDS_FOR_ALL; seed++) {
+      try {
+        CombinedRun.run(Combination.of(seed), Files.createTempDirectory(directory, "seed"), false);
+      } catch (AssertionError failure) {
+        throw new AssertionError("seed " + seed + ": " + failure.getMessage(), failure);
+      }
+    }
+  }
+
   private void run(String workload) throws IOException {
     run(workload, Consistency.EVENTUAL);
   }

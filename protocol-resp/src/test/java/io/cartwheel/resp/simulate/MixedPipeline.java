@@ -68,8 +68,11 @@ final class MixedPipeline {
   /** Runs of similar commands, as applications send them, until one of the limits is reached. */
   List<Step> next(int maxCommands, int maxBytes) {
     List<Step> steps = new ArrayList<>();
+    if (values == 0) {
+      Collections.addAll(steps, set(anyString()), set(anyString()), push(), setFields());
+    }
     for (long bytes = 0; steps.size() < maxCommands && bytes < maxBytes; ) {
-      int kind = random.nextInt(12);
+      int kind = random.nextInt(14);
       for (int left = Sizes.upTo(MAX_RUN, random); left > 0 && bytes < maxBytes; left--) {
         for (Step step : draw(kind)) {
           steps.add(step);
@@ -89,13 +92,13 @@ final class MixedPipeline {
     return switch (kind) {
       case 0, 1 -> List.of(set(key));
       case 2 -> List.of(get(key));
-      case 3 -> List.of(get(key), expire(key));
-      case 4 -> List.of(mget());
-      case 5 -> List.of(list.size() > MAX_ELEMENTS ? trim() : push());
-      case 6 -> List.of(hash.size() > MAX_ELEMENTS ? deleteHash() : setFields());
-      case 7, 8 -> List.of(random.nextBoolean() ? range() : allFields());
-      case 9 -> transaction();
-      case 10 -> List.of(scripted(anyOnOneKey()));
+      case 3, 4 -> List.of(get(key), expire(key));
+      case 5 -> List.of(mget());
+      case 6 -> List.of(list.size() > MAX_ELEMENTS ? trim() : push());
+      case 7 -> List.of(hash.size() > MAX_ELEMENTS ? deleteHash() : setFields());
+      case 8, 9, 10 -> List.of(random.nextBoolean() ? range() : allFields());
+      case 11 -> transaction();
+      case 12 -> List.of(scripted(anyOnOneKey()));
       default -> List.of(withoutData());
     };
   }

@@ -1,9 +1,11 @@
 package io.cartwheel.resp.simulate;
 
+import io.cartwheel.cluster.environment.Countdown;
 import io.cartwheel.resp.simulate.MixedPipeline.Step;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +32,7 @@ final class MixedPipelineWorkload implements Workload {
   /**
    * The proportions of one client.
    *
+   * @param socketBytes the least that its sockets hold
    * @param pipelineBytes of the commands and replies together, about
    * @param turns it sends a pipeline in one of so many of its turns
    */
@@ -38,11 +41,23 @@ final class MixedPipelineWorkload implements Workload {
   /** The last one has long words and replies even at the thresholds of production. */
   private static final List<Scale> SCALES =
       List.of(
-          new Scale(128, 128, 4 << 10, 1),
-          new Scale(2 << 10, 4 << 10, 48 << 10, 2),
-          new Scale(32 << 10, 96 << 10, 768 << 10, 4));
+          new Scale(128, 256, 8 << 10, 1),
+          new Scale(1 << 10, 4 << 10, 48 << 10, 2),
+          new Scale(16 << 10, 96 << 10, 768 << 10, 4));
+
+  /** A client that leaves must fill new keys afterwards, so it does that less often. */
+  private static final List<Habit> HABITS =
+      List.of(
+          Habit.PROMPT,
+          Habit.PROMPT,
+          Habit.SLOW,
+          Habit.WRITES_FIRST,
+          Habit.WRITES_FIRST,
+          Habit.LEAVES);
 
   private static final int MAX_COMMANDS = 32;
+  private static final String CROWDED = "mixed:crowded";
+  private static final int CROWD = 3;
 
   /** Longer than the tick at which a session looks whether its client reads. */
   private static final long LONG_REST_NANOS = 250_000_000;
@@ -51,17 +66,46 @@ final class MixedPipelineWorkload implements Workload {
 
   private final Simulation simulation;
   private final SplittableRandom random;
+  private final List<Call> adds = new ArrayList<>();
   private int models;
 
   MixedPipelineWorkload(Simulation simulation) {
     this.simulation = simulation;
     this.random = simulation.random;
     SCALES.forEach(scale -> simulation.clients.add(1, new Client(scale)));
+    simulation.clients.add(1, this::addTogether);
   }
 
-  /** Each reply was judged when it came. */
+  /** Writes of several connections queue up at one key, which those of a pipeline never do. */
+  private void addTogether(Connection leader, Runnable done) {
+    Countdown left = new Countdown();
+    for (int i = 0; i < CROWD; i++) {
+      Connection connection = leader.neighbour();
+      Call add = new Call("SADD", CROWDED, adds.size() + ".".repeat(Sizes.upTo(200, random)));
+      adds.add(add);
+      Runnable ended = left.add();
+      connection.send(
+          add,
+          () -> {
+            if (connection != leader) {
+              connection.reset();
+            }
+            ended.run();
+          });
+    }
+    left.whenEnded(done);
+  }
+
+  /** The pipelines' replies were judged as they came. */
   @Override
-  public void check() {}
+  public void check() {
+    Set<String> members = Set.copyOf(simulation.query("SMEMBERS", CROWDED).texts());
+    for (Call add : adds) {
+      if (members.contains(add.words.get(2)) ? add.isRefused() : add.isAcknowledged()) {
+        throw new AssertionError(CROWDED + " contradicts " + add);
+      }
+    }
+  }
 
   private final class Client implements Clients.Operation, BoundedSocket.Reader {
     private final Scale scale;
@@ -84,14 +128,14 @@ final class MixedPipelineWorkload implements Workload {
     @Override
     public void run(Connection usual, Runnable done) {
       if (connection == null || !connection.isOpen()) {
-        connection = usual.bounded(scale.socketBytes, this);
+        connection = usual.bounded(scale.socketBytes << random.nextInt(4), this);
       }
       if (connection == null || random.nextInt(scale.turns) > 0) {
         done.run();
         return;
       }
       List<Step> steps = model.next(random.nextInt(1, MAX_COMMANDS), scale.pipelineBytes);
-      habit = simulation.any(List.of(Habit.values()));
+      habit = simulation.any(HABITS);
       long replyBytes =
           steps.stream().flatMap(step -> step.expected().stream()).mapToLong(String::length).sum();
       bytesToLeave = random.nextLong(replyBytes + 1);

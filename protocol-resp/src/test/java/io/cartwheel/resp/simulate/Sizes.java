@@ -37,6 +37,10 @@ record Sizes(Map<Enum<?>, Integer> tiny) {
           .flatMap(Stream::of)
           .toList();
 
+  /** These are tiny less often, because they leave no pipeline for the others to act on. */
+  private static final Set<Enum<?>> THROTTLES =
+      Set.of(SessionThreshold.PENDING_COMMANDS, SessionThreshold.PENDING_BYTES);
+
   private static final int MAX_TINY_COUNT = 12;
   private static final int MAX_TINY_BYTES = 4 << 10;
 
@@ -48,7 +52,7 @@ record Sizes(Map<Enum<?>, Integer> tiny) {
     for (Enum<?> name : ALL) {
       // Each has a stream of its own, so that a new threshold changes none of the others.
       SplittableRandom own = new SplittableRandom(name.name().hashCode() + salt);
-      if (own.nextInt(3) < thirds) {
+      if (own.nextInt(THROTTLES.contains(name) ? 12 : 3) < thirds) {
         tiny.put(name, drawValue(name, own));
       }
     }

@@ -3,6 +3,7 @@ package io.cartwheel.resp.server.dispatch;
 import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.request.SingleStep;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.threshold.Thresholds;
 import io.cartwheel.resp.command.CommandSpec.Order;
 import io.cartwheel.resp.server.flow.SessionThreshold;
 import java.util.ArrayList;
@@ -15,9 +16,6 @@ import org.jspecify.annotations.Nullable;
  * locks, or replaces a long chain of waits.
  */
 final class BatchRules {
-  static final int MAX_COMMANDS = 128;
-  static final int MAX_BYTES = 256 << 10;
-
   /** Of the values that a batch is expected to answer with, and those that have yet to leave. */
   private static final int MAX_REPLY_BYTES = 256 << 10;
 
@@ -88,7 +86,10 @@ final class BatchRules {
 
   /** The oldest command, and those after it that could run with it. */
   static List<PendingCall> candidates(
-      PendingCall oldest, SessionReplies replies, ValueEstimate estimate) {
+      PendingCall oldest,
+      SessionReplies replies,
+      ValueEstimate estimate,
+      Thresholds<SessionThreshold> thresholds) {
     List<PendingCall> calls = new ArrayList<>(List.of(oldest));
     long valueBytes = estimate.recentBytesOr(0);
     long replyBytes = replies.backlogBytes();
@@ -100,8 +101,8 @@ final class BatchRules {
       boolean lacksRoom =
           call.answersValues
               && (replyBytes > MAX_REPLY_BYTES
-                  || valueBytes > SessionThreshold.LONG_REPLY_BYTES.standard());
-      if (calls.size() == MAX_COMMANDS || bytes > MAX_BYTES || lacksRoom || !fits(call)) {
+                  || thresholds.get(SessionThreshold.LONG_REPLY_BYTES).isExceededBy(valueBytes));
+      if (isTooLarge(calls.size() + 1, bytes, thresholds) || lacksRoom || !fits(call)) {
         break;
       }
       // The question for its supply may wait at a lock, which must not hold up earlier commands.
@@ -111,6 +112,11 @@ final class BatchRules {
       calls.add(call);
     }
     return calls;
+  }
+
+  static boolean isTooLarge(int commands, long bytes, Thresholds<SessionThreshold> thresholds) {
+    return thresholds.get(SessionThreshold.BATCH_COMMANDS).isExceededBy(commands)
+        || thresholds.get(SessionThreshold.BATCH_BYTES).isExceededBy(bytes);
   }
 
   /** How many of the first candidates are best run together; 1 if no batch pays. */

@@ -167,10 +167,9 @@ final class ConnectionBatch {
    */
   void admitScripts() {
     while (builder.mayGrow()
-        && members.size() < BatchRules.MAX_COMMANDS
         && members.get(members.size() - 1).call().next instanceof PendingCall next
         && next.spec().order() == Order.SCRIPT
-        && bytes + next.bytes <= BatchRules.MAX_BYTES
+        && !BatchRules.isTooLarge(members.size() + 1, bytes + next.bytes, scheduler.thresholds)
         && BatchRules.fits(next)
         && builder.usesAnyOf(next.keys())) {
       BatchMember member = BatchMember.of(next);

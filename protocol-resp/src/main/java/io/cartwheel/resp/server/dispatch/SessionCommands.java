@@ -115,8 +115,8 @@ public final class SessionCommands {
 
   /** Whether more commands should be parsed before this one begins, since they may join it. */
   public boolean awaitsCompany(PendingCall next) {
-    return (order.size() == 1 || (order.hasWaiting() && order.size() < BatchRules.MAX_COMMANDS))
-        && mayLeadBatch(next);
+    int most = scheduler.thresholds.get(SessionThreshold.BATCH_COMMANDS).value();
+    return (order.size() == 1 || (order.hasWaiting() && order.size() < most)) && mayLeadBatch(next);
   }
 
   /** Whether this script or transaction, which may publish, has to wait for earlier messages. */
@@ -139,7 +139,8 @@ public final class SessionCommands {
     if (!(order.hasWaiting() || next.order() == Order.SCRIPT) || !mayLeadBatch(next)) {
       return false;
     }
-    List<PendingCall> candidates = BatchRules.candidates(next, replies, running.estimate);
+    List<PendingCall> candidates =
+        BatchRules.candidates(next, replies, running.estimate, scheduler.thresholds);
     batch = ConnectionBatch.of(running, scheduler, candidates, onBatchEnded);
     if (batch == null) {
       return false;

@@ -29,12 +29,6 @@ public final class SessionScheduler {
    */
   private static final int IN_A_ROW = 16;
 
-  /**
-   * How much the long commands under way may move together, unless there is only one: more would
-   * just wait on its way between the nodes, and run out of time there. Short ones pass them.
-   */
-  private static final int LONG_BYTES = 4 << 20;
-
   /** If values have been larger than this lately, each session begins one command at a time. */
   private static final int LARGE_VALUE_BYTES = 64 * 1024;
 
@@ -179,6 +173,15 @@ public final class SessionScheduler {
     budget.count(changeBytes);
   }
 
+  /** Whether it has no session, and no command of one is under way or waits for its turn. */
+  public boolean isIdle() {
+    return members.isEmpty()
+        && commands == 0
+        && longBytes == 0
+        && held.isEmpty()
+        && heldLong.isEmpty();
+  }
+
   /** Whether one more command may begin. */
   public boolean mayBegin() {
     return commands == 0 || commands - stalled.count() < limiter.size();
@@ -186,7 +189,11 @@ public final class SessionScheduler {
 
   /** Whether one more command may begin that moves this much; 0 if it is not long. */
   public boolean mayBeginLong(long itsLongBytes) {
-    return itsLongBytes == 0 || longBytes == 0 || longBytes + itsLongBytes <= LONG_BYTES;
+    return itsLongBytes == 0
+        || longBytes == 0
+        || !thresholds
+            .get(SessionThreshold.LONG_COMMANDS_BYTES)
+            .isExceededBy(longBytes + itsLongBytes);
   }
 
   /**

@@ -22,7 +22,16 @@ public enum SessionThreshold implements Thresholds.Name {
   /** A longer reply is kept only if it fits the clients' memory. */
   LONG_REPLY_BYTES(RespDecoder.LONG_WORD_BYTES),
   /** The values of a larger array are not gathered: they are read as the client takes them. */
-  GATHERED_BYTES(2 << 20);
+  GATHERED_BYTES(2 << 20),
+  /** So many commands of a pipeline run as one batch. */
+  BATCH_COMMANDS(128),
+  /** The same for the size of these commands together. */
+  BATCH_BYTES(256 << 10),
+  /**
+   * How much a loop's long commands may move together, unless there is only one: more would just
+   * wait on its way between the nodes, and run out of time there. Short ones pass them.
+   */
+  LONG_COMMANDS_BYTES(4 << 20);
 
   public static final Thresholds<SessionThreshold> STANDARD =
       Thresholds.standard(SessionThreshold.class);
