@@ -14,9 +14,9 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import java.util.function.ToIntFunction;
 
 /**
@@ -36,6 +36,15 @@ final class Sweep {
    */
   private static final int SMALL_ROWS = 256;
 
+  /** Is told when the sweep has ended. */
+  interface Done {
+    /**
+     * @param deadLeft the approximate number of dead rows that remain
+     * @param workedNanos how long it took, without its waits for readers
+     */
+    void onEnded(long deadLeft, long workedNanos);
+  }
+
   private final OpenKey open;
   private final Walker.Pass pass;
   private final boolean isSmall;
@@ -43,20 +52,21 @@ final class Sweep {
   private final long abandonedPages;
   private final BooleanSupplier mustWait;
   private final BooleanSupplier isUrgent;
-  private final LongConsumer onEnded;
+  private final Done ended;
+  private final long begunNanos;
+  private long waitedNanos;
   private long deadLeft;
 
   /**
    * @param mustWait whether a snapshot still needs the dead rows
    * @param isUrgent whether the sweep skips its rests
-   * @param onEnded gets the approximate number of dead rows that remain
    */
   Sweep(
       OpenKey open,
       ElementIndex index,
       BooleanSupplier mustWait,
       BooleanSupplier isUrgent,
-      LongConsumer onEnded) {
+      Done ended) {
     this.open = open;
     this.pass = open.ports.walker().newPass();
     this.isSmall = index.dead() + index.live() < SMALL_ROWS;
@@ -64,7 +74,8 @@ final class Sweep {
     this.abandonedPages = index.abandonedPages();
     this.mustWait = mustWait;
     this.isUrgent = isUrgent;
-    this.onEnded = onEnded;
+    this.ended = ended;
+    this.begunNanos = open.ports.shard().nanos();
     this.deadLeft = index.dead();
   }
 
@@ -92,10 +103,15 @@ final class Sweep {
 
   private void afterReaders(Runnable next) {
     if (mustWait.getAsBoolean() || open.pages.isFetchingBelow(abandonedPages)) {
+      waitedNanos += TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS);
       open.ports.loop().schedule(POLL_MILLIS, () -> afterReaders(next));
     } else {
       next.run();
     }
+  }
+
+  private long workedNanos() {
+    return Math.max(0, open.ports.shard().nanos() - begunNanos - waitedNanos);
   }
 
   private void pagesFrom(long number) {
@@ -166,6 +182,6 @@ final class Sweep {
       index.onSwept(context.floor(), abandonedPages);
       open.onChanged();
     }
-    onEnded.accept(Math.max(0, deadLeft));
+    ended.onEnded(Math.max(0, deadLeft), workedNanos());
   }
 }

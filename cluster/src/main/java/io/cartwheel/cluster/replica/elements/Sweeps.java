@@ -68,18 +68,17 @@ final class Sweeps {
 
   private void start(PinnedKey held, ElementIndex index, int weight) {
     Frontier floor = index.context().floor();
-    long begunNanos = ports.shard().nanos();
     new Sweep(
             held.open,
             index,
             () -> held.snapshots.isAnyBelow(floor),
             () -> held.isSweepUrgent,
-            deadLeft -> {
+            (deadLeft, workedNanos) -> {
               held.sweptBelow = floor;
               held.isSweepUrgent = false;
               held.sweptDead = deadLeft;
               long nowNanos = ports.shard().nanos();
-              held.restsUntilNanos = nowNanos + REST_FACTOR * (nowNanos - begunNanos);
+              held.restsUntilNanos = nowNanos + REST_FACTOR * workedNanos;
               held.justSweptUntilNanos = nowNanos + JUST_SWEPT_NANOS;
               running.remove(held);
               runningWeight -= weight;
