@@ -200,6 +200,11 @@ public final class NodeBus implements ClusterBus {
     inbox.listener().onChanged(key, null);
   }
 
+  /** Whether a blocked client has a place at this node; for tests, while the loops stand still. */
+  public boolean hasBlockedClients() {
+    return parts.stream().anyMatch(part -> !part.lines.isEmpty());
+  }
+
   private ShardNotices partOf(Key key) {
     return partAt(key.position());
   }

@@ -19,7 +19,6 @@ import io.cartwheel.cluster.ring.ClusterLimits;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.Promise;
 import io.cartwheel.cluster.shard.Ring;
-import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.shard.Shards;
 import io.cartwheel.cluster.state.NodeState;
 import io.cartwheel.cluster.transport.Network;
@@ -237,9 +236,9 @@ public final class Node {
     return data.replica.rows(shard);
   }
 
-  /** For tests, each on its loop. */
-  List<Shard> shards() {
-    return data.shards;
+  /** For tests that nothing is left behind. */
+  RequestServices requests() {
+    return services.requests;
   }
 
   /** Which of its replicas are current; for tests, on the loop of the partition's shard. */

@@ -29,6 +29,8 @@ public enum ClusterThreshold implements Thresholds.Name {
   COMMIT_SLICE_BYTES(128 << 10),
   /** A commit record travels and is stored in chunks of about this size. */
   COMMIT_CHUNK_BYTES(256 << 10),
+  /** A record's shares are delivered side by side while their slices are smaller than this. */
+  DELIVERY_BYTES(1 << 20),
   /** A batch of published messages and events takes no further one once it is this long. */
   EVENT_BATCH_BYTES(256 << 10);
 

@@ -27,8 +27,10 @@ public final class NodeProbe {
 
   /** What the node holds for clients' requests, other than memory, in words; null for nothing. */
   public static String holdings(Node node) {
-    if (!node.shards().stream().allMatch(shard -> shard.locks().isEmpty())) {
-      return "locks";
+    if (!node.requests().transactions.isIdle()) {
+      return "locks, or places in the lines for them";
+    } else if (node.requests().notices.hasBlockedClients()) {
+      return "places of blocked clients";
     }
     return leftovers(node);
   }

@@ -18,9 +18,12 @@ final class ClientOracles {
   /** Several times the longest that a request waits for a failed node. */
   private static final long ANSWER_NANOS = 15_000_000_000L;
 
+  /** Less than a snapshot's lifetime, so that a forgotten release does not pass as its expiry. */
+  private static final long RELEASE_MILLIS = 40_000;
+
   private static final int PERIOD_MILLIS = 1_000;
 
-  /** The other budgets outlast requests by design. */
+  /** Answers for duplicate messages and tracked keys outlast their requests by design. */
   private static final Set<MemoryUse> OF_REQUESTS =
       EnumSet.complementOf(EnumSet.of(MemoryUse.ANSWERS, MemoryUse.TRACKING));
 
@@ -49,7 +52,8 @@ final class ClientOracles {
   static void demandNothingLeft(Simulation first) {
     first.sites.forEach(site -> site.clients.setAway(true));
     connections(first).forEach(Connection::reset);
-    first.await(() -> "release of " + holdings(first), () -> holdings(first) == null);
+    first.await(
+        () -> "release of " + holdings(first), () -> holdings(first) == null, RELEASE_MILLIS);
     first.sites.forEach(site -> site.clients.setAway(false));
   }
 

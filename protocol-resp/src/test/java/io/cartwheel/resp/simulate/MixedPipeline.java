@@ -83,6 +83,11 @@ final class MixedPipeline {
     return steps;
   }
 
+  /** Writes to both collections, whatever they hold. The model no longer applies afterwards. */
+  List<Call> lastWrites() {
+    return List.of(push().call, setFields().call);
+  }
+
   private static long bytesOf(List<String> words) {
     return words.stream().mapToLong(String::length).sum();
   }

@@ -55,6 +55,8 @@ final class MixedPipelineWorkload implements Workload {
           Habit.WRITES_FIRST,
           Habit.LEAVES);
 
+  static final String LEFT = "clients that left within their replies";
+
   private static final int MAX_COMMANDS = 32;
   private static final String CROWDED = "mixed:crowded";
   private static final int CROWD = 3;
@@ -142,7 +144,7 @@ final class MixedPipelineWorkload implements Workload {
       connection.send(
           steps.stream().map(Step::call).toList(),
           () -> {
-            judge(steps);
+            judge(steps, usual);
             habit = Habit.PROMPT;
             done.run();
           });
@@ -157,7 +159,7 @@ final class MixedPipelineWorkload implements Workload {
     public long restNanosAfter(int bytes) {
       bytesToLeave -= bytes;
       if (habit == Habit.LEAVES && bytesToLeave < 0 && connection != null) {
-        simulation.count("clients that left within their replies");
+        simulation.count(LEFT);
         connection.leave();
       }
       return habit != Habit.SLOW
@@ -166,11 +168,15 @@ final class MixedPipelineWorkload implements Workload {
     }
 
     /** After a command that may not have had its effect, the client goes on with new keys. */
-    private void judge(List<Step> steps) {
+    private void judge(List<Step> steps, Connection usual) {
       for (Step step : steps) {
         Call call = step.call();
         history.add(call);
         if (!call.isAcknowledged() || call.hasFaultError() || isExcusedAnomaly(step)) {
+          if (call.healthy) {
+            // A snapshot that the node has failed to release takes memory once its key changes.
+            usual.send(model.lastWrites(), () -> {});
+          }
           model = newModel();
           return;
         }

@@ -8,6 +8,7 @@ import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.node.Node;
 import io.cartwheel.cluster.node.NodeProbe;
 import io.cartwheel.cluster.ring.Consistency;
+import io.cartwheel.cluster.threshold.ClusterThreshold;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -39,6 +40,9 @@ final class Simulation {
 
   private static final long LIMIT_MILLIS = 60_000;
   private static final long POLL_MILLIS = 20;
+
+  /** The longest that a coordinator keeps a snapshot that nobody reads. */
+  private static final long SNAPSHOT_MILLIS = 120_000;
 
   final Setup setup;
   final SimulatedTime time;
@@ -298,12 +302,28 @@ final class Simulation {
   }
 
   void await(Supplier<String> what, BooleanSupplier condition) {
+    await(what, condition, LIMIT_MILLIS);
+  }
+
+  void await(Supplier<String> what, BooleanSupplier condition, long limitMillis) {
     for (long waited = 0; !condition.getAsBoolean(); waited += POLL_MILLIS) {
-      if (waited >= LIMIT_MILLIS) {
-        throw new AssertionError("no " + what.get() + " within " + LIMIT_MILLIS + " ms");
+      if (waited >= limitMillis + (mayOrphanSnapshots() ? SNAPSHOT_MILLIS : 0)) {
+        throw new AssertionError("no " + what.get() + " within " + waited + " ms");
       }
       time.advanceMillis(POLL_MILLIS);
     }
+  }
+
+  /**
+   * Whether a fault or a move can cost a paged reply the message that releases its snapshot. Until
+   * that expires, it holds memory, and keeps deleted elements at one replica.
+   */
+  private boolean mayOrphanSnapshots() {
+    boolean hasTinyPages =
+        Stream.of(ClusterThreshold.PAGE_ELEMENTS, ClusterThreshold.PAGE_BYTES)
+            .anyMatch(page -> nodes.get(0).clusterThresholds.get(page).value() < page.standard());
+    return hasTinyPages
+        && (hasLastingFault || sites.stream().anyMatch(site -> !site.setup.faults().isEmpty()));
   }
 
   /** Only the length enters the trace: a script travels with a truly random seed for Lua. */

@@ -153,6 +153,11 @@ public final class BlockedClients implements BlockingQueues {
     this.freeBytes = budgetBytes;
   }
 
+  /** Whether no client has a place in any line. */
+  public boolean isEmpty() {
+    return byPlace.isEmpty() && byKey.isEmpty();
+  }
+
   @Override
   public boolean isTurnOf(Claim claim, Line line, long supply) {
     Queue queue = byKey.getOrDefault(line.key(), Map.of()).get(line);

@@ -163,6 +163,11 @@ public final class Transactions implements TransactionRoute {
         .toList();
   }
 
+  /** Whether no transaction holds or awaits anything; for tests, while the loops stand still. */
+  public boolean isIdle() {
+    return scheduler.isIdle() && shards.stream().allMatch(shard -> shard.locks().isIdle());
+  }
+
   /** Gives up the locks that only lost witnesses could decide, and tells of how many keys. */
   public void unblock(IntConsumer done) {
     unblockFrom(0, 0, done);

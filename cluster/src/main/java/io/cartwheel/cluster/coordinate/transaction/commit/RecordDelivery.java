@@ -14,6 +14,8 @@ import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.Quorum;
+import io.cartwheel.cluster.threshold.ClusterThreshold;
+import io.cartwheel.cluster.threshold.Threshold;
 import io.cartwheel.cluster.version.RequestId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -35,9 +37,6 @@ public final class RecordDelivery extends Operation {
    * An owner is replaced after so many request timeouts without progress, or later if it is busy.
    */
   private static final int PATIENCE = 2;
-
-  /** Shares are delivered side by side while their slices together are smaller than this. */
-  private static final int WINDOW_BYTES = 1 << 20;
 
   /** Is told how far it has come. */
   public interface Listener {
@@ -121,7 +120,8 @@ public final class RecordDelivery extends Operation {
   }
 
   private void advance() {
-    while (!waiting.isEmpty() && runningBytes < WINDOW_BYTES) {
+    Threshold window = shard.thresholds().get(ClusterThreshold.DELIVERY_BYTES);
+    while (!waiting.isEmpty() && !window.isReachedBy(runningBytes)) {
       CommitRecord.Share share = waiting.remove();
       if (share.hasRows()) {
         ShareDelivery delivery = new ShareDelivery(share);

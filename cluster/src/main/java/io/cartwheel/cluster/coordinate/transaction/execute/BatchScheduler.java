@@ -211,6 +211,11 @@ public final class BatchScheduler {
   }
 
   /** The caller's, if it runs on one. */
+  /** Whether no transaction runs or waits for its turn, and no client has a reservation. */
+  public synchronized boolean isIdle() {
+    return lanes.isEmpty() && waiting == 0 && reservations.isEmpty();
+  }
+
   private synchronized ExecutorShard nearestShard() {
     for (ExecutorShard executor : shards) {
       if (executor.shard().loop().inLoop()) {

@@ -51,6 +51,10 @@ final class AbsentWaiters {
             });
   }
 
+  boolean isEmpty() {
+    return oldest.isEmpty();
+  }
+
   /** Whether an older attempt is about to ask for the key again. */
   boolean holdsOff(Lock asked) {
     Lock absent = oldest.isEmpty() ? null : oldest.get(asked.key());

@@ -177,6 +177,11 @@ public final class LockManager {
     return holders.unblock();
   }
 
+  /** Whether no key is locked or reserved, and no attempt keeps a rank. */
+  public boolean isIdle() {
+    return shard.locks().isEmpty() && reserved.isEmpty() && absent.isEmpty();
+  }
+
   /** A free lock is taken between two writes of the key, after those that came before. */
   private void contend(LockRequest request) {
     Lock asked = request.asked;

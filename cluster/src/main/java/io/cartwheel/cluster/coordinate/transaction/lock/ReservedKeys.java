@@ -108,6 +108,10 @@ final class ReservedKeys {
     Objects.requireNonNull(lines.get(request.asked.key())).defer(request, retry);
   }
 
+  boolean isEmpty() {
+    return lines.isEmpty();
+  }
+
   private boolean hasRoomFor(Key key) {
     return bytes + 2 * bytesOf(key) <= MAX_BYTES;
   }
