@@ -108,6 +108,22 @@ class RefusedKeysTest extends BackupFixture {
   }
 
   @Test
+  void fullDisk_isAnnouncedByADryRun_andStopsTheRestore() throws IOException {
+    create(node());
+    Map<String, String> full =
+        Map.of("storage.engine", "memory-log", "node.min-free-disk", "1000000GB");
+    RedisConnection target = connect(new OneNode(temporary.resolve("full"), full));
+    while (!Replies.text(target.call("RING", "NODES")).contains("disk=low")) {
+      Retries.sleep(20);
+    }
+
+    dryRun(target, Mode.REPLACE);
+
+    assertTrue(notes.toString().contains("is nearly full"), notes::toString);
+    assertFails("MISCONF", () -> restore(target, Mode.REPLACE));
+  }
+
+  @Test
   void keysAreReadForTheCheck_onlyIfTheManifestCannotShowThatTheyFit() throws IOException {
     RedisConnection source = node();
     RedisConnection target = smallNode();

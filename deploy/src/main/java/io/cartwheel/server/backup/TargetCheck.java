@@ -39,7 +39,9 @@ final class TargetCheck {
     boolean defines = isBeginning && !run.isStarted() && options.selectsAll();
     Definitions definitions = selection.definitions();
     TargetLimits limits = TargetLimits.of(target);
+    List<Map<String, String>> members = members();
     requireRightToLoad();
+    warnOfLowDisks(members);
     if (defines && !run.skipped().contains(Kind.FUNCTIONS)) {
       requireShort("a library", definitions.libraries(), "functions", limits);
     }
@@ -53,7 +55,7 @@ final class TargetCheck {
             ? run.mode() == Mode.MERGE ? overlaid(source, present) : overlaid(present, source)
             : present;
     if (present.anyKey(planned, (from, to) -> to.isLinearizable() && !from.isLinearizable())) {
-      requireFitForLinearizable();
+      requireFitForLinearizable(members);
     }
     long nowMillis = ServerClock.of(target).askedMillis();
     UnfitKeys unfit =
@@ -75,6 +77,25 @@ final class TargetCheck {
     return all;
   }
 
+  /** Without the nodes that wait to join, whose lines do not tell whether they are reachable. */
+  private List<Map<String, String>> members() throws IOException {
+    return Replies.pairs(Replies.text(Retries.call(target, "RING", "NODES"))).stream()
+        .filter(node -> node.containsKey("reachable"))
+        .toList();
+  }
+
+  /** It is no reason to refuse: the other members may have room for a write quorum. */
+  private void warnOfLowDisks(List<Map<String, String>> members) {
+    for (Map<String, String> member : members) {
+      if ("low".equals(member.get("disk"))) {
+        listener.note(
+            "warning: the disk of "
+                + member.get("name")
+                + " is nearly full, which can stop the restore");
+      }
+    }
+  }
+
   /** A node checks the user's rights before it refuses the empty part. */
   private void requireRightToLoad() throws IOException {
     if (target.ask("RESTORER", "LOAD", options.prefix(), "KEEP", "") instanceof Reply.Error e
@@ -92,9 +113,7 @@ final class TargetCheck {
   }
 
   /** Only the engine of the node at hand is known here. The cluster checks all at the change. */
-  private void requireFitForLinearizable() throws IOException {
-    List<Map<String, String>> members =
-        Replies.pairs(Replies.text(Retries.call(target, "RING", "NODES")));
+  private void requireFitForLinearizable(List<Map<String, String>> members) throws IOException {
     Reply engine = Replies.items(Retries.call(target, "CONFIG", "GET", "storage.engine"), 2).get(1);
     if (Replies.text(engine).equals("memory")
         && members.stream().anyMatch(member -> "yes".equals(member.get("self")))) {
