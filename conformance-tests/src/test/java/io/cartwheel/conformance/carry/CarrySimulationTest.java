@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 @Tag("simulation")
 class CarrySimulationTest {
   private static final List<Carrier> CARRIERS =
-      List.of(new ExportCarrier(false), new ExportCarrier(true));
+      List.of(new BackupCarrier(), new ExportCarrier(false), new ExportCarrier(true));
 
   /** No module's class path has the tests of {@code protocol-resp}. */
   private static final Path SIMULATION = Path.of("../protocol-resp/target/test-classes");

@@ -49,6 +49,9 @@ public class FakeConfig implements ServerConfig {
   /** What a gateway was last offered. It has no effect here. */
   public volatile List<String> eventsOfMembers = List.of();
 
+  /** Further settings that CONFIG GET shows. They have no effect here. */
+  public volatile Map<String, String> shown = Map.of();
+
   private volatile Runnable afterSet = () -> {};
 
   @Override
@@ -58,7 +61,9 @@ public class FakeConfig implements ServerConfig {
 
   @Override
   public Map<String, String> all() {
-    return new TreeMap<>(Map.of("maxclients", Integer.toString(maxClients)));
+    Map<String, String> all = new TreeMap<>(shown);
+    all.put("maxclients", Integer.toString(maxClients));
+    return all;
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.cartwheel.resp.simulate;
 
 import io.cartwheel.cluster.kit.Carrier;
+import io.cartwheel.cluster.node.NodeSettings;
 import io.cartwheel.cluster.ring.Consistency;
 import java.io.Closeable;
 import java.io.IOException;
@@ -9,12 +10,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /** Has each tool copy the keys into a simulated cluster of its own, over {@link LoopbackPorts}. */
 @NullMarked
 final class ToolCopies implements Copies, Closeable {
+  private static final int TARGET_SIBLINGS = 1;
+
   private final List<Carrier> carriers;
   private final Path directory;
   private final LoopbackPorts ports = new LoopbackPorts();
@@ -43,9 +47,12 @@ final class ToolCopies implements Copies, Closeable {
   }
 
   private Copy make(Carrier carrier, Simulation source) throws IOException {
-    Setup setup = new Setup(source.setup.seed(), Setup.N, 1, Set.of(), true);
+    // With the same seed, both clusters would draw the same actors, which a stream's entries
+    // record.
+    Setup setup = new Setup(~source.setup.seed(), Setup.N, 1, Set.of(), true);
     Simulation target = Simulation.prepare(setup, Files.createTempDirectory(directory, "target"));
     try {
+      target.nodes.forEach(ToolCopies::prepareTarget);
       ports.open(target);
       target.startAt(Consistency.EVENTUAL);
       Path files = Files.createTempDirectory(directory, "tool");
@@ -67,6 +74,33 @@ final class ToolCopies implements Copies, Closeable {
     } finally {
       target.nodes.forEach(SimulatedNode::close);
     }
+  }
+
+  /**
+   * The target lets clients make no siblings. So the few that a run leaves are beyond its limit, as
+   * those of a long partition can be anywhere.
+   */
+  private static void prepareTarget(SimulatedNode node) {
+    NodeSettings.Limits usual = node.nodeLimits;
+    node.nodeLimits =
+        new NodeSettings.Limits(
+            usual.maxValueSizeBytes(),
+            usual.vectorEntries(),
+            TARGET_SIBLINGS,
+            usual.tombstoneGraceMillis(),
+            usual.clockToleranceMillis(),
+            usual.rowCacheBytes(),
+            usual.versionCacheBytes(),
+            usual.waitingBytes(),
+            usual.transactionBytes(),
+            usual.packing(),
+            usual.blocks());
+    node.config.shown =
+        Map.of(
+            "databases", Integer.toString(node.config.databases()),
+            "max-value-size", Long.toString(node.config.maxValueSizeBytes()),
+            "storage.engine", "simulated",
+            "version.sibling-limit", Integer.toString(TARGET_SIBLINGS));
   }
 
   @Override
