@@ -90,7 +90,7 @@ final class CarryOracle {
   }
 
   private static boolean hasExpired(@Nullable KeyView view, long nowMillis) {
-    return view != null && view.expiryMillis >= 0 && view.expiryMillis <= nowMillis;
+    return view != null && view.expiresBy(nowMillis);
   }
 
   /** Of one key with one of its copies. */

@@ -13,6 +13,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.NullMarked;
 
 /** All that clients can learn of a key, except for idle times and versions. */
@@ -31,6 +32,7 @@ final class KeyView {
 
   private static final String GROUPS = "groups";
   private static final String VALUE = "value";
+  private static final String FIELD_EXPIRIES = "expiries of fields";
   private static final List<String> TOTALS =
       List.of("last-generated-id", "max-deleted-entry-id", "entries-added");
 
@@ -55,7 +57,7 @@ final class KeyView {
   final Map<String, List<String>> aspects = new TreeMap<>();
 
   /** As PEXPIRETIME answers. */
-  final long expiryMillis;
+  private final long expiryMillis;
 
   private final String name;
 
@@ -111,6 +113,14 @@ final class KeyView {
     answer(cluster, views, KeyView::aboutDeliveries);
   }
 
+  /** Whether the key or one of its fields has expired by then, or has while it was read (-2). */
+  boolean expiresBy(long nowMillis) {
+    return LongStream.concat(
+            LongStream.of(expiryMillis),
+            aspects.getOrDefault(FIELD_EXPIRIES, List.of()).stream().mapToLong(Long::parseLong))
+        .anyMatch(millis -> millis != -1 && millis <= nowMillis);
+  }
+
   boolean is(String type) {
     return aspects.get(TYPE).equals(List.of(type));
   }
@@ -144,8 +154,8 @@ final class KeyView {
     List<Question> questions = new ArrayList<>();
     List<String> fields = aspects.getOrDefault("fields", List.of());
     if (!fields.isEmpty()) {
-      questions.add(
-          exactly("expiries of fields", "HPEXPIRETIME", name, "FIELDS", fields.size(), fields));
+      Call expiries = new Call("HPEXPIRETIME", name, "FIELDS", fields.size(), fields);
+      questions.add(new Question(FIELD_EXPIRIES, expiries, Call::texts));
     }
     for (String group : aspects.getOrDefault(GROUPS, List.of())) {
       Call consumers = new Call("XINFO", "CONSUMERS", name, group);
