@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @NullMarked
 @Tag("slow")
 class DistantHotKeyTest extends GatewayFixture {
-  private static final int FIELDS = 2_000;
+  private static final int FIELDS = 10_000;
   private static final int RUN_MILLIS = 8_000;
 
   /** A turn takes up to four round trips, and three gateways can be ahead of a request. */
@@ -107,14 +107,27 @@ class DistantHotKeyTest extends GatewayFixture {
     addAtEach(simulation.gateways.all, 0, command);
   }
 
-  private void addWritersOfLargeHash() {
+  /** A gateway fetches a page of its index for each write, and holds the lock meanwhile. */
+  private void createLargeHash() {
     at(simulation.gateways.all.get(0))
         .expect(
             IntStream.range(0, FIELDS)
                 .mapToObj(i -> "f" + i + " 1")
                 .collect(Collectors.joining(" ", "HSET big ", "")),
             ":" + FIELDS);
+  }
+
+  private void addWritersOfLargeHash() {
+    createLargeHash();
     addWriters(() -> "HINCRBY big f" + random.nextInt(FIELDS) + " 1");
+  }
+
+  private void addScriptsOnTwoSlots() {
+    createLargeHash();
+    addWriters(
+        () ->
+            "EVAL \"redis.call('HINCRBY', KEYS[1], ARGV[1], 1) return redis.call('INCR', KEYS[2])\" 2 big b f"
+                + random.nextInt(FIELDS));
   }
 
   private void run(int millis) {
@@ -148,9 +161,10 @@ class DistantHotKeyTest extends GatewayFixture {
   @ValueSource(strings = {"TRANSACTIONAL", "LINEARIZABLE"})
   void gets_waitAFewTurns(Consistency level) {
     startMachines(30, level);
-    addWriters(() -> "EVAL \"redis.call('INCR', 'a') return redis.call('INCR', KEYS[1])\" 1 b");
+    addScriptsOnTwoSlots();
     addAtEach(simulation.gateways.all, 50, () -> "GET b");
     addAtEach(simulation.nodes, 50, () -> "GET b");
+    addAtEach(simulation.gateways.all, 50, () -> "GET b R 3");
 
     assertAllWaitAFewTurns();
   }
@@ -158,9 +172,9 @@ class DistantHotKeyTest extends GatewayFixture {
   @Test
   void writesOfEventualKeys_waitAFewTurns() {
     startMachines(30, Consistency.EVENTUAL);
-    addWriters(
-        () -> "EVAL \"redis.call('INCR', KEYS[1]) return redis.call('INCR', KEYS[2])\" 2 a b");
+    addScriptsOnTwoSlots();
     addAtEach(simulation.gateways.all, 50, () -> "INCR b");
+    addAtEach(simulation.gateways.all, 50, () -> "HINCRBY big f1 1");
 
     assertAllWaitAFewTurns();
   }
