@@ -32,6 +32,7 @@ final class KeyView {
 
   private static final String GROUPS = "groups";
   private static final String VALUE = "value";
+  private static final String FIELDS = "fields";
   private static final String FIELD_EXPIRIES = "expiries of fields";
   private static final List<String> TOTALS =
       List.of("last-generated-id", "max-deleted-entry-id", "entries-added");
@@ -115,6 +116,10 @@ final class KeyView {
 
   /** Whether the key or one of its fields has expired by then, or has while it was read (-2). */
   boolean expiresBy(long nowMillis) {
+    if (is("hash") && aspects.get(FIELDS).isEmpty()) {
+      // Its last field has expired after TYPE was answered.
+      return true;
+    }
     return LongStream.concat(
             LongStream.of(expiryMillis),
             aspects.getOrDefault(FIELD_EXPIRIES, List.of()).stream().mapToLong(Long::parseLong))
@@ -135,7 +140,7 @@ final class KeyView {
       case "hash" ->
           List.of(
               new Question(VALUE, new Call("HGETALL", name), all -> pairs(all.texts())),
-              new Question("fields", new Call("HKEYS", name), KeyView::sorted));
+              new Question(FIELDS, new Call("HKEYS", name), KeyView::sorted));
       case "set" -> List.of(new Question(VALUE, new Call("SMEMBERS", name), KeyView::sorted));
       case "zset" -> List.of(exactly(VALUE, "ZRANGE", name, 0, -1, "WITHSCORES"));
       case "list" -> List.of(exactly(VALUE, "LRANGE", name, 0, -1));
@@ -152,7 +157,7 @@ final class KeyView {
 
   private List<Question> aboutParts() {
     List<Question> questions = new ArrayList<>();
-    List<String> fields = aspects.getOrDefault("fields", List.of());
+    List<String> fields = aspects.getOrDefault(FIELDS, List.of());
     if (!fields.isEmpty()) {
       Call expiries = new Call("HPEXPIRETIME", name, "FIELDS", fields.size(), fields);
       questions.add(new Question(FIELD_EXPIRIES, expiries, Call::texts));
