@@ -40,6 +40,7 @@ final class CombinedRun {
           "bloom",
           "blpop",
           "blmove",
+          "wake",
           "overwrite",
           "tracking",
           "messages",

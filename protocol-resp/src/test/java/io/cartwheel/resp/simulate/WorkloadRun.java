@@ -39,6 +39,7 @@ final class WorkloadRun {
               Map.entry("takeover", TakeoverWorkload::new),
               Map.entry("tracking", TrackingWorkload::new),
               Map.entry("messages", MessageWorkload::new),
+              Map.entry("wake", WakeWorkload::new),
               Map.entry("watch", WatchWorkload::new)));
 
   /** Those, and one that takes part only in runs whose data is copied at the end. */
