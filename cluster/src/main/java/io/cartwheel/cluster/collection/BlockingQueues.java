@@ -36,6 +36,13 @@ public interface BlockingQueues {
    */
   boolean isTurnOf(Claim claim, Line line, long supply);
 
+  /**
+   * Whether the place is new, and would take from the room that is kept for commands on few keys.
+   */
+  default boolean isShortOfRoomFor(Place place) {
+    return false;
+  }
+
   /** Runs the beginning of an admitted client's write, after those of the older clients. */
   default void inTurn(Turn turn, Runnable begin) {
     begin.run();

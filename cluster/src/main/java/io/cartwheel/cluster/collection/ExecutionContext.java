@@ -325,6 +325,11 @@ public final class ExecutionContext {
     return lines.isTurnOf(claim, line, supply);
   }
 
+  /** As {@link BlockingQueues#isShortOfRoomFor}. */
+  public boolean isShortOfRoomFor(BlockingQueues.Place place) {
+    return lines.isShortOfRoomFor(place);
+  }
+
   /**
    * The request is a waiter's; the lines hear of it only if this run {@linkplain #onAccepted
    * counts}.

@@ -1,7 +1,6 @@
 package io.cartwheel.resp.push;
 
 import io.cartwheel.cluster.collection.BlockingQueues;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,16 +12,13 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One command in the queues of its keys. It makes a {@linkplain #nextOfFirstPass first pass} over
- * them, and is then {@linkplain #park idle} between attempts. It has one attempt at a time, whose
- * cost depends only on the keys of that attempt.
+ * One command in the queues of its keys. It makes a {@link FirstPass} over them, and is then
+ * {@linkplain #park idle} between attempts. It has one attempt at a time, whose cost depends only
+ * on the keys of that attempt.
  */
 public final class Waiter {
   /** The weight of a client that waits for one key; every number up to 16 divides it. */
   private static final long WHOLE_CLIENT = 720_720;
-
-  /** Among more clients than these, a newcomer awaits another's request rather than peek. */
-  private static final int CROWD = 8;
 
   /**
    * A request that a client is to send.
@@ -50,21 +46,13 @@ public final class Waiter {
   final Needs needs;
   final long arrivalMicros;
   private final Consumer<Attempt> wake;
+  private final FirstPass firstPass;
 
   /** The keys in whose queues it is not listed as idle. */
   private final BitSet unlisted = new BitSet();
 
   /** Its keys in each slot; null until it is first woken. */
   private @Nullable Map<Integer, List<Integer>> keysBySlot;
-
-  /** How many keys the first pass has behind it. */
-  private int cursor;
-
-  /** The last key at which it has awaited another client's reply. */
-  private int followedAt = -1;
-
-  /** The keys that a peek has found empty, which the first pass need not ask for. */
-  private final BitSet seenEmpty = new BitSet(0);
 
   /** Set from when a wave admits the client until it has had that turn. */
   private @Nullable Admission<Waiter> admission;
@@ -76,7 +64,6 @@ public final class Waiter {
   private boolean awaitsCalls;
 
   private boolean isScout;
-  private boolean hasSkipped;
   private @Nullable Attempt attempt;
 
   Waiter(
@@ -90,78 +77,19 @@ public final class Waiter {
     this.needs = needs;
     this.arrivalMicros = arrivalMicros;
     this.wake = wake;
+    this.firstPass = new FirstPass(table, queues);
     unlisted.set(0, queues.size());
   }
 
-  /**
-   * Whether the first pass pauses because another client is asking for its next key, which is
-   * probably empty. Else workers whose timeouts end together would each ask for every key.
-   *
-   * @param resume run when that request has ended; must only hand a task to a loop
-   */
-  public boolean follows(Runnable resume) {
-    synchronized (table) {
-      skipUpTo(queues.size());
-      if (queues.size() == 1 || cursor == queues.size() || !mayFollow(cursor)) {
-        return false;
-      }
-      followedAt = cursor;
-      queues.get(followedAt).followers.add(resume);
-      return true;
-    }
-  }
-
-  private void skipUpTo(int end) {
-    long nowMicros = table.nowMicros();
-    while (cursor < end && skips(cursor, nowMicros)) {
-      cursor++;
-    }
-  }
-
-  private boolean mayFollow(int key) {
-    WaitQueue<Waiter> queue = queues.get(key);
-    return key != followedAt && queue.requests > 0 && !queue.hasServed && !queue.isCalled;
-  }
-
-  /**
-   * The next keys that the first pass has yet to ask for, if it pays to peek at them together: they
-   * are in several slots, and the first is not known to have elements. Otherwise none.
-   *
-   * @param from the key after those of earlier peeks; none is returned until those are passed
-   */
-  public List<Integer> keysToPeek(int from, int maxKeys) {
-    synchronized (table) {
-      skipUpTo(from);
-      if (cursor < from) {
-        return List.of();
-      }
-      long nowMicros = table.nowMicros();
-      List<Integer> keys =
-          IntStream.range(cursor, queues.size())
-              .filter(key -> !maySkip(queues.get(key), nowMicros))
-              .limit(maxKeys)
-              .boxed()
-              .toList();
-      if (keys.stream().allMatch(key -> slotOf(key) == slotOf(keys.get(0)))) {
-        return List.of();
-      }
-      WaitQueue<Waiter> first = queues.get(keys.get(0));
-      boolean follows = first.members > CROWD && mayFollow(keys.get(0));
-      return follows || first.isOpen || first.isCalled ? List.of() : keys;
-    }
-  }
-
-  public void onSeenEmpty(int key) {
-    synchronized (table) {
-      seenEmpty.set(key);
-    }
+  public FirstPass firstPass() {
+    return firstPass;
   }
 
   /** Ends the first pass; returns the keys that it has seen empty without taking their places. */
   public BitSet endFirstPass() {
     synchronized (table) {
       awaitsCalls = true;
-      return (BitSet) seenEmpty.clone();
+      return firstPass.seenEmpty();
     }
   }
 
@@ -216,46 +144,9 @@ public final class Waiter {
   /** The next keys that it must ask for itself, as many as are in one slot; null at the end. */
   public @Nullable Attempt nextOfFirstPass() {
     synchronized (table) {
-      skipUpTo(queues.size());
-      if (cursor < queues.size() && needs.asksForAllKeys) {
-        cursor = queues.size();
-        return begin(allKeys(), false);
-      }
-      long nowMicros = table.nowMicros();
-      List<Integer> keys = new ArrayList<>(1);
-      for (; cursor < queues.size(); cursor++) {
-        if (skips(cursor, nowMicros)) {
-          continue;
-        }
-        if (!keys.isEmpty() && slotOf(cursor) != slotOf(keys.get(0))) {
-          break;
-        }
-        keys.add(cursor);
-      }
+      List<Integer> keys = firstPass.next(needs.asksForAllKeys);
       return keys.isEmpty() ? null : begin(keys, false);
     }
-  }
-
-  private boolean skips(int key, long nowMicros) {
-    if (seenEmpty.get(key) && !queues.get(key).isCalled) {
-      return true;
-    }
-    boolean skips = maySkip(queues.get(key), nowMicros);
-    hasSkipped |= skips;
-    return skips;
-  }
-
-  /**
-   * The key is empty, or has a few elements for which this client would have to queue anyway. A
-   * command on one key always asks: that is cheap, and reports a wrong type at once.
-   */
-  private boolean maySkip(WaitQueue<Waiter> queue, long nowMicros) {
-    return queues.size() > 1 && queue.isFresh(nowMicros) && !queue.isOpen && !queue.isCalled;
-  }
-
-  /** Whether its first pass has relied on a place that others had taken. */
-  public boolean hasSkipped() {
-    return hasSkipped;
   }
 
   /**
@@ -350,7 +241,7 @@ public final class Waiter {
    */
   private boolean isAnsweringCallTo(WaitQueue<Waiter> queue) {
     return attempt != null
-        && cursor == queues.size()
+        && firstPass.isAtEnd()
         && attempt.claims.stream()
             .anyMatch(claim -> claim.isCalled() && claim.place().equals(queue.place));
   }

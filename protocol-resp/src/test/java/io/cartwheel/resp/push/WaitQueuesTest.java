@@ -51,7 +51,7 @@ class WaitQueuesTest {
     Waiter second = queues.join(new NodeName("self"), LINES, POP, attempt -> {});
     first.nextOfFirstPass();
 
-    assertTrue(second.follows(() -> attempts.add("resumed")));
+    assertTrue(second.firstPass().follows(() -> attempts.add("resumed")));
     assertAttempts();
     first.onAnswered(true, new BitSet());
 

@@ -8,6 +8,7 @@ import io.cartwheel.cluster.collection.BlockingQueues;
 import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.resp.simulate.CostMeter.Cost;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -171,6 +172,25 @@ class ManyBlockedKeysTest {
         List.of("-ERR a blocking command takes at most 16384 keys of different slots"),
         refused.texts());
     assertServedWithinASecond(Command.BRPOP, blocked, together.get(19_999));
+  }
+
+  @Test
+  void beyondTheMembersRoom_manyKeysAreRefused_andOtherClientsAreWoken() {
+    start(Consistency.EVENTUAL);
+    gateway.config.clientsMaxMemoryBytes = 1 << 30;
+    List<String> keys = keysFor(Command.XREAD, "k", MANY);
+    List<Call> readers = new ArrayList<>();
+    do {
+      readers.add(begin(Command.XREAD.waitingFor(keys).orError("ERR")));
+      simulation.time.advanceMillis(1_000);
+    } while (Call.last(readers).reply == null && readers.size() < 10);
+
+    Call refused = readers.remove(readers.size() - 1);
+    assertTrue(refused.texts().toString().contains("larger heap"), refused.texts()::toString);
+    Call worker = begin(Command.BRPOP.waitingFor(List.of("jobs")));
+    simulation.time.advanceMillis(100);
+    assertServedWithinASecond(Command.BRPOP, worker, "jobs");
+    assertServedWithinASecond(Command.XREAD, Call.last(readers), keys.get(MANY - 1));
   }
 
   @Test

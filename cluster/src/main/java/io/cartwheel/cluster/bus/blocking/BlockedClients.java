@@ -58,6 +58,9 @@ public final class BlockedClients implements BlockingQueues {
   /** What a place takes besides its bytes, if it is the only one of its key. */
   static final int PLACE_BYTES = 768;
 
+  /** One part in this many of the budget is kept from commands on thousands of keys. */
+  private static final int RESERVED_SHARE = 8;
+
   private static final class Queue {
     private final Line line;
 
@@ -123,6 +126,7 @@ public final class BlockedClients implements BlockingQueues {
   private final BiConsumer<NodeName, List<Long>> call;
   private final Wave.Places places;
   private final long patienceMillis;
+  private final long reservedBytes;
   private final Map<EntryId, Map<Line, Queue>> byKey = new LinkedHashMap<>();
   private final Map<Place, Entry> byPlace = new LinkedHashMap<>();
 
@@ -151,6 +155,7 @@ public final class BlockedClients implements BlockingQueues {
     this.places = places;
     this.patienceMillis = (long) PATIENCE * replicaTimeoutMillis;
     this.freeBytes = budgetBytes;
+    this.reservedBytes = budgetBytes / RESERVED_SHARE;
   }
 
   /** Whether no client has a place in any line. */
@@ -189,6 +194,11 @@ public final class BlockedClients implements BlockingQueues {
         && supply >= WAVE_MINIMUM
         && Math.max(queue.clients(), claim.othersWaiting() + 1) >= WAVE_CLIENTS
         && places.canAdmit();
+  }
+
+  @Override
+  public boolean isShortOfRoomFor(Place place) {
+    return freeBytes < reservedBytes && !byPlace.containsKey(place);
   }
 
   @Override

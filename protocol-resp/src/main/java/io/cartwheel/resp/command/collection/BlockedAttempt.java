@@ -75,7 +75,7 @@ final class BlockedAttempt {
    * @param isRefused whether it has ended in an error, which the next client must get, too
    * @param needsTransaction as in {@link BlockingQueues.Outcome}
    * @return the keys that newcomers should ask for rather than just queue: those with plenty, and
-   *     those that answer an error
+   *     those that answer an error; and after the last key, the flag for {@link #isShortOfRoom}
    */
   BitSet end(boolean isRefused, boolean needsTransaction) {
     List<BlockingQueues.Outcome> outcomes = new ArrayList<>(claims.size());
@@ -95,8 +95,19 @@ final class BlockedAttempt {
       boolean hasOtherType = keys.get(key).type() != Draft.NONE && !hasWantedType(key);
       open.set(key, isRefused || hasOtherType || backlogged.get(key) || admitsNewcomers(key));
     }
+    open.set(
+        claims.size(), waits && keys.get(0).execution().isShortOfRoomFor(claims.get(0).place()));
     keys.get(0).execution().visit(new BlockingQueues.Visit(outcomes, waits, List.of()));
     return open;
+  }
+
+  /**
+   * Whether an attempt has taken a place at a coordinator whose room for places runs short.
+   *
+   * @param flags from {@link #end}
+   */
+  static boolean isShortOfRoom(BitSet flags, int claimCount) {
+    return flags.get(claimCount);
   }
 
   /** Only a group's consumers get an error when their key goes. */

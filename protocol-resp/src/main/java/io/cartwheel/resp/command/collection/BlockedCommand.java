@@ -49,19 +49,6 @@ import org.jspecify.annotations.Nullable;
  * connection's loop.
  */
 final class BlockedCommand {
-  /** A read of streams is a transaction on all of them, which holds up their writers. */
-  private static final int MAX_KEYS_APART = 16_384;
-
-  /** Commands on no more keys are slowed down by a shortage of memory, but never refused. */
-  private static final int KEYS_ALWAYS_SERVED = 1_024;
-
-  private static final Reply.Error TOO_MANY_KEYS =
-      Reply.err("a blocking command takes at most " + MAX_KEYS_APART + " keys of different slots");
-
-  private static final Reply.Error NO_MEMORY =
-      Reply.err(
-          "blocking on so many keys would let blocked clients take over half of clients.max-memory");
-
   /**
    * Who queues behind others waits so long at least: they may just be leaving, or there may be
    * enough for all. An idle Redis is as late with a timeout.
@@ -111,7 +98,7 @@ final class BlockedCommand {
                 awaited.stream().map(demand::line).toList(),
                 demand.needs(updates.isAcrossSlots),
                 attempt -> blocking.execute(() -> onCalled(attempt)));
-    this.places = new Places(call, updates, member);
+    this.places = new Places(call, updates, member, this::onShortOfRoom);
     this.survey =
         updates.canScout && demand.mode() == Demand.Mode.POP
             ? new KeySurvey(call, updates, member, places)
@@ -124,8 +111,8 @@ final class BlockedCommand {
    */
   static Plan plan(Call call, List<Key> keys, CollectionUpdate command, Action.Parser parser) {
     Plan.Task waiting =
-        keys.size() > MAX_KEYS_APART && !SingleStep.shareCoordinator(keys)
-            ? new Plan.Task(to -> to.accept(TOO_MANY_KEYS))
+        WaitLimits.areTooMany(keys)
+            ? new Plan.Task(to -> to.accept(WaitLimits.TOO_MANY_KEYS))
             : new Plan.Task(
                 to ->
                     new BlockedCommand(call, new AttemptUpdates(call, keys, command, parser), to)
@@ -140,10 +127,8 @@ final class BlockedCommand {
   }
 
   private void start() {
-    if (updates.isAcrossSlots
-        && updates.keys.size() > KEYS_ALWAYS_SERVED
-        && waitQueues().isFull()) {
-      answer(NO_MEMORY);
+    if (WaitLimits.mayRefuse(updates) && waitQueues().isFull()) {
+      answer(WaitLimits.NO_CLIENT_MEMORY);
     } else if (demand.readsAllKeys()
         && (updates.isAcrossSlots || updates.needsTransaction(updates.keys))) {
       submit(updates.whole(), this::onAllRead);
@@ -154,7 +139,7 @@ final class BlockedCommand {
 
   private void onAllRead(UpdateResult result) {
     if (result instanceof UpdateResult.Blocked && updates.canScout) {
-      IntStream.range(0, updates.keys.size()).forEach(member::onSeenEmpty);
+      IntStream.range(0, updates.keys.size()).forEach(member.firstPass()::onSeenEmpty);
     }
     onResult(result);
   }
@@ -165,7 +150,9 @@ final class BlockedCommand {
         && (survey.tryGuess(this::onGuessed) || survey.tryPeek(this::proceedUnlessOver))) {
       return;
     }
-    if (member.follows(() -> call.client().blocking().execute(this::proceedUnlessOver))) {
+    if (member
+        .firstPass()
+        .follows(() -> call.client().blocking().execute(this::proceedUnlessOver))) {
       return;
     }
     Waiter.Attempt attempt = member.nextOfFirstPass();
@@ -195,11 +182,11 @@ final class BlockedCommand {
   }
 
   private void beginWait(long timeoutMillis) {
-    boolean isQueued = timeoutMillis > 0 && (wasPassed || member.hasSkipped());
+    boolean isQueued = timeoutMillis > 0 && (wasPassed || member.firstPass().hasSkipped());
     long millis = isQueued ? Math.max(timeoutMillis, LEAST_QUEUED_MILLIS) : timeoutMillis;
     wait = call.client().blocking().begin(millis, () -> Reply.NULL_ARRAY, this::onWaitOver);
     updates.onWaitBegun();
-    if (demand.isOfGroup() && member.hasSkipped() && !updates.isAcrossSlots) {
+    if (demand.isOfGroup() && member.firstPass().hasSkipped() && !updates.isAcrossSlots) {
       wait.after(CHECK_IN_MILLIS, this::checkIn);
     }
     if (demand.pollMillis() > 0) {
@@ -363,6 +350,9 @@ final class BlockedCommand {
   }
 
   private void proceedUnlessOver() {
+    if (isAnswered) {
+      return;
+    }
     if (lastWord != null || call.client().blocking().isClosed()) {
       answer(lastWord != null ? lastWord : Reply.NULL_ARRAY);
     } else {
@@ -387,6 +377,12 @@ final class BlockedCommand {
           pollLater(current, millis);
           places.poll();
         });
+  }
+
+  private void onShortOfRoom() {
+    if (WaitLimits.mayRefuse(updates)) {
+      onWaitOver(WaitLimits.NO_ROOM_AT_MEMBER);
+    }
   }
 
   private void onWaitOver(Reply reply) {

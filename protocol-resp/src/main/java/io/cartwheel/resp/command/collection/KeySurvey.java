@@ -76,12 +76,13 @@ final class KeySurvey {
     }
     peekedUpTo = wanted.get(wanted.size() - 1) + 1;
     wanted.forEach(places::takeForOthers);
-    new Round(wanted, member::onSeenEmpty, first -> then.run()).start(QueryRequest.ANY_OWNER);
+    new Round(wanted, member.firstPass()::onSeenEmpty, first -> then.run())
+        .start(QueryRequest.ANY_OWNER);
     return true;
   }
 
   private List<Integer> keysToPeek() {
-    List<Integer> wanted = member.keysToPeek(peekedUpTo, RequestWindow.SIZE);
+    List<Integer> wanted = member.firstPass().keysToPeek(peekedUpTo, RequestWindow.SIZE);
     return wanted.isEmpty()
             || Objects.equals(updates.keys.get(wanted.get(0)), call.client().blocking().backlog())
         ? List.of()

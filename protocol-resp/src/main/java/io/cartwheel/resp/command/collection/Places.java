@@ -27,6 +27,7 @@ final class Places {
   private final Call call;
   private final AttemptUpdates updates;
   private final Waiter member;
+  private final Runnable onShortOfRoom;
   private final RequestWindow scouts = new RequestWindow(this::sendNextScout);
 
   /** The keys that may need a scout. They take turns, so a key that is due again starves none. */
@@ -40,7 +41,11 @@ final class Places {
 
   private int firstScouts;
 
-  Places(Call call, AttemptUpdates updates, Waiter member) {
+  /**
+   * @param onShortOfRoom run when a scout has found a coordinator's room for places nearly full
+   */
+  Places(Call call, AttemptUpdates updates, Waiter member, Runnable onShortOfRoom) {
+    this.onShortOfRoom = onShortOfRoom;
     this.call = call;
     this.updates = updates;
     this.member = member;
@@ -148,6 +153,9 @@ final class Places {
     if (result instanceof UpdateResult.WithKeys open
         && open.result() instanceof UpdateResult.Blocked) {
       scout.onAnswered(true, open.flags());
+      if (BlockedAttempt.isShortOfRoom(open.flags(), 1)) {
+        call.client().blocking().execute(onShortOfRoom);
+      }
     }
     scout.leave().values().forEach(place -> release(Map.of(key, place)));
     then.run();

@@ -185,7 +185,8 @@ public sealed interface UpdateResult {
 
   /**
    * A result with a flag for each key of the request: for a query, whether the key is missing; for
-   * an attempt of a blocking command, whether the key has more to give.
+   * an attempt of a blocking command, whether the key has more to give. One more flag follows those
+   * of an attempt.
    */
   record WithKeys(UpdateResult result, BitSet flags) implements UpdateResult {
     @Override
