@@ -8,8 +8,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One round of a {@link WakeWorkload}, on keys of its own. Up to three clients at any nodes block on
- * all of them, and one writer changes some, at the same moment or later. A round that overlaps a
+ * One round of a {@link WakeWorkload}, on keys of its own. Up to three clients at any nodes block
+ * on all of them, and one writer changes some, at the same moment or later. A round that overlaps a
  * fault of the cluster is not judged.
  */
 @NullMarked
@@ -59,7 +59,8 @@ final class WakeRound {
     this.writer = writer;
     this.site = writer.simulation;
     this.done = done;
-    this.kind = site.any(List.of(Kind.XREAD, Kind.XREAD, Kind.XREADGROUP, Kind.BLPOP, Kind.BZPOPMIN));
+    this.kind =
+        site.any(List.of(Kind.XREAD, Kind.XREAD, Kind.XREADGROUP, Kind.BLPOP, Kind.BZPOPMIN));
     int count = site.random.nextInt(20) == 0 ? WakeWorkload.MANY_KEYS : site.random.nextInt(1, 5);
     String prefix = site.random.nextInt(3) == 0 ? "{" + name + "}" : name;
     this.keys = IntStream.range(0, count).mapToObj(i -> prefix + ":" + i).toList();
@@ -73,9 +74,12 @@ final class WakeRound {
   void start() {
     List<Call> setUp =
         switch (kind) {
-          case XREAD -> filled.stream().map(key -> new Call("XADD", key, OLD_ID, "f", "old")).toList();
+          case XREAD ->
+              filled.stream().map(key -> new Call("XADD", key, OLD_ID, "f", "old")).toList();
           case XREADGROUP ->
-              keys.stream().map(key -> new Call("XGROUP", "CREATE", key, "g", 0, "MKSTREAM")).toList();
+              keys.stream()
+                  .map(key -> new Call("XGROUP", "CREATE", key, "g", 0, "MKSTREAM"))
+                  .toList();
           case BLPOP, BZPOPMIN -> List.of(new Call("EXISTS", keys));
         };
     writer.send(
@@ -214,7 +218,8 @@ final class WakeRound {
         }
       }
     }
-    if (competes && items().stream().anyMatch(item -> Collections.frequency(delivered(), item) > 1)) {
+    if (competes
+        && items().stream().anyMatch(item -> Collections.frequency(delivered(), item) > 1)) {
       throw new AssertionError("an item was delivered twice: " + this);
     }
   }
@@ -229,6 +234,9 @@ final class WakeRound {
 
   @Override
   public String toString() {
-    return "filled " + filled + ", " + reads.stream().map(read -> read + " at " + read.node).toList();
+    return "filled "
+        + filled
+        + ", "
+        + reads.stream().map(read -> read + " at " + read.node).toList();
   }
 }

@@ -6,9 +6,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Clients block on several keys, which transactions, pipelines and deletes then change. In a healthy
- * cluster no client may stay blocked while a key has had something for it for a second, and a reader
- * gets all streams that a transaction has filled.
+ * Clients block on several keys, which transactions, pipelines and deletes then change. In a
+ * healthy cluster no client may stay blocked while a key has had something for it for a second, and
+ * a reader gets all streams that a transaction has filled.
  *
  * <p>Most of that happens in short {@link WakeRound}s. One reader stays blocked through all faults,
  * and must be woken once the cluster has recovered.
@@ -42,7 +42,8 @@ final class WakeWorkload implements Workload {
 
   private void read(Connection connection, Runnable done) {
     Call read =
-        new Call("XREAD", "BLOCK", 0, "STREAMS", streams, Collections.nCopies(streams.size(), readId));
+        new Call(
+            "XREAD", "BLOCK", 0, "STREAMS", streams, Collections.nCopies(streams.size(), readId));
     connection.send(
         read,
         () -> {
@@ -66,7 +67,9 @@ final class WakeWorkload implements Workload {
     Call added =
         simulation.query(
             Call.transaction(
-                filledStreams().stream().map(key -> new Call("XADD", key, addedId, "f", "v")).toList()));
+                filledStreams().stream()
+                    .map(key -> new Call("XADD", key, addedId, "f", "v"))
+                    .toList()));
     if (!simulation.time.runUntil(() -> readId == addedId, MAX_BLOCKED_MILLIS)) {
       throw new AssertionError("the reader of " + streams + " stays blocked after " + added);
     }
