@@ -3,6 +3,7 @@ package io.cartwheel.resp.command.type;
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
+import io.cartwheel.cluster.collection.Ranking;
 import io.cartwheel.cluster.version.KeyType;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.EncodingLimits;
@@ -21,6 +22,9 @@ import io.cartwheel.resp.transfer.PageFormat;
 import io.cartwheel.resp.transfer.PartWriter;
 import io.cartwheel.resp.transfer.ValueDigest;
 import java.net.ProtocolException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -49,6 +53,21 @@ final class SortedSetType extends CollectionType {
   @Override
   public Reply dump(Draft key) {
     return dumpInOrder(key.elements(ElementKind.SCORE).byValue());
+  }
+
+  /**
+   * The ranking by score holds the merged scores, so a whole key is read without its rows. Rows in
+   * the order of their names are cheaper to store.
+   */
+  @Override
+  public List<Element> mergedRange(Draft key, ElementKind kind, long from, long to) {
+    Ranking byScore = key.elements(kind).byValue();
+    if (from > 0 || to < byScore.size()) {
+      return super.mergedRange(key, kind, from, to);
+    }
+    List<Element> members = new ArrayList<>(byScore.range(from, to));
+    members.sort(Comparator.comparing(Element::name, Arrays::compareUnsigned));
+    return members;
   }
 
   @Override
