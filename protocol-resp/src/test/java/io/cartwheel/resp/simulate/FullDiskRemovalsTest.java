@@ -3,8 +3,12 @@ package io.cartwheel.resp.simulate;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.message.TransactionMessages.Apply;
 import io.cartwheel.cluster.ring.Consistency;
+import io.cartwheel.cluster.version.Row;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -88,6 +92,32 @@ class FullDiskRemovalsTest extends RemovalFixture {
         send(Call.transaction(List.of(new Call(push.words), new Call("LTRIM", "log", 0, 1)))));
     assertEquals(List.of("e0", "e1"), ask("LRANGE", "log", 0, -1));
     assertEquals(List.of("1"), ask("JSON.DEL", "doc", "$.a"));
+  }
+
+  @Test
+  void trimThatKeepsMuch_writesTombstonesInstead() {
+    start(3, Consistency.TRANSACTIONAL, 16 << 20);
+    // The kept items are few enough for a rewrite, but take 300 KB more than tombstones do.
+    int removed = 20_000;
+    for (int from = 0; from < removed; from += 2_000) {
+      ask("RPUSH", "log", Collections.nCopies(2_000, "e"));
+    }
+    ask("RPUSH", "log", Collections.nCopies(10, "x".repeat(126_000)));
+    fillDisks();
+    AtomicLong valueBytes = new AtomicLong();
+    simulation.observe(
+        (from, to, message, arrives) -> {
+          if (message instanceof Apply apply) {
+            apply.slice().rows().stream()
+                .filter(row -> row.row().hasValueBeside(Row.EMPTY))
+                .forEach(row -> valueBytes.addAndGet(row.sizeBytes()));
+          }
+        });
+
+    assertEquals(List.of("OK"), ask("LTRIM", "log", removed, -1));
+
+    assertEquals(0, valueBytes.get());
+    assertEquals(List.of("10"), ask("LLEN", "log"));
   }
 
   /** The simulated disks have 1 MiB free, which allows the least that any disk does. */

@@ -3,8 +3,12 @@ package io.cartwheel.resp.simulate;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.kit.VirtualNetwork;
+import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.TransactionMessages.Apply;
 import io.cartwheel.cluster.message.TransactionMessages.StoreRecord;
 import io.cartwheel.cluster.ring.Consistency;
+import io.cartwheel.cluster.ring.Key;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -21,9 +25,11 @@ class PowerLossRemovalsTest extends RemovalFixture {
   private static final int SIZE = 4_000;
   private static final int KEPT = 750;
   private static final String PADDING = "x".repeat(200);
-  private static final int SLICE_BYTES = 50_000;
+  private static final List<String> KEPT_ITEMS =
+      IntStream.range(SIZE - KEPT, SIZE).mapToObj(i -> i + PADDING).toList();
 
   private final List<String> witnesses = new ArrayList<>();
+  private boolean isSecondSliceSent;
 
   private void start(int members) {
     start(members, Consistency.TRANSACTIONAL, 4 << 20);
@@ -43,9 +49,19 @@ class PowerLossRemovalsTest extends RemovalFixture {
 
     losePowerAfterFirstSlice(new Call("LTRIM", "log", -KEPT, -1));
 
-    assertEquals(
-        IntStream.range(SIZE - KEPT, SIZE).mapToObj(i -> i + PADDING).toList(),
-        ask("LRANGE", "log", -KEPT, -1));
+    assertEquals(KEPT_ITEMS, ask("LRANGE", "log", -KEPT, -1));
+  }
+
+  @Test
+  void trim_whoseWitnessesLoseTheirDisks_isCompletedByTheOwnerWithTheFirstSlice() {
+    start(3);
+    fill("RPUSH", "log", SIZE, i -> List.of(i + PADDING));
+
+    SimulatedNode owner = deliverFirstSlice(new Call("LTRIM", "log", -KEPT, -1));
+    simulation.nodes.stream().filter(node -> node != owner).forEach(node -> node.disk().erase());
+    losePower(node -> node.disk().unsyncedBytes().size());
+
+    assertEquals(KEPT_ITEMS, ask("LRANGE", "log", 0, -1));
   }
 
   @Test
@@ -58,25 +74,41 @@ class PowerLossRemovalsTest extends RemovalFixture {
     assertEquals(List.of("" + KEPT), ask("LLEN", "log"));
   }
 
-  /** Only the owner that is no witness keeps anything that it has not synced. */
+  /** Only the owner that is no witness keeps what it has not synced, which ends with that slice. */
   private void losePowerAfterFirstSlice(Call change) {
-    syncAll();
-    new Connection(simulation, gateway).send(change, () -> {});
-    assertTrue(
-        simulation.time.runUntil(
-            () -> simulation.nodes.stream().anyMatch(node -> batchesUpToFirstSlice(node) > 0),
-            10_000));
-    losePower(this::batchesUpToFirstSlice);
+    SimulatedNode owner = deliverFirstSlice(change);
+    losePower(node -> node == owner ? node.disk().unsyncedBytes().size() : 0);
   }
 
-  private int batchesUpToFirstSlice(SimulatedNode node) {
-    List<Integer> batches = node.disk().unsyncedBytes();
-    for (int i = 0; i < batches.size() && !witnesses.contains(node.name); i++) {
-      if (batches.get(i) > SLICE_BYTES) {
-        return i + 1;
-      }
+  /** Returns the owner that is no witness, which alone has merged a slice. */
+  private SimulatedNode deliverFirstSlice(Call change) {
+    syncAll();
+    simulation.network.setWeather(
+        (from, to, message, drawnNanos) ->
+            new VirtualNetwork.Passage(
+                isWithheld(to, message) ? List.of() : List.of(CostMeter.DELAY_NANOS), false));
+    new Connection(simulation, gateway).send(change, () -> {});
+    assertTrue(simulation.time.runUntil(() -> isSecondSliceSent, 10_000));
+    Restarts.killAll(simulation);
+    simulation.network.heal();
+    return simulation.nodes.stream()
+        .filter(node -> !witnesses.contains(node.name))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private boolean isWithheld(String to, Message message) {
+    if (message instanceof Message.Batch batch) {
+      return batch.messages().stream().anyMatch(one -> isWithheld(to, one));
     }
-    return 0;
+    if (!(message instanceof Apply apply) || apply.slice().rows().isEmpty()) {
+      return false;
+    }
+    boolean isFirst = apply.slice().rows().get(0).entry() instanceof Key;
+    isSecondSliceSent |= !isFirst;
+    return !isFirst
+        || simulation.nodes.stream()
+            .anyMatch(node -> node.address.equals(to) && witnesses.contains(node.name));
   }
 
   /** The source's owners keep its deletion, and the witnesses that of the record. */

@@ -142,6 +142,14 @@ public final class RecordSender extends Operation {
     copies.forEach(Copy::send);
   }
 
+  /** How many chunks a node has confirmed; 0 unless it is a witness. */
+  public int storedChunksAt(NodeName node) {
+    return copies.stream()
+        .filter(copy -> copy.witness.equals(node))
+        .mapToInt(copy -> copy.index)
+        .sum();
+  }
+
   /**
    * A witness has room for one large record, until that is delivered. In a healthy cluster the next
    * one waits for this as for a lock.

@@ -6,6 +6,7 @@ import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.transaction.commit.CommitRecord;
 import io.cartwheel.cluster.coordinate.transaction.commit.OutcomeInquiry;
 import io.cartwheel.cluster.coordinate.transaction.commit.OutcomeInquiry.Finding;
+import io.cartwheel.cluster.coordinate.transaction.commit.OwnerCopies;
 import io.cartwheel.cluster.coordinate.transaction.commit.RecordDelivery;
 import io.cartwheel.cluster.coordinate.transaction.commit.RecordSender;
 import io.cartwheel.cluster.coordinate.transaction.commit.WitnessMerges;
@@ -22,6 +23,7 @@ import io.cartwheel.storage.Durability;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -76,6 +78,9 @@ final class BatchAttempt implements Run.Host {
   private boolean isInRunLoop;
   private boolean isUnlocked;
   private boolean isRecordSent;
+  private boolean needsOwnerCopies;
+  private @Nullable RecordSender sender;
+  private @Nullable OwnerCopies ownerCopies;
   private Publication publication = Publication.NONE;
 
   BatchAttempt(
@@ -385,15 +390,24 @@ final class BatchAttempt implements Run.Host {
     boolean toDisk = isSynced || KeyReplicas.durability(replicas) == Durability.SYNCED;
     executor.delivered().tell(attempt.witnesses());
     merges.plan(attempt, record);
-    new RecordSender(shard, attempt, record, merges, toDisk, decision -> onSent(record, decision))
-        .start();
+    // The stored locks of a strict attempt outlast a power loss, and hide a part of its rows.
+    needsOwnerCopies = isSynced && builder.hasSlicedShare() && !attempt.isStrict();
+    sender =
+        new RecordSender(
+            shard, attempt, record, merges, toDisk, decision -> onSent(record, decision));
+    sender.start();
   }
 
   private void onSent(CommitRecord record, RecordSender.Decision decision) {
     boolean isCommitted = decision == RecordSender.Decision.COMMITTED;
     if (isCommitted && record.hasRows()) {
       shard.metrics().transactions.batchSize.update(members.size());
-      deliver(record);
+      if (needsOwnerCopies) {
+        ownerCopies = new OwnerCopies(shard, attempt, record, () -> deliver(record));
+        ownerCopies.start(Objects.requireNonNull(sender)::storedChunksAt);
+      } else {
+        deliver(record);
+      }
       publication.whenBacklogAllows(listener::onDecided);
     } else if (isCommitted) {
       shard.metrics().transactions.batchSize.update(members.size());
@@ -432,6 +446,9 @@ final class BatchAttempt implements Run.Host {
             if (isDelivered) {
               close();
               executor.delivered().add(attempt, record);
+              if (ownerCopies != null) {
+                ownerCopies.forget();
+              }
             } else if (shard.health().isWhole()) {
               // The witnesses reach no owner that this node does not.
               executor.strict().onInDoubt(attempt);
