@@ -101,6 +101,19 @@ class RestoredSiblingsTest extends BackupFixture {
   }
 
   @Test
+  void equalSiblings_ofWhichOneWasComputed_stayTwo() throws IOException {
+    RedisConnection node = node();
+    String token = ask(node, "GET twins CONTEXT").replaceAll("[\\[\\]]", "");
+    run(node, "APPEND twins v", "SET twins v CONTEXT " + token);
+    assertTrue(ask(node, "GET twins").endsWith(", v, v]"));
+    create(node);
+
+    restore(node, Mode.REPLACE);
+
+    assertEquals("[token, v, v]", ask(node, "GET twins").replaceFirst("\\[[^,]+", "[token"));
+  }
+
+  @Test
   void siblingsAsLongAsTwoSidesCanWrite_restore_butClientsStayLimited() throws IOException {
     RedisConnection node =
         connect(new OneNode(temporary.resolve("node"), Map.of("max-value-size", "1m")));

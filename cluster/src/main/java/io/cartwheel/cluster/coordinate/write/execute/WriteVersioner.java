@@ -351,7 +351,7 @@ final class WriteVersioner {
   /** Returns 0, or as {@link #siblingsInTheWay} if it has changed nothing. */
   private int stampKey(PendingWrite pending, Update.Change change, int k, long nowMillis) {
     Write write = pending.write();
-    DotAllocator.NewValue value = newValue(write, change, k);
+    DotAllocator.NewValue value = newValue(pending, change, k);
     if (value.isTombstone() && isDeleted(write, k)) {
       // There is nothing to stamp, but perhaps only this node knows what deleted it.
       return 0;
@@ -426,7 +426,8 @@ final class WriteVersioner {
   }
 
   /** What to put under the new dot. */
-  private DotAllocator.NewValue newValue(Write write, Update.Change change, int k) {
+  private DotAllocator.NewValue newValue(PendingWrite pending, Update.Change change, int k) {
+    Write write = pending.write();
     boolean computed = write.kind() == Kind.READ_MODIFY_WRITE;
     if (change instanceof Update.Change.Put put) {
       copiedBytes += computed && !put.isIncrement() ? put.value().length : 0;
@@ -435,7 +436,11 @@ final class WriteVersioner {
               ? CollectionMetadata.of(put.value()).encode(known[k], true)
               : put.value();
       return new DotAllocator.NewValue(
-          value, put.type(), put.expiryMillis(), write.request(), computed);
+          value,
+          put.type(),
+          put.expiryMillis(),
+          write.request(),
+          computed || isTwin(pending, put, k));
     } else if (change instanceof Update.Change.Edit edit) {
       hasEdited = true;
       return new DotAllocator.NewValue(
@@ -443,6 +448,23 @@ final class WriteVersioner {
     }
     return new DotAllocator.NewValue(
         null, Sibling.STRING, Sibling.NO_EXPIRY, write.request(), computed);
+  }
+
+  /**
+   * Whether a restored sibling equals one that the key shows. A backup has equal siblings only if
+   * they were computed, and readers see them as two only if one is still marked so.
+   */
+  private boolean isTwin(PendingWrite pending, Update.Change.Put put, int k) {
+    return pending.requester().update().traits().has(Trait.RESTORES_SIBLING)
+        && !keys.get(k).newest
+        && known[k].siblings().stream()
+            .anyMatch(
+                one ->
+                    one.form() == Sibling.Form.VALUE
+                        && one.type() == put.type()
+                        && one.expiryMillis() == put.expiryMillis()
+                        && one.valueBytes() == put.value().length
+                        && Arrays.equals(one.value(), put.value()));
   }
 
   /**
