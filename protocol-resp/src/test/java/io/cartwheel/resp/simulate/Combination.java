@@ -35,14 +35,15 @@ record Combination(
       EnumSet.range(Feature.MANY_MEMBERS, Feature.POWER_LOSS);
 
   /**
-   * Draws each feature by the toss of a coin, and a costly one by two. One seed in 25 has all of
-   * them, seed 0 included.
+   * Draws each feature by the toss of a coin, and keeps a third of the costly ones. One seed in 25
+   * has all of them, seed 0 included.
    */
   static Combination of(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     Set<Feature> features = EnumSet.allOf(Feature.class);
     features.removeIf(feature -> seed % 25 != 0 && random.nextBoolean());
-    features.removeAll(COSTLY);
+    SplittableRandom thinning = new SplittableRandom(~seed);
+    features.removeIf(it -> seed % 25 != 0 && COSTLY.contains(it) && thinning.nextInt(3) > 0);
     Consistency higher =
         random.nextBoolean() ? Consistency.TRANSACTIONAL : Consistency.LINEARIZABLE;
     return of(seed, features, higher, random);

@@ -128,8 +128,8 @@ final class CombinedRun {
     happened.removeIf(feature -> !combination.has(feature) || !hasHappened(feature));
     carry(copies);
     if (copies.isDeterministic()) {
-      happened.addAll(hardships.runPhases());
       ClientOracles.demandNothingLeft(first);
+      happened.addAll(hardships.runPhases());
       LastingPhase.run(first);
     }
     return new Result(first.report(), happened, crossed);

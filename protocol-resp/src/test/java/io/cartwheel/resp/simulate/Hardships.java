@@ -41,9 +41,7 @@ record Hardships(Combination combination, Simulation first) {
             : Distances.NONE;
     for (Simulation site : first.sites) {
       site.distances = distances;
-      if (!Collections.disjoint(combination.features(), EVIDENCE.keySet())) {
-        site.oracles.add(new RefusalOracle(site));
-      }
+      site.oracles.add(new RefusalOracle(site));
     }
   }
 

@@ -37,7 +37,7 @@ final class ImpairedPhase {
 
   private ImpairedPhase(Simulation site) {
     this.site = site;
-    this.impairment = site.any(List.of(Impairment.values()));
+    this.impairment = Impairment.of(site.setup.seed());
     this.victim = site.any(site.nodes);
     this.healthy = site.nodes.stream().filter(node -> node != victim).toList();
   }

@@ -26,6 +26,11 @@ enum Impairment {
     this.fault = fault;
   }
 
+  /** The seeds take them in turn. */
+  static Impairment of(long seed) {
+    return values()[Math.floorMod(seed, values().length)];
+  }
+
   /** Returns what ends it. */
   Runnable begin(Simulation site, SimulatedNode victim) {
     List<SimulatedNode> peers = site.nodes.stream().filter(node -> node != victim).toList();

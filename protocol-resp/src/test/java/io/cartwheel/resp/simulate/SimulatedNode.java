@@ -59,6 +59,10 @@ final class SimulatedNode implements LastingFault.Host {
   static final int PARTITIONS = 16;
   private static final long RESTART_NANOS = 100_000_000;
   private static final long PURGE_MILLIS = 6_000;
+
+  /** Such nodes restart often, and a dead process stays on the heap while it has timers. */
+  private static final long FALLIBLE_CACHE_BYTES = 8 << 20;
+
   private static final Keyspaces KEYSPACES =
       new Keyspaces(
           List.of(
@@ -245,7 +249,7 @@ final class SimulatedNode implements LastingFault.Host {
             100,
             PURGE_MILLIS,
             1_000,
-            64L << 20,
+            FALLIBLE_CACHE_BYTES,
             0,
             256L << 20,
             nodeLimits.transactionBytes(),

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** A member whose engine has stalled still answers heartbeats, but confirms no write. */
 @NullMarked
 @Tag("slow")
-class StalledOwnerTest extends GatewayFixture {
+class StalledDeliveryTest extends GatewayFixture {
   private static final int WRITES = 60;
 
   /** Far below the two request timeouts for which a delivery waits for a needed node. */
