@@ -146,6 +146,22 @@ class BlockedReadersTest {
   }
 
   @Test
+  void readerThatAnswersAnEarlierCall_getsAllStreamsThatATransactionFills() {
+    start(Consistency.EVENTUAL);
+    SimulatedNode gateway = simulation.gateways.all.get(0);
+    for (int leadMillis = 0; leadMillis < 16; leadMillis++) {
+      for (List<String> keys : newStreams()) {
+        Call read = block(gateway, "XREAD", "BLOCK", 0, "STREAMS", keys, "1-1", "1-1", "1-1");
+        // Calls the reader in vain. It is refused if the transaction overtakes it.
+        begin(gateway, "XADD", keys.get(0), "1-1", "f", "old").orError("ERR The ID");
+        simulation.time.advanceMillis(leadMillis);
+
+        assertPromptly(addToFirstAndLast(keys, "2-1"), read);
+      }
+    }
+  }
+
+  @Test
   void streamThatIsNamedTwice_isReadAfterEachId() {
     start(Consistency.TRANSACTIONAL);
     Call read =
