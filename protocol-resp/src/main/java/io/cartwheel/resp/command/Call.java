@@ -5,6 +5,7 @@ import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.resp.acl.Account;
+import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.WriteLedger;
 import io.cartwheel.resp.command.session.Client;
 import io.cartwheel.resp.command.session.Transaction;
@@ -140,6 +141,12 @@ public interface Call {
   default void onCollected(long bytes, Runnable proceed, Consumer<Reply> refuse) {
     proceed.run();
   }
+
+  /**
+   * The blocking command has only read, so its reply may be dropped if memory is short. This plan
+   * then makes the reply again. On the connection's loop, before the reply.
+   */
+  default void onRepeatable(Plan plan) {}
 
   /**
    * The command has begun, and goes on as a transaction on a script thread or as a flush, which may

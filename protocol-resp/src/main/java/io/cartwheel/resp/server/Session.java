@@ -315,6 +315,12 @@ final class Session implements SessionTurn.Host {
   }
 
   @Override
+  public void onBlocked() {
+    commands.onBlocked();
+    review();
+  }
+
+  @Override
   public void review() {
     input.setLimits(services.config().wordLimits());
     commands.reviewBlocked();
@@ -330,8 +336,14 @@ final class Session implements SessionTurn.Host {
 
   @Override
   public void evict() {
+    evict(0);
+  }
+
+  @Override
+  public void evict(long replyBytes) {
     metrics.connectionsEvicted.inc();
-    breakOff("takes " + takenBytes() + " bytes and memory is short (clients.max-memory)");
+    long bytes = takenBytes() + replyBytes;
+    breakOff("takes " + bytes + " bytes and memory is short (clients.max-memory)");
   }
 
   @Override

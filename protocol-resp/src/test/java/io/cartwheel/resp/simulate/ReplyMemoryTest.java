@@ -101,6 +101,79 @@ class ReplyMemoryTest {
     assertTrue(closed > 0 && closed < 40, closed + " clients are closed");
   }
 
+  @Test
+  void blockingPopsThatFindLongElements_takeTurnsForMemory() {
+    LoneFrontEnd.Client loader = node.connect();
+    IntStream.range(0, 60).forEach(i -> loader.add(Reply.integer(1), "RPUSH", "jobs" + i, LARGE));
+    loader.add(VALUE, "GET", "large").send();
+    node.awaitReplies();
+    node.peakBytes = 0;
+
+    assertServedWithin(
+        LIMIT_BYTES,
+        IntStream.range(0, 60).mapToObj(i -> addPop(slowReader(), "jobs" + i)).toList());
+  }
+
+  @Test
+  void blockedPops_keepNoReservation() {
+    assertServedWithin(LIMIT_BYTES, List.of(node.connect().add(VALUE, "GET", "large")));
+    List<LoneFrontEnd.Client> workers =
+        IntStream.range(0, 60).mapToObj(i -> addPop(node.connect(), "jobs" + i)).toList();
+    workers.forEach(LoneFrontEnd.Client::send);
+    node.time.runUntil(() -> false, 500);
+
+    node.peakBytes = 0;
+    LoneFrontEnd.Client other = node.connect().add(Reply.bulk("1"), "GET", "small");
+    other.send();
+
+    assertTrue(node.time.runUntil(other::isAnswered, 500));
+    assertTrue(node.peakBytes < LARGE.length(), node.peakBytes + " bytes were held");
+  }
+
+  private static LoneFrontEnd.Client addPop(LoneFrontEnd.Client client, String key) {
+    return client.add(new Reply.Array(List.of(Reply.bulk(key), VALUE)), "BLPOP", key, "0");
+  }
+
+  private static LoneFrontEnd.Client addStreamRead(LoneFrontEnd.Client client) {
+    Reply entry = array(Reply.bulk("1-1"), array(Reply.bulk("f"), VALUE));
+    Reply streams = array(array(Reply.bulk("news"), array(entry)));
+    return client.add(streams, "XREAD", "BLOCK", "0", "STREAMS", "news", "$");
+  }
+
+  private static Reply array(Reply... items) {
+    return new Reply.Array(List.of(items));
+  }
+
+  @Test
+  void blockedReadersOfOneLongEntry_takeTurnsForMemory() {
+    List<LoneFrontEnd.Client> readers =
+        Stream.generate(() -> addStreamRead(slowReader())).limit(60).toList();
+    readers.forEach(LoneFrontEnd.Client::send);
+    node.time.runUntil(() -> false, 500);
+
+    node.connect().add(Reply.bulk("1-1"), "XADD", "news", "1-1", "f", LARGE).send();
+
+    assertServedWithin(LIMIT_BYTES, readers);
+  }
+
+  @Test
+  void writeWhoseOwnWordsExceedTheMemory_getsItsReply() {
+    node.config.clientsMaxMemoryBytes = LARGE.length() / 2;
+
+    assertServedWithin(
+        3L * LARGE.length(), List.of(node.connect().add(VALUE, "GETSET", "large", LARGE)));
+  }
+
+  @Test
+  void expectedRepliesThatExceedTheMemory_takeTurns() {
+    node.config.clientsMaxMemoryBytes = LARGE.length() / 2;
+    assertServedWithin(3L * LARGE.length(), List.of(node.connect().add(VALUE, "GET", "large")));
+
+    assertServedWithin(
+        3L * LARGE.length(),
+        Stream.generate(() -> addTransaction(slowReader(), "large")).limit(6).toList());
+  }
+
   @ParameterizedTest(name = "{0} long replies first, and {1} reads after each write")
   @CsvSource({"1, 0, 4000000", "1, 1, 4000000", "3, 0, 8388608"})
   void pipelineThatIsWrittenFirst_mayExceedTheMemory(int longReplies, int reads, long maxBytes) {

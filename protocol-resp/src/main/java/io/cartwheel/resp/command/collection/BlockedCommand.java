@@ -398,6 +398,10 @@ final class BlockedCommand {
       wait.end();
     }
     places.leave();
+    if (demand.mode() == Demand.Mode.READ) {
+      // The updates have the IDs that $ stood for, so a repetition misses no entry.
+      call.onRepeatable(new Plan.Task(again -> new BlockedCommand(call, updates, again).start()));
+    }
     to.accept(reply);
   }
 }

@@ -83,7 +83,7 @@ public final class ClientState implements Client, Receiver {
     this.services = connection.services();
     this.identity = identity;
     this.ledger = new WriteLedger(services.coordinator());
-    this.blocking = new Blocking(connection.loop(), services.clock(), connection::review);
+    this.blocking = new Blocking(connection.loop(), services.clock(), connection::onBlocked);
     this.subscriptions = new Subscriptions(services.switchboard().channels(), this);
     this.tracker = new Tracker(services.switchboard(), this);
     this.login = new Login(services.acl(), this);

@@ -32,6 +32,9 @@ public interface Connection {
   /** Ends what its user has lost the right to, and then looks for something to begin. */
   void review();
 
+  /** A command has begun to wait for other clients. */
+  void onBlocked();
+
   /** As {@link io.cartwheel.resp.push.Receiver#push}. */
   void push(long sizeBytes, Supplier<@Nullable Reply> push);
 
@@ -63,6 +66,9 @@ public interface Connection {
 
   /** Closes the connection at once because memory is short. From any thread. */
   void evict();
+
+  /** The same, because it cannot keep a reply of this length. */
+  void evict(long replyBytes);
 
   /** What it takes of the node's memory. From any thread, each number as of some moment. */
   ClientMemory memory();

@@ -261,6 +261,17 @@ public final class PendingCall extends ParsedCommand implements Recipient, Clien
   }
 
   @Override
+  public void onRepeatable(Plan plan) {
+    solo = SoloRun.repetition(plan);
+  }
+
+  /** Whether the call can make its reply again, instead of keeping one that does not fit. */
+  boolean isRepeatable() {
+    // A batch bounds what it reads itself, and a repeated read would see its later writes.
+    return !isInBatch && (isRead() || (solo != null && solo.isRepetition()));
+  }
+
+  @Override
   public void detach() {
     host.onDetached(this);
   }

@@ -53,11 +53,11 @@ final class ReplyBudget {
    *
    * @return what the command has to wait for; null if it may begin
    */
-  @Nullable Wakeup reserveBeforeRun(PendingCall call, long expectedBytes) {
+  @Nullable Wakeup reserveBeforeRun(PendingCall call, long expectedBytes, long maxValueBytes) {
     if (call == queued) {
       return Wakeup.MEMORY;
     }
-    long bytes = budget.reservationFor(expectedBytes);
+    long bytes = budget.reservationFor(expectedBytes, maxValueBytes);
     boolean isAwaited = replies.isAwaited(call);
     if (isAwaited ? budget.take(bytes, replies.wordBytes(), call) : budget.takeAhead(bytes)) {
       promise(call, bytes);
@@ -74,7 +74,7 @@ final class ReplyBudget {
 
   /** Whether a reply has so far exceeded its reservation that keeping it would risk the heap. */
   boolean isOverrunBy(PendingCall call, long bytes) {
-    return bytes > call.budgetBytes && budget.isOverrunWith(bytes);
+    return bytes > call.budgetBytes && budget.isOverrunWith(bytes, call.bytes + call.budgetBytes);
   }
 
   /** Room has been taken for a command that had found none; it is reserved. */

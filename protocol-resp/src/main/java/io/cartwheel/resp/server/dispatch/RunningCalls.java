@@ -166,8 +166,7 @@ final class RunningCalls implements PendingCall.Host {
           "command " + call.name() + " answered in state " + call.state());
     }
     long bytes = SessionOutput.sizeOf(reply);
-    // A batch bounds what it reads itself, and a repeated read would see its later writes.
-    boolean isRepeatable = call.isRead() && !call.isInBatch && !isDropped;
+    boolean isRepeatable = call.isRepeatable() && !isDropped;
     if (longReplyBytes.isExceededBy(bytes) && isRepeatable && !budget.find(call, bytes)) {
       postpone(call, bytes);
       if (replies.isAwaited(call)) {
@@ -176,7 +175,7 @@ final class RunningCalls implements PendingCall.Host {
       return;
     }
     if (!isRepeatable && !isDropped && !client.isNoEvict() && budget.isOverrunBy(call, bytes)) {
-      connection.evict();
+      connection.evict(bytes);
     }
     if (call.isItem() && reply instanceof Reply.Error error && !isDropped) {
       connection.breakOff("was promised more values than could be read: " + error.text());

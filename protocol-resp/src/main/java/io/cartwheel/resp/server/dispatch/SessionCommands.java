@@ -211,15 +211,27 @@ public final class SessionCommands {
     if (!isAdmitted) {
       return Wakeup.REPLY;
     }
-    // A blocked command would keep its reservation for as long as its client likes.
+    boolean onlyReads = next.isRead() || (next.mayBlock() && !next.isWrite());
     boolean reserves =
-        !next.isRead()
-            && !next.mayBlock()
+        !onlyReads
             && scheduler
                 .thresholds
                 .get(SessionThreshold.LONG_REPLY_BYTES)
                 .isExceededBy(expectedBytes);
-    return reserves ? running.budget.reserveBeforeRun(next, expectedBytes) : null;
+    if (!reserves) {
+      return null;
+    }
+    long maxValueBytes = connection.services().config().maxValueSizeBytes();
+    return running.budget.reserveBeforeRun(next, expectedBytes, maxValueBytes);
+  }
+
+  /** A blocked command gives its reservation up, since it may wait for ever. */
+  public void onBlocked() {
+    PendingCall call = replies.blocked();
+    if (call != null && call.budgetBytes > 0) {
+      running.budget.release(call);
+      connection.count();
+    }
   }
 
   /** Whether the oldest unanswered call waits for the cluster or for memory, not for a turn. */

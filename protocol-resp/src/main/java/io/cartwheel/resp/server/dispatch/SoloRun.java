@@ -8,25 +8,32 @@ import io.cartwheel.resp.protocol.Reply;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** How a call runs that stays out of batches: as usual, not at all, or as a retry. */
+/** How a call runs that stays out of batches: as usual, not at all, as a retry, or again. */
 final class SoloRun {
   /** The call runs by its own plan. */
-  static final SoloRun USUAL = new SoloRun(null, null);
+  static final SoloRun USUAL = new SoloRun(null, null, null);
 
   private final @Nullable Plan retry;
+  private final @Nullable Plan repetition;
   private boolean isRetrySent;
 
   /** The client's reply: an error until a retry succeeds. */
   private @Nullable Reply outcome;
 
-  private SoloRun(@Nullable Plan retry, @Nullable Reply outcome) {
+  private SoloRun(@Nullable Plan retry, @Nullable Plan repetition, @Nullable Reply outcome) {
     this.retry = retry;
+    this.repetition = repetition;
     this.outcome = outcome;
   }
 
   /** The call gets this error when its turn comes. */
   static SoloRun refusal(Reply error) {
-    return new SoloRun(null, error);
+    return new SoloRun(null, null, error);
+  }
+
+  /** The call runs again by this plan if its reply does not fit the clients' memory. */
+  static SoloRun repetition(Plan plan) {
+    return new SoloRun(null, plan, null);
   }
 
   /**
@@ -36,6 +43,7 @@ final class SoloRun {
   static SoloRun retry(Plan plan, Failure.NoQuorum doubt) {
     return new SoloRun(
         Plans.mapWrites(plan, write -> write.asRetryOf(doubt.executedTime())),
+        null,
         Failures.reply(doubt));
   }
 
@@ -50,13 +58,17 @@ final class SoloRun {
     return retry == null && outcome != null;
   }
 
+  boolean isRepetition() {
+    return repetition != null;
+  }
+
   /** Null if the call makes its own plan. */
   @Nullable Plan nextPlan() {
     if (retry != null && !isRetrySent) {
       isRetrySent = true;
       return retry;
     }
-    return outcome == null ? null : new Plan.Local(() -> Objects.requireNonNull(outcome));
+    return outcome == null ? repetition : new Plan.Local(() -> Objects.requireNonNull(outcome));
   }
 
   /** Returns the client's reply. After any error of a retry, the batch may still take effect. */

@@ -100,9 +100,13 @@ public final class ClientBudget implements ClientsMemory {
     return ownBytes <= LITTLE_BYTES || ownBytes < GREED * (maxBytes() - takenBytes.get());
   }
 
-  /** Whether more is taken than the limit and the overdraft for the longest MULTI together. */
-  boolean isOverrun() {
-    return takenBytes.get() - maxBytes() > maxBytes() / 2;
+  /**
+   * Whether more is taken than the limit and the overdraft for the longest MULTI together.
+   *
+   * @param freedBytes taken, but about to be given back
+   */
+  boolean isOverrun(long freedBytes) {
+    return takenBytes.get() - freedBytes - maxBytes() > maxBytes() / 2;
   }
 
   /** This much more has been taken, whether or not there was room; given back if it is negative. */

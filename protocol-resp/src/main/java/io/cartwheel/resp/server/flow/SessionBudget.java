@@ -11,7 +11,7 @@ public final class SessionBudget {
   /** A connection that holds less is not in the way of others while it waits. */
   private static final int HOLDING_BYTES = 32 * 1024;
 
-  /** No estimate reserves more than one part in this many of the clients' memory. */
+  /** An estimate reserves at most one part in this many of the clients' memory, or one value. */
   private static final int RESERVED_SHARE = 8;
 
   /** A connection that holds less than one part in this many is not the cause of an overrun. */
@@ -107,15 +107,20 @@ public final class SessionBudget {
   }
 
   /** How much to reserve for a reply of this estimated length. */
-  public long reservationFor(long expectedBytes) {
-    return Math.min(expectedBytes, scheduler.budget.maxBytes() / RESERVED_SHARE);
+  public long reservationFor(long expectedBytes, long maxValueBytes) {
+    long shareBytes = scheduler.budget.maxBytes() / RESERVED_SHARE;
+    return Math.min(expectedBytes, Math.max(shareBytes, maxValueBytes));
   }
 
-  /** Whether so many more bytes would add noticeably to an {@link ClientBudget#isOverrun}. */
-  public boolean isOverrunWith(long bytes) {
+  /**
+   * Whether so many more bytes would add noticeably to an {@link ClientBudget#isOverrun}.
+   *
+   * @param replacedBytes what comes free in exchange
+   */
+  public boolean isOverrunWith(long bytes, long replacedBytes) {
     return bytes > HOLDING_BYTES
         && takenBytes + bytes > scheduler.budget.maxBytes() / HARMLESS_SHARE
-        && scheduler.budget.isOverrun();
+        && scheduler.budget.isOverrun(replacedBytes);
   }
 
   /** There is room now for what had found none. */
