@@ -90,9 +90,18 @@ final class SessionMemory {
     return budget.mayGrow(replyBytes);
   }
 
+  /**
+   * Whether the unanswered commands leave room for the next. The budget alone would grant a lone
+   * connection each long word, however much it holds. With no input left, parsing only frees
+   * memory.
+   */
+  private boolean mayQueueCommand() {
+    return parts.input.queryBytes() == 0 || budget.mayGrow(parts.replies.wordBytes());
+  }
+
   /** A debtor begins no further request before it has repaid. */
   boolean mayParse() {
-    if (!mayHold(parts.output.waitingBytes() + parts.replies.replyBytes())) {
+    if (!mayHold(parts.output.waitingBytes() + parts.replies.replyBytes()) || !mayQueueCommand()) {
       return false;
     } else if (hasUsedOverdraft()) {
       count();
