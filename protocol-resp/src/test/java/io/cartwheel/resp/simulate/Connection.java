@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 final class Connection {
   private static final Pattern BLOCKING = Pattern.compile("B[LRZ]M?(POP|MOVE).*|BLOCK");
 
+  private static final String EVICTED = "connections.evicted";
+  private static final long EVICTION_NANOS = 2_000_000_000;
   private static final String CLOSED_SUBSCRIBERS = "notices.subscribers-closed";
 
   /** The cluster, and the database that the connection has selected. */
@@ -39,6 +41,7 @@ final class Connection {
   private final Queue<Pending> pending = new ArrayDeque<>();
   private final ByteArrayOutputStream received = new ByteArrayOutputStream();
   private final long shedBefore;
+  private final long evictedBefore;
   private final long closedSubscribersBefore;
   private boolean open = true;
 
@@ -100,6 +103,7 @@ final class Connection {
     this.time = simulation.time;
     this.node = node;
     this.shedBefore = node.total("connections.shed");
+    this.evictedBefore = node.total(EVICTED);
     this.closedSubscribersBefore = node.total(CLOSED_SUBSCRIBERS);
     this.delayNanos = delayNanos;
     SimulatedNode.ServerProcess process = node.process();
@@ -262,6 +266,14 @@ final class Connection {
       return oldest.words.get(0).equals("MGET") ? Disconnect.LOST_VALUES : Disconnect.LOST_PAGES;
     } else if (node.total("connections.shed") > shedBefore) {
       return Disconnect.CUT_OFF;
+    } else if (node.total(EVICTED) > evictedBefore) {
+      long sentBytes = pending.stream().mapToLong(next -> next.call.encode().length).sum();
+      if (time.monotonicNanos() - progressNanos < EVICTION_NANOS) {
+        return Disconnect.OVERRUN;
+      } else if (sentBytes > node.config.clientsMaxMemoryBytes / 2) {
+        // A shorter pipeline fits the memory, so its eviction would only hide a hang.
+        return Disconnect.OUT_OF_MEMORY;
+      }
     }
     throw new AssertionError("the server has closed " + this);
   }

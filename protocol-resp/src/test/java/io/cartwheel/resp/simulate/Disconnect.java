@@ -15,7 +15,15 @@ enum Disconnect {
           + " moves to another node"),
   LOST_VALUES(
       "using/redis-differences.md",
-      "If a key fails after part of the reply has been sent, the connection is closed and the log says why.");
+      "If a key fails after part of the reply has been sent, the connection is closed and the log says why."),
+  OVERRUN(
+      "using/limits.md",
+      "If replies turn out far longer than their reservations, and take one and a half times the"
+          + " limit, the node closes their connections at once."),
+  OUT_OF_MEMORY(
+      "using/limits.md",
+      "If no request gets memory for two seconds, it closes connections that make no progress,"
+          + " largest first.");
 
   /** Relative to the directory of the manual. */
   final String page;

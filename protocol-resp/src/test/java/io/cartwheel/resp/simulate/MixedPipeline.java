@@ -88,6 +88,10 @@ final class MixedPipeline {
     return List.of(push().call, setFields().call);
   }
 
+  Call deletion() {
+    return new Call("DEL", stringKeys, listKey, hashKey);
+  }
+
   private static long bytesOf(List<String> words) {
     return words.stream().mapToLong(String::length).sum();
   }

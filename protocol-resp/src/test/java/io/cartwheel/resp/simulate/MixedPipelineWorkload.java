@@ -69,6 +69,7 @@ final class MixedPipelineWorkload implements Workload {
   private final Simulation simulation;
   private final SplittableRandom random;
   private final List<Call> adds = new ArrayList<>();
+  private final List<MixedPipeline> abandoned = new ArrayList<>();
   private int models;
 
   MixedPipelineWorkload(Simulation simulation) {
@@ -101,6 +102,8 @@ final class MixedPipelineWorkload implements Workload {
   /** The pipelines' replies were judged as they came. */
   @Override
   public void check() {
+    // The later phases copy every key several times.
+    LinkedSites.all(simulation, abandoned.stream().map(MixedPipeline::deletion).toList());
     Set<String> members = Set.copyOf(simulation.query("SMEMBERS", CROWDED).texts());
     for (Call add : adds) {
       if (members.contains(add.words.get(2)) ? add.isRefused() : add.isAcknowledged()) {
@@ -177,6 +180,7 @@ final class MixedPipelineWorkload implements Workload {
             // A snapshot that the node has failed to release takes memory once its key changes.
             usual.send(model.lastWrites(), () -> {});
           }
+          abandoned.add(model);
           model = newModel();
           return;
         }

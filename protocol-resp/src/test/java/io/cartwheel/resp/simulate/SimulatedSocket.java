@@ -5,10 +5,14 @@ import io.cartwheel.cluster.kit.SimulatedTime;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
@@ -31,6 +35,7 @@ class SimulatedSocket extends EmbeddedChannel {
 
   SimulatedSocket(Link link) {
     this.link = link;
+    pipeline().addFirst(new CloseOnLoop());
   }
 
   /** The client writes these bytes. */
@@ -58,6 +63,22 @@ class SimulatedSocket extends EmbeddedChannel {
     byte[] bytes = ByteBufUtil.getBytes(buffer);
     buffer.release();
     link.time.after(link.delayNanos, () -> link.client.accept(bytes));
+  }
+
+  /** A real channel closes on its own loop, whichever thread asks. An embedded one does not. */
+  private final class CloseOnLoop extends ChannelOutboundHandlerAdapter {
+    @Override
+    public void close(ChannelHandlerContext context, ChannelPromise promise) {
+      Runnable close =
+          () -> {
+            Future<?> unused = context.close(promise);
+          };
+      if (link.loop.inLoop()) {
+        close.run();
+      } else {
+        link.loop.execute(close);
+      }
+    }
   }
 
   @Override

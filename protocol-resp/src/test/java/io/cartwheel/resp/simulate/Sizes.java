@@ -65,6 +65,9 @@ record Sizes(Map<Enum<?>, Integer> tiny) {
       return random.nextInt(1 << 20, 2 << 20);
     } else if (name == Limit.CLIENT_MEMORY) {
       return random.nextInt(256 << 10, 1 << 20);
+    } else if (name == SessionThreshold.QUEUE_BYTES) {
+      // It is also the size of each write, and long replies would take most of a run's time.
+      return random.nextInt(512, MAX_TINY_BYTES);
     }
     return upTo(name.name().endsWith("_BYTES") ? MAX_TINY_BYTES : MAX_TINY_COUNT, random);
   }
