@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -173,6 +174,13 @@ public final class Element {
     }
     byte[] stored = sibling.value();
     return new Element(name, stored, Long.BYTES, new ByteReader(stored).readLong());
+  }
+
+  /** The row's concurrent values, for a kind whose elements neither expire nor count. */
+  public static Stream<byte[]> valuesOf(Row row) {
+    return row.siblings().stream()
+        .filter(sibling -> sibling.form() == Sibling.Form.VALUE)
+        .map(Sibling::value);
   }
 
   /** Whether {@link #of(ElementKind, byte[], Row)} finds one. */

@@ -46,9 +46,7 @@ record Caller(
     Permissions permissions,
     @Nullable Function<Denial, String> denials,
     Call.@Nullable ScriptListener trace,
-    Map<Channel, Integer> subscribers) {
-  record Channel(String name, boolean isSharded) {}
-
+    Map<ScriptChannel, Integer> subscribers) {
   static Caller of(Call call) {
     Account account = call.account();
     return new Caller(
@@ -70,15 +68,15 @@ record Caller(
             : subscribersOfKeys(call));
   }
 
-  private static Map<Channel, Integer> subscribersOfKeys(Call call) {
+  private static Map<ScriptChannel, Integer> subscribersOfKeys(Call call) {
     Channels channels = call.services().switchboard().channels();
-    Map<Channel, Integer> subscribers = new LinkedHashMap<>();
+    Map<ScriptChannel, Integer> subscribers = new LinkedHashMap<>();
     for (Key key : call.keys()) {
       String name = Args.text(key.bytes());
       for (Channels.Kind kind : List.of(Channels.Kind.CHANNEL, Channels.Kind.SHARD)) {
         int count = channels.count(kind, name);
         if (count > 0) {
-          subscribers.put(new Channel(name, kind == Channels.Kind.SHARD), count);
+          subscribers.put(new ScriptChannel(name, kind == Channels.Kind.SHARD), count);
         }
       }
     }
@@ -96,15 +94,15 @@ record Caller(
   long sizeBytes() {
     return 109
         + (permissions.isAll() ? 0 : permissions.encoded().length)
-        + subscribers.keySet().stream().mapToLong(channel -> 9L + channel.name.length()).sum();
+        + subscribers.keySet().stream().mapToLong(channel -> 9L + channel.name().length()).sum();
   }
 
   void write(ByteWriter out) {
     out.writeInt(subscribers.size());
     subscribers.forEach(
         (channel, count) ->
-            out.writeBytes(channel.name.getBytes(ISO_8859_1))
-                .writeBoolean(channel.isSharded)
+            out.writeBytes(channel.name().getBytes(ISO_8859_1))
+                .writeBoolean(channel.isSharded())
                 .writeInt(count));
     out.writeByte(protocolVersion)
         .writeVarint(database)
@@ -121,9 +119,9 @@ record Caller(
   }
 
   static Caller read(ByteReader in) {
-    Map<Channel, Integer> subscribers = new LinkedHashMap<>();
+    Map<ScriptChannel, Integer> subscribers = new LinkedHashMap<>();
     for (int left = in.readSize(); left > 0; left--) {
-      subscribers.put(new Channel(Args.text(in.readBytes()), in.readBoolean()), in.readInt());
+      subscribers.put(new ScriptChannel(Args.text(in.readBytes()), in.readBoolean()), in.readInt());
     }
     return new Caller(
         in.readByte(),

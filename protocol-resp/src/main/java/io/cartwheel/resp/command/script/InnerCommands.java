@@ -192,6 +192,6 @@ final class InnerCommands {
     effects.publish(call.arg(1), call.arg(2), isSharded);
     return isReplyDiscarded.getAsBoolean()
         ? Reply.ZERO
-        : Reply.integer(keys.countReceivers(new Caller.Channel(Args.text(call.arg(1)), isSharded)));
+        : Reply.integer(keys.countReceivers(new ScriptChannel(Args.text(call.arg(1)), isSharded)));
   }
 }

@@ -35,7 +35,7 @@ interface ScriptKeys {
   Reply runAtNode(CommandSpec spec, Call call);
 
   /** What PUBLISH answers: the subscribers at all nodes that a message would reach. */
-  long countReceivers(Caller.Channel channel);
+  long countReceivers(ScriptChannel channel);
 
   /** As {@link Call#touch}. A run at a coordinator leaves this to the script's end. */
   default void touch(List<Key> used, Touch touch) {}

@@ -112,7 +112,7 @@ final class ShortPath implements ScriptKeys, Meter.Supervisor {
   }
 
   @Override
-  public long countReceivers(Caller.Channel channel) {
+  public long countReceivers(ScriptChannel channel) {
     throw new Exceeded();
   }
 

@@ -49,7 +49,7 @@ final class TransactionKeys implements ScriptKeys {
   private final FamilyReadAhead families;
 
   /** The run is one instant to its scripts, so the nodes are asked once for each channel. */
-  private final Map<Caller.Channel, Long> receivers = new HashMap<>();
+  private final Map<ScriptChannel, Long> receivers = new HashMap<>();
 
   private Runnable onCommand = () -> {};
   private Set<Key> declared = Set.of();
@@ -238,7 +238,7 @@ final class TransactionKeys implements ScriptKeys {
   }
 
   @Override
-  public long countReceivers(Caller.Channel channel) {
+  public long countReceivers(ScriptChannel channel) {
     Long count = receivers.get(channel);
     if (count == null) {
       onCommand.run();

@@ -9,7 +9,6 @@ import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.push.KeyEvent;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -92,8 +91,7 @@ final class Group {
 
   /** Of one that exists. */
   Progress progress() {
-    byte[] stored = Ranks.joined(GROUPS, name);
-    return Progress.of(Objects.requireNonNull(StreamState.merged(stored, state.versions(stored))));
+    return Progress.merged(state.versions(Ranks.joined(GROUPS, name)));
   }
 
   /** Whether the state element of this name holds a group's {@link Progress}. */

@@ -4,6 +4,7 @@ import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.Elements;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
+import io.cartwheel.cluster.version.Row;
 import java.util.Arrays;
 
 /**
@@ -16,11 +17,17 @@ record Past(StreamId lastId, StreamId maxDeletedId, long removed) {
   private static final byte[] NAME = {'s'};
 
   static Past of(Elements state) {
-    byte[] value = state.size() == 0 ? null : StreamState.merged(NAME, state.versions(NAME));
-    return value == null ? new Past(StreamId.MIN, StreamId.MIN, 0) : of(value);
+    return merged(state.size() == 0 ? Row.EMPTY : state.versions(NAME));
   }
 
-  static Past of(byte[] value) {
+  /** What the concurrent values of the element's row mean together. */
+  static Past merged(Row row) {
+    return Element.valuesOf(row)
+        .map(Past::of)
+        .reduce(new Past(StreamId.MIN, StreamId.MIN, 0), Past::merge);
+  }
+
+  private static Past of(byte[] value) {
     ByteReader in = new ByteReader(value);
     return new Past(StreamId.read(in), StreamId.read(in), Math.max(0, in.readLong()));
   }
@@ -30,7 +37,7 @@ record Past(StreamId lastId, StreamId maxDeletedId, long removed) {
   }
 
   /** With a concurrent one: the greater of each part. */
-  Past merge(Past other) {
+  private Past merge(Past other) {
     return new Past(
         lastId.max(other.lastId),
         maxDeletedId.max(other.maxDeletedId),

@@ -1,7 +1,9 @@
 package io.cartwheel.resp.command.stream;
 
+import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
+import io.cartwheel.cluster.version.Row;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -15,6 +17,11 @@ import java.util.List;
  */
 record Progress(
     long epoch, StreamId startId, StreamId lastId, long entriesRead, List<Span> delivered) {
+  /** What the concurrent values of an existing group's row mean together. */
+  static Progress merged(Row row) {
+    return Element.valuesOf(row).map(Progress::of).reduce(Progress::merge).orElseThrow();
+  }
+
   static Progress of(byte[] value) {
     ByteReader in = new ByteReader(value);
     List<Span> delivered = new ArrayList<>();

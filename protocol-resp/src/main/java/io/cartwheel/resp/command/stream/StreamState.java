@@ -3,8 +3,6 @@ package io.cartwheel.resp.command.stream;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.version.Row;
-import io.cartwheel.cluster.version.Sibling;
-import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -24,15 +22,10 @@ public final class StreamState {
    */
   public static byte @Nullable [] merged(byte[] name, Row row) {
     if (row.liveCount(0) > 1) {
-      List<byte[]> values =
-          row.siblings().stream()
-              .filter(sibling -> sibling.form() == Sibling.Form.VALUE)
-              .map(Sibling::value)
-              .toList();
       if (Group.isProgress(name)) {
-        return values.stream().map(Progress::of).reduce(Progress::merge).orElseThrow().bytes();
+        return Progress.merged(row).bytes();
       } else if (Past.isNamed(name)) {
-        return values.stream().map(Past::of).reduce(Past::merge).orElseThrow().element().value();
+        return Past.merged(row).element().value();
       }
     }
     Element latest = Element.of(ElementKind.STREAM_STATE, name, row);
