@@ -22,7 +22,10 @@ public sealed interface Failure {
   }
 
   /** This node or the coordinator has too much to do; nothing was executed. */
-  record Busy(String reason) implements Failure {}
+  record Busy(String reason) implements Failure {
+    /** The coordinator has answered, but has had no room for the request until its deadline. */
+    public static final Busy COORDINATOR = new Busy("too many writes at their coordinator");
+  }
 
   /**
    * The request would store a value, but disks are low on space; nothing was executed.

@@ -44,6 +44,7 @@ final class LoneFrontEnd {
   final SimulatedTime time;
   final SplittableRandom random;
   final FakeConfig config = new FakeConfig();
+  final PartlyFailing coordinator;
 
   /** The most memory that the clients have held at any completion. */
   long peakBytes;
@@ -61,7 +62,7 @@ final class LoneFrontEnd {
     loop = time.newLoop();
     otherLoop = time.newLoop();
     Commands.Catalogue commands = Commands.forNode(new PooledThreads());
-    PartlyFailing coordinator = new PartlyFailing(new InMemoryCoordinator(commands.updates()));
+    coordinator = new PartlyFailing(new InMemoryCoordinator(commands.updates()));
     coordinator.reads = this::completeLater;
     coordinator.answers = this::completeLater;
     Backend backend =

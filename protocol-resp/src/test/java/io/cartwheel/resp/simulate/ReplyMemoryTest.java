@@ -3,9 +3,11 @@ package io.cartwheel.resp.simulate;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.server.flow.SessionThreshold;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -154,6 +156,26 @@ class ReplyMemoryTest {
     node.connect().add(Reply.bulk("1-1"), "XADD", "news", "1-1", "f", LARGE).send();
 
     assertServedWithin(LIMIT_BYTES, readers);
+  }
+
+  @Test
+  void wokenReader_outwaitsACoordinatorWithoutRoomForItsReply() {
+    LoneFrontEnd.Client reader = addStreamRead(node.connect());
+    reader.send();
+    node.time.runUntil(() -> false, 500);
+    AtomicInteger requests = new AtomicInteger();
+    node.coordinator.beforeWrite =
+        keys -> {
+          // The first request is the XADD.
+          if (requests.incrementAndGet() == 2) {
+            node.coordinator.fail("news", Failure.Busy.COORDINATOR, 3);
+          }
+        };
+
+    node.connect().add(Reply.bulk("1-1"), "XADD", "news", "1-1", "f", LARGE).send();
+
+    assertServedWithin(LIMIT_BYTES, List.of(reader));
+    assertTrue(requests.get() >= 5, requests + " requests");
   }
 
   @Test

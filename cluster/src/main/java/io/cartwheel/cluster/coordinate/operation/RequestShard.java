@@ -297,10 +297,9 @@ public final class RequestShard {
     }
     if (last.outcome() == Outcome.BUSY || last.outcome() == Outcome.STALLED) {
       metrics.busy.inc();
-      return new Failure.Busy(
-          last.outcome() == Outcome.STALLED
-              ? "all storage engines stall"
-              : "too many writes at their coordinator");
+      return last.outcome() == Outcome.STALLED
+          ? new Failure.Busy("all storage engines stall")
+          : Failure.Busy.COORDINATOR;
     }
     metrics.noQuorums.inc();
     return new Failure.NoQuorum(

@@ -2,6 +2,7 @@ package io.cartwheel.resp.command.collection;
 
 import io.cartwheel.cluster.collection.BlockingQueues;
 import io.cartwheel.cluster.request.Caller;
+import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.SingleStep;
 import io.cartwheel.cluster.request.Trait;
@@ -223,7 +224,27 @@ final class BlockedCommand {
   }
 
   private void submit(Request request, Consumer<UpdateResult> then) {
-    prepare(request, then).accept(request.update());
+    Consumer<UpdateResult> orAgain =
+        result -> {
+          if (outwaits(result)) {
+            submit(request, then);
+          } else {
+            then.accept(result);
+          }
+        };
+    prepare(request, orAgain).accept(request.update());
+  }
+
+  /**
+   * One entry wakes all readers of a stream at once, and their coordinator has room for only a few
+   * long replies. The others ask again for as long as they are willing to wait.
+   */
+  private boolean outwaits(UpdateResult result) {
+    return demand.mode() == Demand.Mode.READ
+        && result instanceof UpdateResult.Failed failed
+        && failed.failure().equals(Failure.Busy.COORDINATOR)
+        && (wait == null ? demand.timeoutMillis() == 0 : !wait.isOver())
+        && !call.client().blocking().isClosed();
   }
 
   /** Begins an attempt; returns what sends its update, from any thread. */
