@@ -72,6 +72,24 @@ class RefusedKeysTest extends BackupFixture {
   }
 
   @Test
+  void restoreThatSkipsUnfitKeys_resumesWithoutThatOption_alsoWhileItDeletes() throws IOException {
+    RedisConnection source = node();
+    run(source, "SET short v", "SET string " + LONG);
+    create(source);
+    RedisConnection target = smallNode();
+    run(target, "SET other live");
+    RestoreOptions resuming = new RestoreOptions(Mode.REPLACE, bytes(""), only(), Set.of(), true);
+    assertFails("1 key does not fit", () -> restore(target, resuming));
+    onDeleting = () -> INTERRUPT.accept(0);
+    assertThrows(UncheckedIOException.class, () -> restore(target, skippingUnfit(Mode.REPLACE)));
+    onDeleting = () -> {};
+
+    assertEquals(new Counts(1, 0, 0, 1), restore(target, resuming));
+
+    assertEquals("[short]", ask(target, "KEYS *"));
+  }
+
+  @Test
   void keyThatCannotBeDeleted_isNamed_andTheOthersAreReplaced() throws IOException {
     Path data = temporary.resolve("lowered");
     try (OneNode before =

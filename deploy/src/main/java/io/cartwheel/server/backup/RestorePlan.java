@@ -21,6 +21,9 @@ final class RestorePlan {
   private final RedisConnection target;
   private final Listener listener;
 
+  /** Whether the target has a position that this run continues. */
+  private boolean isResumed;
+
   RestorePlan(BackupSelection selection, PositionStore positions, Listener listener) {
     this.selection = selection;
     this.options = selection.options();
@@ -43,7 +46,9 @@ final class RestorePlan {
     RestorePosition start = start(selection.job(), selection.newFlushWatch(listener));
     Run run = start.run();
     requireWritable(run);
-    UnfitKeys unfit = new TargetCheck(selection, target, listener).run(start);
+    // The interrupted run has passed this check, and may have deleted keys since.
+    boolean skipsUnfit = options.skipsUnfit() || isResumed;
+    UnfitKeys unfit = new TargetCheck(selection, target, listener).run(start, skipsUnfit);
     if (run.mode() == Mode.OVERWRITE) {
       listener.note(
           "warning: counters and fencing tokens go back to their values in the backup, so their numbers can be handed out twice");
@@ -131,6 +136,7 @@ final class RestorePlan {
     boolean hasKeys = new TargetKeys(target, options).exist();
     if (options.resumes() && stored != null) {
       if (isSameJob && (options.mode() == Mode.EMPTY || options.mode() == stored.run().mode())) {
+        isResumed = true;
         return resumed(stored, hasKeys, flushes)
             .with(stored.run().resumedBy(positions.run(), options.skipped(), beganMillis));
       } else if (hasKeys) {

@@ -32,11 +32,12 @@ final class TargetCheck {
   /**
    * Returns the keys to leave out. It fails instead if the restore would destroy data that it
    * cannot replace, or would stop at a definition.
+   *
+   * @param skipsUnfit whether it may destroy such data
    */
-  UnfitKeys run(RestorePosition start) throws IOException {
+  UnfitKeys run(RestorePosition start, boolean skipsUnfit) throws IOException {
     Run run = start.run();
-    boolean isBeginning = start.chunk() == RestorePosition.PREPARING;
-    boolean defines = isBeginning && !run.isStarted() && options.selectsAll();
+    boolean defines = start.chunk() == RestorePosition.PREPARING && !run.isStarted() && options.selectsAll();
     Definitions definitions = selection.definitions();
     TargetLimits limits = TargetLimits.of(target);
     List<Map<String, String>> members = members();
@@ -60,7 +61,7 @@ final class TargetCheck {
     long nowMillis = ServerClock.of(target).askedMillis();
     UnfitKeys unfit =
         UnfitKeys.find(selection, new SiblingChoice(source, planned, limits, nowMillis), listener);
-    if (unfit.count() > 0 && isBeginning && run.mode().destroysKeys() && !options.skipsUnfit()) {
+    if (unfit.count() > 0 && run.mode().destroysKeys() && !skipsUnfit) {
       throw new IOException(
           "nothing was restored, because %s the target; --skip-unfit restores the others"
               .formatted(
