@@ -78,6 +78,17 @@ class RestoredSiblingsTest extends BackupFixture {
     assertTrue(notes.contains("keys whose hidden siblings were left out: 6"), notes::toString);
   }
 
+  @Test
+  void hiddenSiblings_doNotAppearInAKeyspaceThatShowsSiblings() throws IOException {
+    copyReleased(PARTITIONED);
+    RedisConnection node = node();
+
+    restore(node, new RestoreOptions(Mode.EMPTY, bytes(""), only(), Set.of(Kind.KEYSPACES), false));
+
+    assertReadsAsAfterThePartition(node);
+    assertEquals(120, siblings(node, "cart:many{1}").size());
+  }
+
   private static void assertReadsAsAfterThePartition(RedisConnection node) throws IOException {
     assertEquals("[new, new, 10]", ask(node, "MGET session{1} cache:page{1} count{1}"));
     assertEquals("2", ask(node, "PFCOUNT visitors{1}"));

@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Decides which of a key's siblings a restore writes. It keeps all that the target can take, and
- * never leaves out one that the target would show. Pure.
+ * Decides which of a key's siblings a restore writes. It keeps all that the target can take, but
+ * never brings a hidden one to light. Pure.
  *
  * @param source the keyspaces of the backup
  * @param target the keyspaces that apply while the keys are written
@@ -26,10 +26,15 @@ record SiblingChoice(Keyspaces source, Keyspaces target, TargetLimits limits, lo
     }
     Key key = group.first().toKey();
     Keyspace keyspace = target.of(key);
+    boolean wereShown = source.of(key).conflicts() == Conflicts.SIBLINGS;
     if (keyspace.conflicts() == Conflicts.SIBLINGS) {
+      if (!wereShown) {
+        // The key's clients have never seen siblings, and may not be able to read them.
+        return group.with(List.of(group.last()));
+      }
       return fits(group) || group.hasExpired(nowMillis) ? group : group.with(liveOf(group));
     }
-    RecordGroup all = source.of(key).conflicts() == Conflicts.SIBLINGS ? united(group) : group;
+    RecordGroup all = wereShown ? united(group) : group;
     // Each write at a higher level replaces all values, so no hidden one can be stored there.
     return keyspace.consistency().isTransactional() || !fits(all)
         ? all.with(List.of(all.last()))

@@ -37,7 +37,8 @@ final class TargetCheck {
    */
   UnfitKeys run(RestorePosition start, boolean skipsUnfit) throws IOException {
     Run run = start.run();
-    boolean defines = start.chunk() == RestorePosition.PREPARING && !run.isStarted() && options.selectsAll();
+    boolean defines =
+        start.chunk() == RestorePosition.PREPARING && !run.isStarted() && options.selectsAll();
     Definitions definitions = selection.definitions();
     TargetLimits limits = TargetLimits.of(target);
     List<Map<String, String>> members = members();
