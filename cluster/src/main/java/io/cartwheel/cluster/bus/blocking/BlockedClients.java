@@ -78,6 +78,12 @@ public final class BlockedClients implements BlockingQueues {
 
     private EventLoop.@Nullable Timer patience;
 
+    /** Runs from the first correction of a rank until some client has its turn. */
+    private EventLoop.@Nullable Timer correcting;
+
+    /** Whether that timer has run out, so that the next called client is served. */
+    private boolean isOverdue;
+
     /** Nobody is called while one is under way. */
     private @Nullable Wave wave;
 
@@ -97,6 +103,14 @@ public final class BlockedClients implements BlockingQueues {
         expiry.cancel();
         expiry = null;
       }
+    }
+
+    void endCorrections() {
+      if (correcting != null) {
+        correcting.cancel();
+        correcting = null;
+      }
+      isOverdue = false;
     }
 
     void endCallOf(Place place) {
@@ -176,7 +190,8 @@ public final class BlockedClients implements BlockingQueues {
       return false;
     }
     boolean keepsItsCall =
-        claim.place().equals(queue.called) && corrections >= CORRECTIONS_PER_SECOND;
+        claim.place().equals(queue.called)
+            && (corrections >= CORRECTIONS_PER_SECOND || queue.isOverdue);
     if (claim.isCalled() && (keepsItsCall || !queue.isStirred)) {
       return true;
     }
@@ -216,6 +231,7 @@ public final class BlockedClients implements BlockingQueues {
     visit.released().forEach(this::remove);
     for (Outcome outcome : visit.outcomes()) {
       Claim claim = outcome.claim();
+      limitCorrections(outcome);
       if (visit.waits() || (claim.isCalled() && claim.nextMicros() != Claim.NOBODY)) {
         keep(outcome, visit.waits(), request);
       } else if (claim.isCalled()) {
@@ -223,6 +239,23 @@ public final class BlockedClients implements BlockingQueues {
       }
     }
     sweepLater();
+  }
+
+  /**
+   * Over long links, corrections never reach their rate, while clients with short timeouts outdate
+   * the ranks as fast. Without a limit in time, every called client would then step back.
+   */
+  private void limitCorrections(Outcome outcome) {
+    Entry entry = byPlace.get(outcome.claim().place());
+    if (entry == null) {
+      return;
+    }
+    Queue queue = entry.queue;
+    if (outcome.finding() != Finding.PASSED) {
+      queue.endCorrections();
+    } else if (outcome.claim().isCalled() && queue.correcting == null) {
+      queue.correcting = loop.schedule(patienceMillis / 2, () -> queue.isOverdue = true);
+    }
   }
 
   private void keep(Outcome outcome, boolean waits, RequestId request) {
