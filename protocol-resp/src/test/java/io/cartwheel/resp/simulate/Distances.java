@@ -14,6 +14,9 @@ final class Distances {
   private static final int MAX_MILLIS = 30;
   private static final long NANOS_PER_MILLI = 1_000_000;
 
+  /** A call, probes of several keys, and a transaction that may have to yield to its rivals. */
+  private static final int ROUND_TRIPS_PER_WAKE_UP = 50;
+
   private record Link(String from, String to) {}
 
   private final Map<Link, Long> nanos = new HashMap<>();
@@ -47,6 +50,19 @@ final class Distances {
         nanos.put(new Link(there.address, here.address), between);
       }
     }
+  }
+
+  /**
+   * How much longer a blocked client may take to be served. Even over the longest links that is
+   * less than the polling that makes up for a lost wake-up.
+   */
+  long allowanceMillis() {
+    return ROUND_TRIPS_PER_WAKE_UP * roundTripMillis();
+  }
+
+  /** Between the two machines that are farthest apart. */
+  long roundTripMillis() {
+    return 2 * nanos.values().stream().max(Long::compare).orElse(0L) / NANOS_PER_MILLI;
   }
 
   long nanosBetween(String from, String to) {

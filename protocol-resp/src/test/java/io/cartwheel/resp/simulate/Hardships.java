@@ -55,6 +55,7 @@ record Hardships(Combination combination, Simulation first) {
       return List.of();
     }
     first.sites.forEach(Simulation::expectLastingFault);
+    first.sites.forEach(site -> site.clients.setAway(true));
     if (!combination.sizes().tiny().isEmpty()) {
       // With a round trip for every few bytes, a large key would take minutes.
       Restarts.withTransactionBytes(first, Restarts.AMPLE_BYTES);
@@ -70,6 +71,7 @@ record Hardships(Combination combination, Simulation first) {
     if (hasLargeKeys || fillsHints) {
       ImpairedPhase.run(first, hasLargeKeys, fillsHints);
     }
+    first.sites.forEach(site -> site.clients.setAway(false));
     Set<String> events = first.report().counts().keySet();
     return EVIDENCE.keySet().stream().filter(it -> events.contains(EVIDENCE.get(it))).toList();
   }

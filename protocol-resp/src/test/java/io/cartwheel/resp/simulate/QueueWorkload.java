@@ -97,15 +97,39 @@ final class QueueWorkload implements Workload {
         });
   }
 
+  private long maxWaitMillis() {
+    return MAX_WAIT_MILLIS + simulation.distances.allowanceMillis();
+  }
+
+  /** Over long links a burst of jobs takes seconds, and each waits for those ahead of it. */
+  private long dueNanos(Job job) {
+    long deliveredNanos = job.deliveries.get(0).endedNanos;
+    return simulation.distances == Distances.NONE
+        ? job.push.endedNanos
+        : jobs.stream()
+            .flatMap(other -> other.deliveries.stream())
+            .mapToLong(pop -> pop.endedNanos)
+            .filter(nanos -> nanos < deliveredNanos)
+            .reduce(job.push.endedNanos, Math::max);
+  }
+
   /** How long a job waits if every node has left a stale waiter in the queue. */
   private long maxHeldUpMillis() {
-    return MAX_WAIT_MILLIS
+    return maxWaitMillis()
         + simulation.setup.nodes() * 4L * NodeSettings.Timeouts.DEFAULTS.replica();
+  }
+
+  private long deliveries() {
+    return jobs.stream().mapToLong(job -> job.deliveries.size()).sum();
   }
 
   @Override
   public void checkRecovered() {
-    simulation.time.advanceMillis(maxHeldUpMillis());
+    long delivered;
+    do {
+      delivered = deliveries();
+      simulation.time.advanceMillis(maxHeldUpMillis());
+    } while (simulation.distances != Distances.NONE && deliveries() > delivered);
     for (String queue : queues) {
       Call left = simulation.query("LRANGE", queue, 0, -1);
       if (!left.items().isEmpty()) {
@@ -147,10 +171,10 @@ final class QueueWorkload implements Workload {
       throw new AssertionError("delivered twice: " + job);
     }
     long waitedMillis =
-        TimeUnit.NANOSECONDS.toMillis(job.deliveries.get(0).endedNanos - job.push.endedNanos);
+        TimeUnit.NANOSECONDS.toMillis(job.deliveries.get(0).endedNanos - dueNanos(job));
     // A stale waiter of any earlier fault stays in the queue until a job comes for it.
     if (job.push.healthy
-        && waitedMillis > MAX_WAIT_MILLIS
+        && waitedMillis > maxWaitMillis()
         && !(waitedMillis <= maxHeldUpMillis()
             && simulation.excusesAt(
                 simulation.level(),

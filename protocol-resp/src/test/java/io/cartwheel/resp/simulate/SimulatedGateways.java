@@ -75,7 +75,7 @@ final class SimulatedGateways {
 
   /** The oracle for the end of a run: no request is left, and no row, hint or commit record. */
   void checkEmpty() {
-    simulation.await("end of all requests in the gateways", this::haveRecovered);
+    simulation.awaitQuiet("end of all requests in the gateways", this::haveRecovered);
     for (Table table : List.of(NodeStore.ROWS, NodeStore.HINTS, NodeStore.RECORDS)) {
       all.forEach(gateway -> assertFalse(gateway.stores(table), gateway + " has " + table));
     }

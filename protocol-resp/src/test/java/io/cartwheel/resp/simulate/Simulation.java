@@ -296,6 +296,13 @@ final class Simulation {
             observers.forEach(each -> each.onSent(from, to, message, arrives)));
   }
 
+  /** Over long links, workers with short timeouts always have requests under way, so they rest. */
+  void awaitQuiet(String what, BooleanSupplier condition) {
+    sites.forEach(site -> site.clients.setAway(distances != Distances.NONE));
+    await(what, condition);
+    sites.forEach(site -> site.clients.setAway(false));
+  }
+
   /** Lets time pass until the condition holds. */
   void await(String what, BooleanSupplier condition) {
     await(() -> what, condition);

@@ -101,7 +101,8 @@ final class WakeRound {
         site.time.after(site.random.nextLong(RACE_NANOS), () -> block(reader));
       }
     }
-    long delayNanos = isRace ? site.random.nextLong(RACE_NANOS) : SETTLED_MILLIS * 1_000_000;
+    long settledMillis = SETTLED_MILLIS + site.distances.allowanceMillis();
+    long delayNanos = isRace ? site.random.nextLong(RACE_NANOS) : settledMillis * 1_000_000;
     site.time.after(delayNanos, this::write);
   }
 
@@ -143,7 +144,7 @@ final class WakeRound {
         () -> {
           if (calls.stream().allMatch(Call::isAcknowledged)) {
             write = Call.last(calls);
-            site.time.afterMillis(WakeWorkload.MAX_BLOCKED_MILLIS, this::onDeadline);
+            site.time.afterMillis(WakeWorkload.maxBlockedMillis(site), this::onDeadline);
             endIfServed();
           } else {
             end();

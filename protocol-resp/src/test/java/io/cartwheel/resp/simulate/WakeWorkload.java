@@ -15,7 +15,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class WakeWorkload implements Workload {
-  static final long MAX_BLOCKED_MILLIS = 1_000;
+  private static final long MAX_BLOCKED_MILLIS = 1_000;
 
   /** More than a command has requests under way. */
   static final int MANY_KEYS = 70;
@@ -38,6 +38,10 @@ final class WakeWorkload implements Workload {
     simulation.clients.add(
         2, (writer, done) -> new WakeRound(writer, "wake" + rounds++, done).start());
     simulation.clients.addWorkers(1, this::read);
+  }
+
+  static long maxBlockedMillis(Simulation site) {
+    return MAX_BLOCKED_MILLIS + site.distances.allowanceMillis();
   }
 
   private void read(Connection connection, Runnable done) {
@@ -70,7 +74,7 @@ final class WakeWorkload implements Workload {
                 filledStreams().stream()
                     .map(key -> new Call("XADD", key, addedId, "f", "v"))
                     .toList()));
-    if (!simulation.time.runUntil(() -> readId == addedId, MAX_BLOCKED_MILLIS)) {
+    if (!simulation.time.runUntil(() -> readId == addedId, maxBlockedMillis(simulation))) {
       throw new AssertionError("the reader of " + streams + " stays blocked after " + added);
     }
   }

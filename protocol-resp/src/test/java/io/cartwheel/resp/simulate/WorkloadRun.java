@@ -191,7 +191,7 @@ final class WorkloadRun {
     runLoad(first, HEALTHY_MILLIS);
     first.awaitAllSites();
     workloads.forEach(Workload::check);
-    first.await(
+    first.awaitQuiet(
         "end of all requests in the nodes",
         () ->
             sites.stream()
