@@ -192,8 +192,8 @@ public abstract class CollectionOperation<T extends PendingRequest> extends Oper
 
   /** Whether no further request may run until {@link #awaitNextStep} says so. */
   protected boolean isStepFull() {
-    return shard.thresholds().get(ClusterThreshold.STEP_ELEMENTS).isReachedBy(stepElements)
-        || shard.thresholds().get(ClusterThreshold.STEP_BYTES).isReachedBy(stepBytes());
+    return shard.thresholds().get(ClusterThreshold.STEP_BYTES).isReachedBy(stepBytes())
+        || shard.thresholds().get(ClusterThreshold.STEP_ELEMENTS).isReachedBy(stepElements);
   }
 
   /** Runs the task once the requests that are left may be tried again. */
