@@ -15,7 +15,7 @@ final class Distances {
   private static final long NANOS_PER_MILLI = 1_000_000;
 
   /** A call, probes of several keys, and a transaction that may have to yield to its rivals. */
-  private static final int ROUND_TRIPS_PER_WAKE_UP = 50;
+  private static final int ROUND_TRIPS_PER_TURN = 50;
 
   private record Link(String from, String to) {}
 
@@ -53,11 +53,11 @@ final class Distances {
   }
 
   /**
-   * How much longer a blocked client may take to be served. Even over the longest links that is
-   * less than the polling that makes up for a lost wake-up.
+   * How much longer a client may wait for its turn. Even over the longest links that is less than
+   * the polling that makes up for a lost wake-up.
    */
   long allowanceMillis() {
-    return ROUND_TRIPS_PER_WAKE_UP * roundTripMillis();
+    return ROUND_TRIPS_PER_TURN * roundTripMillis();
   }
 
   /** Between the two machines that are farthest apart. */

@@ -134,7 +134,8 @@ final class SerialWorkload implements Workload {
   /** Each read is a prefix of the final list, and each append has answered its place in it. */
   private void checkUndisturbed(Operation operation, Map<String, List<Operation>> lists) {
     long waitedNanos = operation.call.endedNanos - operation.call.beganNanos;
-    if (TimeUnit.NANOSECONDS.toMillis(waitedNanos) > MAX_WAIT_MILLIS) {
+    long limitMillis = MAX_WAIT_MILLIS + simulation.distances.allowanceMillis();
+    if (TimeUnit.NANOSECONDS.toMillis(waitedNanos) > limitMillis) {
       throw new AssertionError(operation + " has starved");
     }
     List<Reply> replies = operation.replies();
