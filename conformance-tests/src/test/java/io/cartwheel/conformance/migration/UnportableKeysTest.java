@@ -61,6 +61,28 @@ class UnportableKeysTest extends SourceFixture {
   }
 
   @Test
+  void longStreamsThatASnapshotLeavesOut_areNotDeleted() throws Exception {
+    here("SET shared 1");
+    try (RealRedis redis = source(DEBIAN)) {
+      MigrationKit.eval(
+          redis,
+          "local half = string.rep('x', 9 * 2^20) redis.call('XADD', 'wide', '*', 'a', half, 'b', half)"
+              + " for i = 1, 1100 do for _, key in ipairs({'wide', 'named', 'old'}) do"
+              + " redis.call('XADD', key, '*', 'f', i) end end"
+              + " redis.call('XGROUP', 'CREATE', 'named', half .. half, 0)");
+
+      try (FollowingExport export = wayBack(url(redis))) {
+        assertEquals(0, export.finish(), export::output);
+
+        assertEquals(":2", ask(redis.port(), "EXISTS wide named"));
+        assertEquals(":0", ask(redis.port(), "EXISTS old"));
+        assertNamed(export, "wide", "is not deleted");
+        assertNamed(export, "named", "is not deleted");
+      }
+    }
+  }
+
+  @Test
   void clustersKeyOfTheSameName_neitherReplacesNorDeletesThem() throws Exception {
     here("MSET scanned 1 plain new");
     try (RealRedis redis = source(DEBIAN)) {

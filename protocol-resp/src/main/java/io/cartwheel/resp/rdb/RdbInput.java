@@ -32,7 +32,7 @@ public final class RdbInput {
   private static final byte[] EMPTY = {};
 
   /** A packed sequence may be so much longer than the longest value in it. */
-  private static final int PACKING_BYTES = 256 << 10;
+  static final int PACKING_BYTES = 256 << 10;
 
   /** Each entry of a packed sequence becomes an object, many times its size. */
   private static final int MAX_PACKED_ENTRIES = 1 << 20;

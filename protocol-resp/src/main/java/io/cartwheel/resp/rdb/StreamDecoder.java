@@ -109,9 +109,7 @@ final class StreamDecoder {
     Part part = new Part.Group(group, readId(), form >= 2 ? in.length() : -1);
     long count = in.count();
     if (count > PendingTable.MAX_ENTRIES) {
-      in.refuse(
-          new TooLargeException(
-              "a consumer group may have up to " + PendingTable.MAX_ENTRIES + " pending entries"));
+      in.refuse(StreamLimits.tooManyPending());
     }
     pending = new PendingTable();
     for (long i = 0; i < count; i++) {

@@ -4,6 +4,7 @@ import io.cartwheel.resp.command.type.DataTypes;
 import io.cartwheel.resp.command.type.ValueType;
 import io.cartwheel.resp.rdb.Part;
 import io.cartwheel.resp.rdb.RdbRecord;
+import io.cartwheel.resp.rdb.StreamLimits;
 import io.cartwheel.resp.rdb.ValueKind;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.migration.report.Problem;
@@ -125,8 +126,11 @@ public final class UnportableKeys {
   }
 
   private Finding read(RdbRecord.Key key) throws IOException {
+    // A snapshot or a file leaves out some streams that pages can carry.
+    StreamLimits ofSnapshots = new StreamLimits(source.maxValueBytes());
     try {
       for (Part part = key.value().next(); part != null; part = key.value().next()) {
+        ofSnapshots.requireFit(part);
         if (part instanceof Part.Unsupported lost
             && (key.kind() == ValueKind.OTHER || lost.isWholeValue())) {
           return Finding.unportable(lost.what());

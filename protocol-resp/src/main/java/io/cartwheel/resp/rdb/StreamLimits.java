@@ -1,0 +1,55 @@
+package io.cartwheel.resp.rdb;
+
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Checks the parts of one stream that is read in pages against the limits of {@link StreamDecoder},
+ * which are lower than those of pages.
+ */
+@NullMarked
+public final class StreamLimits {
+  /** At most what a {@link StreamNode} of one entry adds to it, and to each field or value. */
+  private static final int NODE_BYTES = 64;
+
+  private static final int ITEM_BYTES = 10;
+
+  private final int maxValueBytes;
+
+  /** Of the latest group. */
+  private long pendingEntries;
+
+  public StreamLimits(int maxValueBytes) {
+    this.maxValueBytes = maxValueBytes;
+  }
+
+  /** Takes the parts in their order. Those of other types always fit. */
+  public void requireFit(Part part) throws TooLargeException {
+    if (part instanceof Part.Entries node) {
+      for (Part.StreamEntry entry : node.entries()) {
+        long packedBytes =
+            NODE_BYTES + entry.fields().stream().mapToLong(one -> one.length + ITEM_BYTES).sum();
+        if (packedBytes > (long) maxValueBytes + RdbInput.PACKING_BYTES) {
+          throw new TooLargeException(packedBytes, maxValueBytes);
+        }
+      }
+    } else if (part instanceof Part.Group group) {
+      pendingEntries = 0;
+      requireFit(group.name().length);
+    } else if (part instanceof Part.GroupConsumer consumer) {
+      requireFit(consumer.name().length);
+    } else if (part instanceof Part.Pending && ++pendingEntries > PendingTable.MAX_ENTRIES) {
+      throw tooManyPending();
+    }
+  }
+
+  private void requireFit(long bytes) throws TooLargeException {
+    if (bytes > maxValueBytes) {
+      throw new TooLargeException(bytes, maxValueBytes);
+    }
+  }
+
+  static TooLargeException tooManyPending() {
+    return new TooLargeException(
+        "a consumer group may have up to " + PendingTable.MAX_ENTRIES + " pending entries");
+  }
+}
