@@ -19,6 +19,8 @@ public final class Rights {
   private static final List<String> READING_OPTIONS =
       List.of("get", "ifeq", "ifne", "ifdeq", "ifdne");
 
+  private static final Set<String> WAIT_CATEGORIES = Set.of("slow", "blocking", "connection");
+
   private Rights() {}
 
   /** The commands of a table, as rules name them. */
@@ -39,7 +41,9 @@ public final class Rights {
    * @param argv words that the command {@linkplain CommandSpec#fits fits}
    */
   public static @Nullable Denial check(Permissions permissions, CommandSpec spec, byte[][] argv) {
-    if (permissions.isAll() || spec.has("no_auth")) {
+    if (permissions.isAll()
+        || spec.has("no_auth")
+        || (awaitsSites(spec, argv) && mayWait(permissions))) {
       return null;
     }
     Denial denial = permissions.check(needsOf(spec, argv));
@@ -49,6 +53,17 @@ public final class Rights {
       }
     }
     return denial;
+  }
+
+  /**
+   * Whether the call is RING SITE WAIT, which is for applications, unlike the rest of RING SITE.
+   */
+  public static boolean awaitsSites(CommandSpec spec, byte[][] argv) {
+    return spec.name().equals("ring|site") && argv.length > 2 && Args.is(argv[2], "wait");
+  }
+
+  private static boolean mayWait(Permissions permissions) {
+    return permissions.check(new Needs("wait", WAIT_CATEGORIES, null)) == null;
   }
 
   private static Needs needsOf(CommandSpec spec, byte[][] argv) {

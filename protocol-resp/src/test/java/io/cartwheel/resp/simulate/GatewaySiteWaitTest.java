@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.message.SiteMessages.AwaitSites;
 import io.cartwheel.cluster.ring.Consistency;
@@ -98,6 +99,38 @@ class GatewaySiteWaitTest extends GatewayFixture {
 
     assertEquals(":1", client.reply());
     at(second.nodes.get(0)).expect("GET k", "$1 1");
+  }
+
+  @Test
+  void wait_needsOnlyTheRightToWait() {
+    startLinked();
+    at(member(0))
+        .expect("ACL SETUSER shop on >pw ~shop:* +@all -@dangerous", "+OK")
+        .expect("ACL SETUSER operator on >pw +ring|site", "+OK")
+        .expect("ACL SETUSER reader on >pw ~* +@read", "+OK");
+    pass(1_000);
+
+    for (SimulatedNode node : List.of(gateway, member(1))) {
+      at(node)
+          .expect("AUTH shop pw", "+OK")
+          .expect("RING SITE WAIT 1 0", ":1")
+          .expect("RING SITE REMOVE WAIT", "-NOPERM")
+          .expect("AUTH operator pw", "+OK")
+          .expect("RING SITE WAIT 1 0", ":1")
+          .expect("AUTH reader pw", "+OK")
+          .expect("RING SITE WAIT 1 0", "-NOPERM");
+    }
+  }
+
+  @Test
+  void besideAnOlderMember_waitIsRefused() {
+    prepare(3);
+    keepInactive(Feature.GATEWAY_SITE_WAIT);
+    simulation.startAt(Consistency.TRANSACTIONAL);
+
+    String reply = at(startGateway()).send("RING SITE WAIT 1 0").reply();
+
+    assertTrue(reply.startsWith("-") && reply.contains("version 8"), reply);
   }
 
   @Test

@@ -96,7 +96,7 @@ final class Authorization {
 
   /** Besides {@code @admin}, writes without keys count: they flush data, or change functions. */
   private static boolean isAudited(Call call, CommandSpec spec) {
-    if (spec.hasKeys() || call.account() == Account.NODE) {
+    if (spec.hasKeys() || call.account() == Account.NODE || Rights.awaitsSites(spec, call.argv())) {
       return false;
     }
     return spec.aclCategories().contains("admin")

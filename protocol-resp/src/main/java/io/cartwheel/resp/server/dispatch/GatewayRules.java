@@ -4,6 +4,7 @@ import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.state.Condition;
 import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.CommandSpec;
+import io.cartwheel.resp.command.Rights;
 import io.cartwheel.resp.command.Services;
 import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.protocol.Reply;
@@ -61,7 +62,7 @@ final class GatewayRules {
     if (ring.isGateway()
         && !spec.hasKeys()
         && needsMember(spec.name(), argv)
-        && !awaitsSites(spec.name(), argv)) {
+        && !Rights.awaitsSites(spec, argv)) {
       return new Reply.Error(
           "ERR this is a gateway; send '" + spec.name() + "' to a member" + exampleOfMember(node));
     }
@@ -81,11 +82,6 @@ final class GatewayRules {
     return NEED_MEMBER.contains(bar < 0 ? name : name.substring(0, bar))
         && !REPORTS.contains(name)
         && !listsKeyspaces;
-  }
-
-  /** A gateway passes this wait on to a member, as long as it has a lease. */
-  private static boolean awaitsSites(String name, byte[][] argv) {
-    return name.equals("ring|site") && argv.length > 2 && Args.is(argv[2], "wait");
   }
 
   private static String exampleOfMember(Services node) {
