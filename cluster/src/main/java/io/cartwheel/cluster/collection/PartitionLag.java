@@ -38,6 +38,11 @@ public final class PartitionLag {
     return undelivered.get(partitionOf(key));
   }
 
+  /** Whether the partition's owners have changed so lately that their reports may be older. */
+  public boolean awaitsReports(int partition) {
+    return lagging[lagging.length == 1 ? 0 : partition] == ALL_NODES;
+  }
+
   private int partitionOf(EntryId key) {
     return lagging.length == 1 ? 0 : key.partition(lagging.length);
   }

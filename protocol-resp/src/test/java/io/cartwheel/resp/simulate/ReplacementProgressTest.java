@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.message.StreamMessages.FetchPage;
 import java.util.List;
@@ -20,9 +21,13 @@ class ReplacementProgressTest extends GatewayFixture {
 
   private SimulatedNode gateway;
   private boolean arePagesLost = true;
+  private boolean hasOlderMember;
 
   private void startWithADeadMember(int founders, int waiting) {
     prepare(founders + waiting);
+    if (hasOlderMember) {
+      keepInactive(Feature.HEARTBEAT_HOLDINGS);
+    }
     simulation.nodes.forEach(node -> node.founders = founders);
     simulation.nodes.subList(0, founders).forEach(SimulatedNode::start);
     pass(2_000);
@@ -96,6 +101,42 @@ class ReplacementProgressTest extends GatewayFixture {
 
     resume.run();
     assertRefillEnds();
+  }
+
+  /** Older heartbeats tell only whether a member is fetching anything. */
+  @Test
+  void replacementBesideAnOlderMember_isUnfinishedOnceItHasReported() {
+    hasOlderMember = true;
+    replaceMember();
+    pass(1_000);
+
+    assertRefillGoesOn(1_000);
+
+    assertRefillEnds();
+  }
+
+  /** A small partition moves between two heartbeats, and only its first owner has these keys. */
+  @Test
+  void keysWithOneCopy_areCountedThroughoutAJoin() {
+    prepare(4);
+    simulation.nodes.forEach(node -> node.founders = 3);
+    simulation.nodes.subList(0, 3).forEach(SimulatedNode::start);
+    pass(2_000);
+    member(3).start();
+    pass(5_000);
+    at(member(0)).expect("RING KEYSPACE SET one: N 1 R 1 W 1", "+OK");
+    pass(5_000);
+    gateway = startGateway();
+    InlineClient client = at(gateway);
+    IntStream.range(0, KEYS).forEach(i -> client.expect("SET one:" + i + " v", "+OK"));
+
+    at(member(0)).expect("RING JOIN n3", "+OK").expect("RING COMMIT", "+OK");
+
+    for (int passed = 0; passed < 3_000; passed += 10) {
+      assertEquals(":" + KEYS, client.send("DBSIZE").reply(), "after " + passed + " ms");
+      pass(10);
+    }
+    assertTrue(haveTransfersEnded(), transfers());
   }
 
   /** Each survivor has some partitions and lacks others. */

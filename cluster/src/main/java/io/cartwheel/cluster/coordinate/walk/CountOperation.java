@@ -9,6 +9,7 @@ import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.KeyCount;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.cluster.shard.Calls;
 import java.util.ArrayList;
@@ -84,7 +85,21 @@ public final class CountOperation extends Operation implements Calls.TimedAnswer
   }
 
   private @Nullable NodeName ownerToAsk(int partition) {
-    return shard.choice().keyCounter(shard.ring().owners(partition), isExcluded, silent);
+    Owners owners = shard.ring().owners(partition);
+    return awaitsFirstOwner(owners) ? null : shard.choice().keyCounter(owners, isExcluded, silent);
+  }
+
+  /**
+   * A keyspace with fewer copies is only at the first owners. A small partition moves between two
+   * heartbeats, so a new first owner gets a moment to report that it has the keys.
+   */
+  private boolean awaitsFirstOwner(Owners owners) {
+    NodeName first = owners.committed().get(0);
+    return !shard.health().hasFetched(first, owners.partition())
+        && shard.health().isReachable(first)
+        && shard.ring().completeness().lag().awaitsReports(owners.partition())
+        && shard.ring().keyspaces().all().stream().anyMatch(one -> one.n() < owners.copies())
+        && deadline.leftNanos() > 2 * shard.settings().replicaTimeoutNanos();
   }
 
   private int penaltyOf(NodeName owner) {
