@@ -32,6 +32,7 @@ public final class DiskNeeds {
   private boolean isRewritten;
   private boolean isCleared;
   private boolean isMovedHere;
+  private boolean hasRemovedElements;
 
   /**
    * Whether a row is new data for a disk that is low on space. A stream's counters and gaps are
@@ -60,6 +61,8 @@ public final class DiskNeeds {
    * @param isFirst whether the transaction has not changed the element before
    */
   void onElement(Draft.Made made, boolean isFirst) {
+    hasRemovedElements |=
+        isFirst && Element.isIn(made.before().row()) && !Element.isIn(made.after().row());
     if (!isRewritten) {
       return;
     }
@@ -117,6 +120,15 @@ public final class DiskNeeds {
   /** Whether the floor deletes elements from before the transaction. */
   public boolean isCleared() {
     return isCleared;
+  }
+
+  /** Whether the transaction takes something out of the key, which another key may have got. */
+  boolean losesData(Row headBefore, Row headAfter) {
+    return isCleared || hasRemovedElements || (hasValue(headBefore) && !hasValue(headAfter));
+  }
+
+  private static boolean hasValue(Row head) {
+    return head.hasValueBeside(Row.EMPTY);
   }
 
   /** Whether the key gets the contents of another key, which the transaction deletes. */

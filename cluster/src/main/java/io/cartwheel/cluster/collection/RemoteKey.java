@@ -537,6 +537,11 @@ public final class RemoteKey implements StoredKey {
     return most;
   }
 
+  /** As {@link DiskNeeds#losesData}. */
+  public boolean losesData() {
+    return needs.losesData(originalHead(), head());
+  }
+
   /** As {@link DiskNeeds#extraBytes}. */
   public long extraBytes() {
     return needs.extraBytes(originalHead(), head());

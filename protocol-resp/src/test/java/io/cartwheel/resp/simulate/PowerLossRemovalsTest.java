@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.VirtualNetwork;
+import io.cartwheel.cluster.message.MergeMessages.Merge;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.TransactionMessages.Apply;
 import io.cartwheel.cluster.message.TransactionMessages.StoreRecord;
@@ -72,6 +73,53 @@ class PowerLossRemovalsTest extends RemovalFixture {
     losePowerAfterFirstSlice(new Call("SORT", "log", "ALPHA", "STORE", "log"));
 
     assertEquals(List.of("" + KEPT), ask("LLEN", "log"));
+  }
+
+  @Test
+  void moveWithinASlot_ofWhichOneDiskHasTheFirstSlice_keepsAllItems() {
+    start(3);
+    fill("RPUSH", "{q}a", KEPT, i -> List.of(i + PADDING));
+    String moveAll = "while redis.call('LMOVE', KEYS[1], KEYS[2], 'LEFT', 'RIGHT') do end";
+
+    losePowerAfterFirstSlice(new Call("EVAL", moveAll, 2, "{q}a", "{q}b"));
+
+    assertEquals(KEPT, ask("LRANGE", "{q}a", 0, -1).size() + ask("LRANGE", "{q}b", 0, -1).size());
+  }
+
+  /** One owner misses all steps but the last, and alone keeps what it has not synced. */
+  @Test
+  void renameInSteps_ofWhichOneDiskHasTheLast_keepsAllItems() {
+    start(3, Consistency.EVENTUAL, SMALL_BYTES);
+    int size = 34_000;
+    for (int from = 0; from < size; from += 2_000) {
+      ask("RPUSH", "{q}a", Collections.nCopies(2_000, "e"));
+    }
+    syncAll();
+    SimulatedNode owner = ownersOf("{q}a").get(2);
+    simulation.network.setWeather(
+        (from, to, message, drawnNanos) ->
+            new VirtualNetwork.Passage(
+                to.equals(owner.address) && isEarlierStep(message)
+                    ? List.of()
+                    : List.of(CostMeter.DELAY_NANOS),
+                false));
+
+    assertEquals(List.of("OK"), ask("RENAME", "{q}a", "{q}b"));
+    pass(5);
+    simulation.network.heal();
+    losePower(node -> node == owner ? node.disk().unsyncedBytes().size() : 0);
+
+    assertEquals(List.of("0"), ask("EXISTS", "{q}a"));
+    assertEquals(List.of("" + size), ask("LLEN", "{q}b"));
+  }
+
+  private static boolean isEarlierStep(Message message) {
+    if (message instanceof Message.Batch batch) {
+      return batch.messages().stream().anyMatch(PowerLossRemovalsTest::isEarlierStep);
+    }
+    return message instanceof Merge step
+        && step.rows().size() > 1
+        && step.rows().stream().allMatch(row -> row.entry().key()[3] == 'b');
   }
 
   /** Only the owner that is no witness keeps what it has not synced, which ends with that slice. */

@@ -15,6 +15,7 @@ import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.Handler;
 import io.cartwheel.resp.command.Help;
 import io.cartwheel.resp.command.argument.Arguments;
+import io.cartwheel.resp.command.plan.OwnerSync;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.update.Opcode;

@@ -15,9 +15,11 @@ import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.HeldExpiry;
 import io.cartwheel.cluster.version.Sibling;
+import io.cartwheel.resp.command.Services;
 import io.cartwheel.resp.command.collection.Snapshot;
 import io.cartwheel.resp.command.collection.StepSize;
 import io.cartwheel.resp.command.plan.Failures;
+import io.cartwheel.resp.command.plan.OwnerSync;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.type.DataTypes;
 import io.cartwheel.resp.command.update.AsTransaction;
@@ -61,6 +63,8 @@ record CopyElementsUpdate(
       Reply.err("the source has moved or changed too much while it was copied");
   private static final Reply TARGET_GONE =
       Reply.err("the destination was deleted or replaced while it was filled");
+  private static final Reply.Error NOT_SYNCED =
+      new Reply.Error("TRYAGAIN too few owners have the destination on their disks");
 
   /**
    * How far it has come.
@@ -87,23 +91,24 @@ record CopyElementsUpdate(
   /**
    * The whole command, for a key of any type. It is tried as for a string first: that is cheaper.
    */
-  static Plan plan(List<Key> keys, boolean renames, boolean replaces) {
+  static Plan plan(Services node, List<Key> keys, boolean renames, boolean replaces) {
     if (!SingleStep.shareCoordinator(keys)) {
       return new CopyElementsUpdate(renames, replaces, true, null).write(keys);
     }
     CopyElementsUpdate first = new CopyElementsUpdate(renames, replaces, false, null);
     return new Plan.Steps(
         new Plan.Write(keys, first.ofString(keys.get(0), keys.get(1)), null, 0),
-        result -> result.reply().equals(KeyUpdate.WRONG_TYPE) ? first.ofCollection(keys) : null,
+        result ->
+            result.reply().equals(KeyUpdate.WRONG_TYPE) ? first.ofCollection(node, keys) : null,
         first.write(keys));
   }
 
-  private Plan ofCollection(List<Key> keys) {
+  private Plan ofCollection(Services node, List<Key> keys) {
     return renames
         ? new Plan.Steps(
             new Plan.Write(keys, inTransaction(), null, 0),
-            result -> result.exceedsTransaction() ? steps(keys) : null)
-        : steps(keys);
+            result -> result.exceedsTransaction() ? steps(node, keys) : null)
+        : steps(node, keys);
   }
 
   private CommandUpdate ofString(Key source, Key target) {
@@ -122,13 +127,35 @@ record CopyElementsUpdate(
     return new CopyElementsUpdate(renames, replaces, false, next);
   }
 
-  private Plan steps(List<Key> keys) {
-    return new Plan.Steps(write(keys), result -> after(result, keys));
+  private Plan steps(Services node, List<Key> keys) {
+    return new Plan.Steps(write(keys), result -> after(node, result, keys));
   }
 
-  private @Nullable Plan after(UpdateResult result, List<Key> keys) {
+  /**
+   * Any further step of a RENAME may delete the source. An owner that has missed the earlier ones
+   * could bring that deletion through a power loss, so they must be on the disks first.
+   */
+  private Plan stepsAfterSync(Services node, List<Key> keys, Cursor from) {
+    Plan givenUp = tidy(keys, from, Plan.answering(Failures.afterSteps(NOT_SYNCED)));
+    return new Plan.Deferred(
+        next ->
+            OwnerSync.run(
+                node.ring(),
+                node.coordinator(),
+                keys.get(1),
+                isSynced -> next.accept(isSynced ? at(from).steps(node, keys) : givenUp)));
+  }
+
+  private Plan tidy(List<Key> keys, Cursor last, Plan end) {
+    return new Plan.Steps(at(new Cursor(last.source, Cursor.END, 0)).write(keys), tidied -> end);
+  }
+
+  private @Nullable Plan after(Services node, UpdateResult result, List<Key> keys) {
     if (result instanceof UpdateResult.Continued next) {
-      return at(Cursor.read(new ByteReader(next.state()))).steps(keys);
+      Cursor from = Cursor.read(new ByteReader(next.state()));
+      return renames && from.copied > 0
+          ? stepsAfterSync(node, keys, from)
+          : at(from).steps(node, keys);
     } else if (cursor == null) {
       return null;
     }
@@ -142,7 +169,7 @@ record CopyElementsUpdate(
         cursor.copied == 0 && result.exceedsStep()
             ? new Plan.Write(keys, new AsTransaction(inTransaction()), null, 0)
             : Plan.answering(last);
-    return new Plan.Steps(at(new Cursor(cursor.source, Cursor.END, 0)).write(keys), tidied -> end);
+    return tidy(keys, cursor, end);
   }
 
   @Override

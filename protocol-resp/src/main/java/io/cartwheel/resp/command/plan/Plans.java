@@ -64,12 +64,18 @@ public final class Plans {
             mapSingle(steps.first(), change),
             result -> {
               Plan next = steps.sequel().after(result);
-              return next == null ? null : mapWrites(next, change);
+              return next == null ? null : mapSequel(next, change);
             },
             mapSingle(steps.atOnce(), change));
       }
       case READ, COMBINE, REFINED, PAGES, DEFERRED, LOCAL, TASK, WAITING, SCRIPT -> plan;
     };
+  }
+
+  private static Plan mapSequel(Plan next, UnaryOperator<Plan.Write> change) {
+    return next instanceof Plan.Deferred later
+        ? new Plan.Deferred(to -> later.begin().accept(plan -> to.accept(mapWrites(plan, change))))
+        : mapWrites(next, change);
   }
 
   private static Plan.Single mapSingle(Plan.Single plan, UnaryOperator<Plan.Write> change) {

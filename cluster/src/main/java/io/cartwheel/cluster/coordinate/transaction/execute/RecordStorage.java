@@ -29,7 +29,9 @@ final class RecordStorage {
    * synced.
    *
    * <p>A rewrite needs that even as one slice, because repair can pass its floor on first. Any
-   * command that replaces a large collection may have made the new elements from the old.
+   * command that replaces a large collection may have made the new elements from the old, and any
+   * that takes from one key and adds to another may move them. Such a move is synced only if it is
+   * large, so that a job queue does not wait for the disks with each job.
    */
   static boolean endangersOldData(List<WorkspaceKey> keys, CommitRecord.Builder rows) {
     boolean isCleared = false;
@@ -46,7 +48,24 @@ final class RecordStorage {
       }
     }
     return (isMoved && rows.slicesWithRows() > 1)
-        || (isCleared && rows.hasSlicedShare() && hasContent(keys, Content.NEW_VALUES));
+        || (rows.hasSlicedShare()
+            && (isCleared ? hasContent(keys, Content.NEW_VALUES) : mayMoveData(keys)));
+  }
+
+  /** Whether one key loses data, and another one gets some. */
+  private static boolean mayMoveData(List<WorkspaceKey> keys) {
+    int losing = 0;
+    int gaining = 0;
+    int either = 0;
+    for (WorkspaceKey key : keys) {
+      RemoteKey changed = key.changedCopy();
+      boolean loses = changed != null && changed.losesData();
+      boolean gains = key.content() == Content.NEW_VALUES;
+      losing += loses ? 1 : 0;
+      gaining += gains ? 1 : 0;
+      either += loses || gains ? 1 : 0;
+    }
+    return losing > 0 && gaining > 0 && either > 1;
   }
 
   /** Whether the changes only remove, but store values that low disks are to take. */

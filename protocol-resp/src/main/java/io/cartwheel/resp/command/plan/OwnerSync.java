@@ -1,35 +1,49 @@
-package io.cartwheel.resp.command.backup;
+package io.cartwheel.resp.command.plan;
 
 import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.CopiesRequest;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.ring.StorageKey;
-import io.cartwheel.resp.command.plan.Fanout;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Has the owners of all partitions sync their logs. A restore's position has other owners than the
- * keys before it, so a power loss could otherwise keep the position and lose those keys.
+ * Has owners sync their logs before a write that depends on earlier ones, such as the position of a
+ * restore. A power loss could otherwise keep that write on one disk, and the earlier ones on none.
  */
 @NullMarked
-final class OwnerSync {
+public final class OwnerSync {
   private static final int AT_ONCE = 16;
 
   private OwnerSync() {}
 
   /**
+   * The owners of all partitions.
+   *
    * @param done is told, on any thread, whether enough owners have synced
    */
-  static void run(RingView ring, Coordinator coordinator, Consumer<Boolean> done) {
-    List<CopiesRequest> requests = requestsFor(ring);
+  public static void run(RingView ring, Coordinator coordinator, Consumer<Boolean> done) {
+    send(requestsFor(ring, partition -> true), coordinator, done);
+  }
+
+  /** The same for the owners of one key. */
+  public static void run(RingView ring, Coordinator coordinator, Key key, Consumer<Boolean> done) {
+    Ownership ownership = ring.ownership();
+    int own = ownership == null ? -1 : key.partition(ownership.partitions());
+    send(requestsFor(ring, partition -> partition == own), coordinator, done);
+  }
+
+  private static void send(
+      List<CopiesRequest> requests, Coordinator coordinator, Consumer<Boolean> done) {
     AtomicBoolean isSynced = new AtomicBoolean(true);
     Fanout.run(
         requests.size(),
@@ -51,7 +65,7 @@ final class OwnerSync {
    * A node has one log, so an empty range for each set of owners is enough. All but one of them
    * include a member of every write quorum of two, and a slow disk then delays nothing.
    */
-  private static List<CopiesRequest> requestsFor(RingView ring) {
+  private static List<CopiesRequest> requestsFor(RingView ring, IntPredicate isWanted) {
     Ownership ownership = ring.ownership();
     List<NodeName> reachable =
         ring.members().stream()
@@ -65,7 +79,7 @@ final class OwnerSync {
       int n = owners.size();
       int wanted =
           (int) Math.min(Math.max(1, n - 1), owners.stream().filter(reachable::contains).count());
-      if (wanted > 0 && covered.add(new HashSet<>(owners))) {
+      if (wanted > 0 && isWanted.test(partition) && covered.add(new HashSet<>(owners))) {
         StorageKey start = StorageKey.startOf(partition, ownership.partitions());
         requests.add(
             new CopiesRequest(new Coordinator.Span(start, start, n, null), n, wanted, true));
