@@ -14,7 +14,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Takes, renews and releases the places of a {@link BlockedCommand}. Across slots, <em>scouts</em>
@@ -36,11 +35,6 @@ final class Places {
   private int nextKey;
   private boolean isFirstPassOver;
 
-  /** Set while the client waits for its first scouts, of which so many have yet to end. */
-  private @Nullable Runnable onFirstTaken;
-
-  private int firstScouts;
-
   /**
    * @param onShortOfRoom run when a scout has found a coordinator's room for places nearly full
    */
@@ -61,12 +55,9 @@ final class Places {
       return false;
     }
     isFirstPassOver = true;
-    // Counts itself, because a scout may be answered at once.
-    firstScouts = 1;
     due.or(member.endFirstPass());
     scouts.fill();
-    onFirstTaken = --firstScouts > 0 ? then : null;
-    return onFirstTaken != null;
+    return scouts.afterOneWindow(then);
   }
 
   /** Takes a place that the node's other clients are likely to need. */
@@ -119,21 +110,11 @@ final class Places {
       nextKey = key + 1;
       Waiter scout = member.scout(key, answersCalls());
       if (scout != null) {
-        // Later scouts are sent only as these end, and so find the callback set.
-        boolean isFirst = firstScouts > 0 && onFirstTaken == null;
-        firstScouts += isFirst ? 1 : 0;
-        send(scout, key, () -> onScoutEnded(isFirst, onEnded));
+        send(scout, key, onEnded);
         return true;
       }
     }
     return false;
-  }
-
-  private void onScoutEnded(boolean wasFirst, Runnable onEnded) {
-    onEnded.run();
-    if (wasFirst && --firstScouts == 0 && onFirstTaken != null) {
-      onFirstTaken.run();
-    }
   }
 
   private void send(Waiter scout, int key, Runnable then) {

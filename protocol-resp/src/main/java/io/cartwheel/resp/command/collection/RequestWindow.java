@@ -26,6 +26,11 @@ final class RequestWindow {
   private int underWay;
   private boolean isFilling;
 
+  /** How many requests must end before {@link #onWindowEnded} runs; 0 if nobody waits. */
+  private int awaited;
+
+  private Runnable onWindowEnded = () -> {};
+
   RequestWindow(Source source) {
     this.source = source;
   }
@@ -43,8 +48,22 @@ final class RequestWindow {
     isFilling = false;
   }
 
+  /**
+   * Runs a task once as many requests have ended as are under way.
+   *
+   * @return false if none is under way; the task is then not run
+   */
+  boolean afterOneWindow(Runnable then) {
+    awaited = underWay;
+    onWindowEnded = then;
+    return awaited > 0;
+  }
+
   private void onEnded() {
     underWay--;
     fill();
+    if (awaited > 0 && --awaited == 0) {
+      onWindowEnded.run();
+    }
   }
 }
