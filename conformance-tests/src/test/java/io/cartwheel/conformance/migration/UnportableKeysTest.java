@@ -83,6 +83,22 @@ class UnportableKeysTest extends SourceFixture {
   }
 
   @Test
+  void keyWhoseNameIsTooLong_isNotDeleted() throws Exception {
+    here("SET shared 1");
+    try (RealRedis redis = source(DEBIAN)) {
+      MigrationKit.eval(redis, "redis.call('MSET', string.rep('n', 2^24 + 1), 1, 'stale', 1)");
+
+      try (FollowingExport export = wayBack(url(redis))) {
+        assertEquals(0, export.finish(), export::output);
+
+        assertEquals(":2", ask(redis.port(), "DBSIZE"));
+        assertEquals(":0", ask(redis.port(), "EXISTS stale"));
+        assertTrue(export.output().contains("a name of 16777217 bytes"), export::output);
+      }
+    }
+  }
+
+  @Test
   void clustersKeyOfTheSameName_neitherReplacesNorDeletesThem() throws Exception {
     here("MSET scanned 1 plain new");
     try (RealRedis redis = source(DEBIAN)) {

@@ -344,12 +344,16 @@ public final class Shard implements Closeable {
     if (!hasDatabase(database)) {
       return names;
     }
-    for (byte[] name : names) {
+    // The server would refuse a longer name.
+    int maxNameBytes = info.maxValueBytes();
+    List<byte[]> asked = new ArrayList<>();
+    List<byte[]> absent = new ArrayList<>();
+    names.forEach(name -> (name.length > maxNameBytes ? absent : asked).add(name));
+    for (byte[] name : asked) {
       connection.send("EXISTS", name);
     }
-    List<byte[]> absent = new ArrayList<>();
     List<byte[]> unanswered = new ArrayList<>();
-    for (byte[] name : names) {
+    for (byte[] name : asked) {
       Reply reply = connection.receive();
       if (reply.equals(Reply.ZERO)) {
         absent.add(name);

@@ -113,6 +113,8 @@ public final class UnportableKeys {
       return Finding.PORTABLE;
     } else if (key.database() >= source.databases()) {
       return Finding.unportable("the database " + key.database());
+    } else if (source.isCartwheel() && key.name().length > source.maxValueBytes()) {
+      return Finding.unportable("a name of " + key.name().length + " bytes");
     } else if (key.kind() != ValueKind.OTHER && !source.kinds().contains(key.kind())) {
       return Finding.unportable("the type " + key.kind().text());
     } else if (!source.isCartwheel() || (isLarge && portableLargeKeys.contains(name))) {
