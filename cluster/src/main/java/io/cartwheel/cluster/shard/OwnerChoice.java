@@ -121,14 +121,28 @@ public final class OwnerChoice {
 
   /**
    * Which nodes may coordinate writes: all reachable ones that have free disk space, and are not
-   * about to end. If there is none, all reachable ones, so that deletes can go on. A stalled or
-   * lagging node stays among them, because a second coordinator makes siblings; a stalled one
-   * refuses writes itself.
+   * about to end. If there is none, or all owners are full, all reachable ones, so that deletes can
+   * go on. A stalled or lagging node stays among them, because a second coordinator makes siblings;
+   * a stalled one refuses writes itself.
    */
   public Predicate<NodeName> coordinators(Owners owners) {
-    return owners.coordinatorAfter(null, isFitToCoordinate) == null
+    return areAllFull(owners) || owners.coordinatorAfter(null, isFitToCoordinate) == null
         ? isReachable
         : isFitToCoordinate;
+  }
+
+  /**
+   * Values are refused then, because a read could miss them. For a removal, a fallback would only
+   * have to fetch the key from the owners first.
+   */
+  private boolean areAllFull(Owners owners) {
+    for (int i = 0; i < owners.copies(); i++) {
+      NodeName owner = owners.committed().get(i);
+      if (!health.isDiskLow(owner) || !health.isReachable(owner)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Whether a node other than this one is reachable, has disk space, and is not about to end. */

@@ -68,7 +68,8 @@ class OwnerChoiceTest {
           stalled:a               | abcd   | a    | a           | a     | b         | false
           drained:a               | bcd    | b    | b           | b     | b         | true
           stopping:ab             | cd     | c    | c           | c     | b         | true
-          full:abc                | d      | d    | d           | d     | b         | false
+          full:abc                | abcd   | a    | a           | a     | b         | false
+          full:ab down:c          | d      | d    | d           | d     | b         | false
           full:abcd               | abcd   | a    | a           | a     | b         | false
           down:abcd               | -      | a    | a           | a     | -         | false
           suspect:a               | abcd   | b    | b           | b     | b         | true

@@ -72,6 +72,23 @@ class FullDiskRemovalsTest extends RemovalFixture {
     assertRefused(NO_SPACE, List.of(new Call("XGROUP", "CREATE", "events", "more", 0)));
   }
 
+  /** A fallback as coordinator would fetch the key, and keep each part's lock for too long. */
+  @ParameterizedTest
+  @EnumSource(names = {"EVENTUAL", "TRANSACTIONAL"})
+  void removal_whileOnlyTheOwnersAreFull_isAsQuickAsWithRoom(Consistency level) {
+    start(5, level, SMALL_BYTES);
+    fill("RPUSH", "{q}a", SIZE, i -> List.of("e"));
+    fill("RPUSH", "{q}b", SIZE, i -> List.of("e"));
+    long withRoomMillis = millisOf(() -> ask("LREM", "{q}a", 0, "e"));
+    ownersOf("{q}b").forEach(node -> node.setDiskFull(true));
+    pass(3_000);
+    assertRefused(NO_SPACE, List.of(new Call("RPUSH", "{q}b", "e")));
+
+    long millis = millisOf(() -> assertEquals(List.of("" + SIZE), ask("LREM", "{q}b", 0, "e")));
+
+    assertTrue(millis <= 2 * withRoomMillis + 20, millis + " ms, against " + withRoomMillis);
+  }
+
   @Test
   void transaction_isJudgedByWhatItLeaves() {
     start(3, Consistency.TRANSACTIONAL, SMALL_BYTES);
