@@ -126,10 +126,15 @@ final class CombinedRun {
     }
     Set<Feature> happened = EnumSet.allOf(Feature.class);
     happened.removeIf(feature -> !combination.has(feature) || !hasHappened(feature));
+    if (copies.isDeterministic()) {
+      // The hardships restart the nodes, which would hide a leak.
+      ClientOracles.demandNothingLeft(first);
+    }
+    happened.addAll(hardships.runPhases());
+    // Before the lasting fault, from which the cluster never recovers.
     carry(copies);
     if (copies.isDeterministic()) {
       ClientOracles.demandNothingLeft(first);
-      happened.addAll(hardships.runPhases());
       LastingPhase.run(first);
     }
     return new Result(first.report(), happened, crossed);

@@ -71,6 +71,10 @@ record Hardships(Combination combination, Simulation first) {
     if (hasLargeKeys || fillsHints) {
       ImpairedPhase.run(first, hasLargeKeys, fillsHints);
     }
+    if (hasLargeKeys || fillsHints || combination.has(Feature.POWER_LOSS)) {
+      // These phases leave too little memory to copy the workloads' keys.
+      Restarts.withTransactionBytes(first, Restarts.AMPLE_BYTES);
+    }
     first.sites.forEach(site -> site.clients.setAway(false));
     Set<String> events = first.report().counts().keySet();
     return EVIDENCE.keySet().stream().filter(it -> events.contains(EVIDENCE.get(it))).toList();
