@@ -32,6 +32,7 @@ import io.cartwheel.resp.push.KeyEvent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,8 +91,10 @@ record CopyElementsUpdate(
 
   /**
    * The whole command, for a key of any type. It is tried as for a string first: that is cheaper.
+   *
+   * @param node asked only between steps, because a command of a script has none
    */
-  static Plan plan(Services node, List<Key> keys, boolean renames, boolean replaces) {
+  static Plan plan(Supplier<Services> node, List<Key> keys, boolean renames, boolean replaces) {
     if (!SingleStep.shareCoordinator(keys)) {
       return new CopyElementsUpdate(renames, replaces, true, null).write(keys);
     }
@@ -103,7 +106,7 @@ record CopyElementsUpdate(
         first.write(keys));
   }
 
-  private Plan ofCollection(Services node, List<Key> keys) {
+  private Plan ofCollection(Supplier<Services> node, List<Key> keys) {
     return renames
         ? new Plan.Steps(
             new Plan.Write(keys, inTransaction(), null, 0),
@@ -127,7 +130,7 @@ record CopyElementsUpdate(
     return new CopyElementsUpdate(renames, replaces, false, next);
   }
 
-  private Plan steps(Services node, List<Key> keys) {
+  private Plan steps(Supplier<Services> node, List<Key> keys) {
     return new Plan.Steps(write(keys), result -> after(node, result, keys));
   }
 
@@ -135,13 +138,13 @@ record CopyElementsUpdate(
    * Any further step of a RENAME may delete the source. An owner that has missed the earlier ones
    * could bring that deletion through a power loss, so they must be on the disks first.
    */
-  private Plan stepsAfterSync(Services node, List<Key> keys, Cursor from) {
+  private Plan stepsAfterSync(Supplier<Services> node, List<Key> keys, Cursor from) {
     Plan givenUp = tidy(keys, from, Plan.answering(Failures.afterSteps(NOT_SYNCED)));
     return new Plan.Deferred(
         next ->
             OwnerSync.run(
-                node.ring(),
-                node.coordinator(),
+                node.get().ring(),
+                node.get().coordinator(),
                 keys.get(1),
                 isSynced -> next.accept(isSynced ? at(from).steps(node, keys) : givenUp)));
   }
@@ -150,7 +153,7 @@ record CopyElementsUpdate(
     return new Plan.Steps(at(new Cursor(last.source, Cursor.END, 0)).write(keys), tidied -> end);
   }
 
-  private @Nullable Plan after(Services node, UpdateResult result, List<Key> keys) {
+  private @Nullable Plan after(Supplier<Services> node, UpdateResult result, List<Key> keys) {
     if (result instanceof UpdateResult.Continued next) {
       Cursor from = Cursor.read(new ByteReader(next.state()));
       return renames && from.copied > 0

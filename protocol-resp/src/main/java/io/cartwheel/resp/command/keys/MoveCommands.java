@@ -97,7 +97,7 @@ final class MoveCommands {
     if (isToItself(call)) {
       throw new ReplyException(SAME);
     }
-    return CopyElementsUpdate.plan(call.services(), call.keys(), false, replaces);
+    return CopyElementsUpdate.plan(call::services, call.keys(), false, replaces);
   }
 
   private static Plan rename(Call call, boolean replaces) throws ReplyException {
@@ -108,7 +108,7 @@ final class MoveCommands {
           (Plan.MetadataView)
               (key, reading) -> reading.exists() ? stays : RenameUpdate.NO_SUCH_KEY);
     }
-    return CopyElementsUpdate.plan(call.services(), call.keys(), true, replaces);
+    return CopyElementsUpdate.plan(call::services, call.keys(), true, replaces);
   }
 
   private static boolean isToItself(Call call) {
@@ -120,7 +120,7 @@ final class MoveCommands {
     if (isToItself(call)) {
       throw new ReplyException(SAME);
     }
-    return CopyElementsUpdate.plan(call.services(), call.keys(), true, false);
+    return CopyElementsUpdate.plan(call::services, call.keys(), true, false);
   }
 
   private static void checkDestination(Call call, byte[] word, String what) throws ReplyException {
