@@ -211,8 +211,8 @@ public enum Feature {
   RESTORED_SIBLINGS(8),
 
   /**
-   * Heartbeats tell which partitions a member has fetched, whether its hints are full, which writes
-   * may be in transit, and how much a low disk can spare.
+   * Heartbeats tell which partitions a member has fetched, whether its hints are full or all for
+   * one node, which writes may be in transit, and how much a low disk can spare.
    */
   HEARTBEAT_HOLDINGS(8),
 

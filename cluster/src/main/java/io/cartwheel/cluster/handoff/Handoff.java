@@ -6,7 +6,9 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -49,6 +51,15 @@ public final class Handoff implements HeldForOthers, HintsView {
       return all.toByteArray();
     }
     return bitmap(null);
+  }
+
+  @Override
+  public @Nullable NodeName soleTarget() {
+    SortedSet<NodeName> targets = new TreeSet<>();
+    boolean areKnown =
+        !hasOverdueRecords.getAsBoolean()
+            && shards.stream().allMatch(shard -> shard.addTargetsTo(targets));
+    return areKnown && targets.size() == 1 ? targets.first() : null;
   }
 
   @Override

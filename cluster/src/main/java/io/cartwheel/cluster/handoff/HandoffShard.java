@@ -9,6 +9,7 @@ import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.shard.ShardService;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
@@ -153,6 +154,10 @@ public final class HandoffShard implements ShardService {
 
   void mark(@Nullable NodeName target, byte[] bitmap) {
     ports.hintTable().mark(target, bitmap);
+  }
+
+  boolean addTargetsTo(Set<NodeName> names) {
+    return ports.hintTable().addTargetsTo(names);
   }
 
   /**

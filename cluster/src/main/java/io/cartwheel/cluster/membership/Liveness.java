@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the failure detector: sends heartbeats, feeds {@link Reachability} with the peers' signs of
@@ -370,10 +371,19 @@ public final class Liveness {
         : reports.hasReported(member) && reports.isHandingOn(member, partition);
   }
 
+  /** As {@link HeldForOthers#soleTarget}, of a member, perhaps this node; from any thread. */
+  @Nullable NodeName soleHintTargetOf(NodeName member) {
+    if (!member.equals(members.self().name())) {
+      return heartbeats.reports().soleHintTargetOf(member);
+    }
+    return held == null ? null : held.soleTarget();
+  }
+
   private void sendHeartbeats(SortedSet<NodeName> peers) {
     // In this order: a node that has finished a step has made the hints that belong to it.
     Control.KeyspaceReport report = keyspaces.report();
     byte[] handingOn = held.handingOn();
+    NodeName soleHintTarget = held.soleTarget();
     MembershipView view = views.current();
     boolean warnsGateways = !view.isWhole() && areContactsReported();
     boolean warnsOfLocks =
@@ -397,6 +407,7 @@ public final class Liveness {
               reachability.losses(peer),
               held.hintsFor(peer),
               handingOn,
+              soleHintTarget,
               views.current().digest().all(),
               report));
     }

@@ -9,6 +9,7 @@ import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.ring.PartitionTable;
+import io.cartwheel.cluster.shard.FallbackHints;
 import io.cartwheel.cluster.shard.LeaseStatus;
 import io.cartwheel.cluster.shard.LinkedSites;
 import io.cartwheel.cluster.shard.OwnerChoice;
@@ -126,9 +127,11 @@ public final class MemberRing implements Ring {
   }
 
   @Override
-  public boolean isHintedAtFallback(int partition) {
+  public List<FallbackHints> hintsAtFallbacks(int partition) {
     return owners(partition).fallbacks().stream()
-        .anyMatch(node -> membership.liveness().holdsHints(node, partition));
+        .filter(node -> membership.liveness().holdsHints(node, partition))
+        .map(node -> new FallbackHints(node, membership.liveness().soleHintTargetOf(node)))
+        .toList();
   }
 
   @Override

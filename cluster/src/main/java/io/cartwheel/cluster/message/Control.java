@@ -311,8 +311,9 @@ public sealed interface Control extends Message {
    * @param fetched the partitions that it keeps and need not fetch. A list of the missing ones
    *     would be empty at a member that has yet to learn of its new partitions
    * @param hasFullHints whether it refuses rows that it would keep only for others
+   * @param soleHintTarget the node that all its hints are for; null unless there is just one
    */
-  record Holdings(byte[] fetched, boolean hasFullHints) {}
+  record Holdings(byte[] fetched, boolean hasFullHints, @Nullable NodeName soleHintTarget) {}
 
   /**
    * What the sender's clocks said when a heartbeat left, and which heartbeat of the receiver it

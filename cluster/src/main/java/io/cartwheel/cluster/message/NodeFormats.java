@@ -387,6 +387,7 @@ final class NodeFormats {
     }
     if (holdings != null) {
       out.writeBytes(holdings.fetched()).writeBoolean(holdings.hasFullHints());
+      Fields.nullableName(out, holdings.soleHintTarget());
     }
     if (transit != null) {
       transit.write(out);
@@ -418,7 +419,9 @@ final class NodeFormats {
             : Intake.NONE,
         (flags & COUNTED) != 0 ? Control.DiskCounter.read(in) : null,
         (flags & STALLED) != 0,
-        (flags & HOLDING) != 0 ? new Control.Holdings(in.readBytes(), in.readBoolean()) : null,
+        (flags & HOLDING) != 0
+            ? new Control.Holdings(in.readBytes(), in.readBoolean(), Fields.nullableName(in))
+            : null,
         (flags & IN_TRANSIT) != 0 ? Transit.read(in) : null,
         (flags & HAS_SPARE) != 0 ? in.readVarint() : 0);
   }

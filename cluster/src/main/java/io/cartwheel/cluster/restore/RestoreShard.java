@@ -68,7 +68,7 @@ public final class RestoreShard {
   private boolean mayCreate(Key key) {
     Owners owners = ring.ownersOf(key);
     return owners.ownPlace() == 0
-        && !ring.isHintedAtFallback(owners.partition())
+        && ring.hintsAtFallbacks(owners.partition()).isEmpty()
         && !ring.holdsWrites()
         && !events.areWanted();
   }

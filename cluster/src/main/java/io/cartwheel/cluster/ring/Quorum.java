@@ -29,6 +29,11 @@ public record Quorum(int size) {
     return size == 1;
   }
 
+  /** The quorum whose replicas still meet this one without any so many of them. */
+  public Quorum plus(int spare) {
+    return new Quorum(size + spare);
+  }
+
   /** The quorum whose replicas meet both this one and the other. */
   public Quorum and(Quorum other) {
     return other.size > size ? other : this;

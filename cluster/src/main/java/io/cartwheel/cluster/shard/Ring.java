@@ -214,8 +214,8 @@ public interface Ring {
   /** Whether all members have been in sync for a while, and none holds rows for another. */
   boolean isConverged();
 
-  /** Whether a member that does not own the partition is known to hold hints of it. */
-  boolean isHintedAtFallback(int partition);
+  /** The hints of the partition that members who do not own it are known to hold. */
+  List<FallbackHints> hintsAtFallbacks(int partition);
 
   /** Which writes a read that begins now is sure to find. */
   Completeness completeness();

@@ -9,6 +9,7 @@ import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.ring.PartitionTable;
+import io.cartwheel.cluster.shard.FallbackHints;
 import io.cartwheel.cluster.shard.LeaseStatus;
 import io.cartwheel.cluster.shard.LinkedSites;
 import io.cartwheel.cluster.shard.OwnerChoice;
@@ -279,8 +280,8 @@ public class FakeRing implements Ring, PeerHealth, LeaseStatus {
   }
 
   @Override
-  public boolean isHintedAtFallback(int partition) {
-    return false;
+  public List<FallbackHints> hintsAtFallbacks(int partition) {
+    return List.of();
   }
 
   @Override

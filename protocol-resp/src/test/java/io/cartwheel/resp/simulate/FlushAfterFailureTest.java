@@ -13,6 +13,7 @@ import io.cartwheel.cluster.message.MergeMessages;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Ownership;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -202,6 +204,46 @@ class FlushAfterFailureTest {
 
     Call flush = new Call("FLUSHALL").orError("NOQUORUM");
     simulation.query(new Connection(simulation, preferred.get(0)), List.of(flush));
+
+    assertTrue(flush.texts().get(0).startsWith("-NOQUORUM 1 of 16"), flush::toString);
+  }
+
+  @Test
+  void flush_fails_ifTheOnlyHoldersOfAKeyAreUnreachableFallbacks() {
+    writeToFallbacksOnly();
+    split(preferred.subList(3, 5), preferred.subList(0, 3));
+
+    Call flush = new Call("FLUSHALL").orError("NOQUORUM");
+    simulation.query(new Connection(simulation, preferred.get(0)), List.of(flush));
+
+    // Besides the key's partition, those are left that have lost two owners.
+    long left = 1 + partitionsOwnedByAll(preferred.subList(3, 5));
+    assertTrue(flush.texts().get(0).startsWith("-NOQUORUM " + left + " of 16"), flush::toString);
+  }
+
+  private long partitionsOwnedByAll(List<SimulatedNode> nodes) {
+    Ownership ownership =
+        Objects.requireNonNull(preferred.get(0).process().node().ring().ownership());
+    List<NodeName> names = nodes.stream().map(node -> new NodeName(node.name)).toList();
+    return IntStream.range(0, 16)
+        .filter(partition -> ownership.of(partition).committed().containsAll(names))
+        .count();
+  }
+
+  @Test
+  void flush_fails_ifOnlyADeadOwnerAndTheFallbackOfAnotherHoldAKey() {
+    start(4);
+    List<SimulatedNode> holders = List.of(preferred.get(0), preferred.get(3));
+    split(holders, preferred.subList(1, 3));
+    assertEquals(List.of("OK"), at(holders.get(0), "SET", KEY, "v"));
+    reconnect(
+        CostMeter.DELAY_NANOS,
+        (from, to) -> holders.stream().anyMatch(node -> node.address.equals(from)));
+    holders.get(0).kill();
+    simulation.time.advanceMillis(DETECTION_MILLIS);
+
+    Call flush = new Call("FLUSHALL").orError("NOQUORUM");
+    simulation.query(new Connection(simulation, preferred.get(1)), List.of(flush));
 
     assertTrue(flush.texts().get(0).startsWith("-NOQUORUM 1 of 16"), flush::toString);
   }

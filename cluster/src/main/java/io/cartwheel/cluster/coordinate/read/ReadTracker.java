@@ -220,7 +220,7 @@ public final class ReadTracker {
     return true;
   }
 
-  boolean hasAnswered(NodeName node) {
+  public boolean hasAnswered(NodeName node) {
     return states[indexOf(node)] == State.ANSWERED;
   }
 

@@ -14,10 +14,13 @@ import io.cartwheel.cluster.message.ScanMessages.Scanned;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.StorageKey;
+import io.cartwheel.cluster.shard.FallbackHints;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntPredicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,7 +61,7 @@ final class PartitionScan extends QuorumRead {
   private final List<NodeName> withoutLiveKeys = new ArrayList<>();
 
   /** Hints that are delivered during the scan may come too late for it. */
-  private final boolean wasHinted;
+  private final List<FallbackHints> hintsAtStart;
 
   private int mismatches;
   private boolean needsTombstones;
@@ -68,7 +71,7 @@ final class PartitionScan extends QuorumRead {
     super(shard, owners, shard.choice().askingOrder(owners).subList(0, owners.copies()), plan);
     this.range = range;
     this.done = done;
-    this.wasHinted = isHinted();
+    this.hintsAtStart = hints();
     this.pages = new Scanned[tracker.candidates().size()];
   }
 
@@ -86,13 +89,44 @@ final class PartitionScan extends QuorumRead {
     return end == End.ENOUGH;
   }
 
-  /** Whether the pages need a write that a fallback may not have delivered yet. */
+  /**
+   * Whether the pages need a write that a fallback may not have delivered yet.
+   *
+   * <p>An unreachable fallback may never deliver. But it has stood in for only one owner of each
+   * write, so one more owner's answer makes up for it.
+   */
   boolean mayLackHintedWrites() {
-    return !tracker.haveCurrentMet() && (wasHinted || isHinted());
+    if (tracker.haveCurrentMet()) {
+      return false;
+    }
+    List<NodeName> holders =
+        Stream.concat(hintsAtStart.stream(), hints().stream())
+            .filter(this::mayBeMissed)
+            .map(FallbackHints::holder)
+            .distinct()
+            .toList();
+    return !holders.isEmpty()
+        && (holders.stream().anyMatch(reachable()) || !hasSpareAnswers(holders.size()));
   }
 
-  private boolean isHinted() {
-    return !range.mayMiss && shard.ring().isHintedAtFallback(owners.partition());
+  private List<FallbackHints> hints() {
+    return range.mayMiss ? List.of() : shard.ring().hintsAtFallbacks(owners.partition());
+  }
+
+  /** Hints for an owner that has not answered would add nothing to the pages once delivered. */
+  private boolean mayBeMissed(FallbackHints hints) {
+    NodeName target = hints.soleTarget();
+    return target == null || !tracker.candidates().contains(target) || tracker.hasAnswered(target);
+  }
+
+  /** An owner that is being refilled does not count: it may have lost its copy of the write. */
+  private boolean hasSpareAnswers(int spare) {
+    List<NodeName> asked = tracker.candidates();
+    IntPredicate counts =
+        i ->
+            tracker.hasAnswered(asked.get(i))
+                && shard.health().hasFetched(asked.get(i), owners.partition());
+    return plan.quorum().plus(spare).isMetBy(asked, counts);
   }
 
   /** About how many keys the pages leave out because they lack the prefix. */

@@ -212,6 +212,7 @@ public final class Heartbeats {
    *
    * @param losses how often this node has found the peer unreachable
    * @param handingOn as {@link HeldForOthers#handingOn}
+   * @param soleHintTarget as {@link HeldForOthers#soleTarget}
    * @param ring as {@link RingDigest#all}
    */
   public Heartbeat to(
@@ -219,6 +220,7 @@ public final class Heartbeats {
       long losses,
       byte[] hintsForPeer,
       byte[] handingOn,
+      @Nullable NodeName soleHintTarget,
       long ring,
       @Nullable KeyspaceReport keyspaces) {
     boolean isInSyncNow = isInSync.getAsBoolean();
@@ -243,7 +245,7 @@ public final class Heartbeats {
         intake.get(),
         takeCounter(peer),
         isStalled.getAsBoolean(),
-        new Holdings(fetched.get(), hasFullHints.getAsBoolean()),
+        new Holdings(fetched.get(), hasFullHints.getAsBoolean(), soleHintTarget),
         transitOf(self),
         spareBytesOf(self));
   }

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.membership.health;
 
 import io.cartwheel.cluster.ring.NodeName;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The partitions of which this node holds rows to hand on to others; its heartbeats report them.
@@ -16,6 +17,11 @@ public interface HeldForOthers {
    * is not known.
    */
   byte[] handingOn();
+
+  /** The node that everything in {@link #handingOn} is for; null unless there is just one. */
+  default @Nullable NodeName soleTarget() {
+    return null;
+  }
 
   /** Whether this node holds nothing any more that others own. */
   boolean isAllHandedOn();

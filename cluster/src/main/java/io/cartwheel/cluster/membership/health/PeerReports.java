@@ -193,6 +193,13 @@ public final class PeerReports {
     return holdings != null && holdings.hasFullHints();
   }
 
+  /** As {@link HeldForOthers#soleTarget}; null before cluster version 8. */
+  public @Nullable NodeName soleHintTargetOf(NodeName peer) {
+    Heartbeat heartbeat = last.get(peer);
+    Holdings holdings = heartbeat == null ? null : heartbeat.holdings();
+    return holdings == null ? null : holdings.soleHintTarget();
+  }
+
   /** What this peer has to carry. */
   Load loadOf(NodeName peer) {
     Heartbeat heartbeat = last.get(peer);

@@ -7,9 +7,10 @@ import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** What one shard keeps for one node. On the shard's loop only, except for {@link #mark}. */
+/** What one shard keeps for one node. On the shard's loop only, except where noted. */
 final class HintIndex {
   /**
    * A hint as it is in memory.
@@ -145,6 +146,11 @@ final class HintIndex {
         bitmap[partition >> 3] |= (byte) (1 << (partition & 7));
       }
     }
+  }
+
+  /** Whether there is any hint; from any thread. */
+  boolean hasAny() {
+    return IntStream.range(0, byPartition.length()).anyMatch(i -> byPartition.get(i) > 0);
   }
 
   /** Whether a partition has any hint. */

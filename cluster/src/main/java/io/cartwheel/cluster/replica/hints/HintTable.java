@@ -16,6 +16,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * index entry beside the row, and is committed in the batch of the turn that makes or drops it. All
  * entries are held in memory; at startup they are read from the disk in the background.
  *
- * <p>On the shard's loop only, except for {@link #mark}.
+ * <p>On the shard's loop only, except for {@link #mark} and {@link #addTargetsTo}.
  */
 public final class HintTable {
   /** About what an index entry costs besides its key and row, in memory and on the disk. */
@@ -275,6 +276,22 @@ public final class HintTable {
             index.mark(target == null, bitmap);
           }
         });
+  }
+
+  /**
+   * Adds the nodes for which there are hints; from any thread.
+   *
+   * @return false if the hints are not loaded yet, so that there may be more
+   */
+  public boolean addTargetsTo(Set<NodeName> names) {
+    boolean areKnown = loaded;
+    targets.forEach(
+        (name, index) -> {
+          if (index.hasAny()) {
+            names.add(name);
+          }
+        });
+    return areKnown;
   }
 
   /** What each commit of this shard is to write besides rows. */
