@@ -18,8 +18,11 @@ class BoardSwapTest extends GatewayFixture {
   private static final int MEMBERS = 20_000;
   private static final int ADDED_AT_ONCE = 2_000;
 
-  /** The commit takes about 300, and the index's pages 50. Fetched rows would add 110. */
-  private static final int MAX_BYTES_PER_MEMBER = 400;
+  /**
+   * The commit takes about 300, the third owner's copy of its record 70, and the index's pages 50.
+   * Fetched rows would add 110.
+   */
+  private static final int MAX_BYTES_PER_MEMBER = 470;
 
   @Test
   void renameAtAGateway_readsTheScoresFromTheIndex_andFetchesNoRows() {
