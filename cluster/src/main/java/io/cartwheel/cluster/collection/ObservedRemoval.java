@@ -93,6 +93,9 @@ record ObservedRemoval(ElementIndex seen, Frontier floor) {
 
   /** Writes the tombstones for a draft that was cleared, except where it has written since. */
   void completeClearing(Edits edits) {
+    if (!needsNoTombstones()) {
+      edits.stored().onWritesInTransit();
+    }
     List<Item> items = aboveFloor(edits.execution(), edits.execution().maxChanged());
     for (KnownElement known : edits.getAll(namesOf(items), Use.OVERWRITE)) {
       if (!known.isChanged()) {

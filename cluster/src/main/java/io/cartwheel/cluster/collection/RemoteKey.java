@@ -309,7 +309,7 @@ public final class RemoteKey implements StoredKey {
     hasMetWritesInTransit = true;
   }
 
-  /** Whether a removal would have taken less memory without old writes in transit. */
+  /** Whether a removal would have taken less memory without writes in transit. */
   public boolean hasMetWritesInTransit() {
     return hasMetWritesInTransit;
   }

@@ -111,6 +111,6 @@ public interface StoredKey {
   /** The snapshot is no longer needed. */
   void dropSnapshot(long name);
 
-  /** A removal cannot use the floor alone, because old writes of the key may be in transit. */
+  /** A removal cannot use the floor alone, because writes of the key may be in transit. */
   default void onWritesInTransit() {}
 }

@@ -134,16 +134,7 @@ class ImpairedRemovalsTest extends RemovalFixture {
 
   @Test
   void gatewayAtALinkedSite_overwritesALargeKey_andFlushesOneBehindACut() {
-    prepareFallible(3, SMALL_BYTES);
-    Simulation second =
-        new Simulation(new Setup(1, 3, 1, Set.of(), true, 1), directory, false, simulation);
-    for (Simulation site : simulation.sites) {
-      site.nodes.forEach(node -> node.hasSitePort = true);
-      site.startAt(Consistency.TRANSACTIONAL);
-    }
-    new LinkedSites(simulation, second).link();
-    addGateway();
-    pass(2_000);
+    Simulation second = startLinkedSites();
     fillList("{log}old", SIZE);
     restart(ownersOf("{log}").get(0));
 
@@ -155,6 +146,37 @@ class ImpairedRemovalsTest extends RemovalFixture {
     assertRefused(TOO_LARGE, List.of(new Call("SET", "{log}recent", "value")));
     assertEquals(List.of("OK"), ask("FLUSHALL"));
     assertEquals(List.of("0"), ask("DBSIZE"));
+  }
+
+  /** The link works, but the other site's latest report is older than the elements. */
+  @Test
+  void keyThatWasJustFilledAtALinkedSite_isOverwritten() {
+    startLinkedSites();
+    // Each owner writes as an actor of its own, which cannot vouch for the others' writes.
+    for (SimulatedNode owner : ownersOf("log")) {
+      Call push = new Call("RPUSH", "log", Collections.nCopies(SIZE / 4, "x"));
+      assertTrue(
+          simulation.query(new Connection(simulation, owner), List.of(push)).isAcknowledged());
+    }
+
+    assertEquals(List.of("OK"), ask("SET", "log", "value"));
+
+    assertEquals(List.of("value"), ask("GET", "log"));
+  }
+
+  /** Returns the site that is not the home. */
+  private Simulation startLinkedSites() {
+    prepareFallible(3, SMALL_BYTES);
+    Simulation second =
+        new Simulation(new Setup(1, 3, 1, Set.of(), true, 1), directory, false, simulation);
+    for (Simulation site : simulation.sites) {
+      site.nodes.forEach(node -> node.hasSitePort = true);
+      site.startAt(Consistency.TRANSACTIONAL);
+    }
+    new LinkedSites(simulation, second).link();
+    addGateway();
+    pass(2_000);
+    return second;
   }
 
   private static List<Call> cap(String key) {
