@@ -219,6 +219,8 @@ public final class NodeBus implements ClusterBus {
     public void onFound(NodeName node) {
       onRerouted(node);
       inbox.onFound(node);
+      // A restart or a broken link need not end the route, but loses the releases of places.
+      onEachShard(part -> part.lines.dismiss(node));
     }
 
     @Override
@@ -299,6 +301,7 @@ public final class NodeBus implements ClusterBus {
               shard.loop(),
               (node, tickets) -> streams.tell(node, new ClusterEvent.Called(tickets)),
               new RemotePlaces(router),
+              key -> shard.ring().heads(key),
               settings.replicaTimeoutMillis,
               budgetBytes / 2);
       this.publications =
@@ -456,7 +459,7 @@ public final class NodeBus implements ClusterBus {
         monitor.review();
       }
       tracked.onRing();
-      lines.onRing(key -> shard.ring().heads(key));
+      lines.onRing();
     }
   }
 }

@@ -29,10 +29,15 @@ public final class NodeProbe {
   public static String holdings(Node node) {
     if (!node.requests().transactions.isIdle()) {
       return "locks, or places in the lines for them";
-    } else if (node.requests().notices.hasBlockedClients()) {
+    } else if (hasBlockedClients(node)) {
       return "places of blocked clients";
     }
     return leftovers(node);
+  }
+
+  /** Whether any line of this coordinator has a place. */
+  public static boolean hasBlockedClients(Node node) {
+    return node.requests().notices.hasBlockedClients();
   }
 
   /** Who owns a key, as the node sees it. */

@@ -43,6 +43,9 @@ public final class BlockedClients implements BlockingQueues {
   /** Who has not come between two sweeps is forgotten. */
   static final int SWEEP_MILLIS = 6 * RENEWAL_MILLIS;
 
+  /** The same for a key of another coordinator, which is where the place's release goes. */
+  static final int FOREIGN_SWEEP_MILLIS = 2 * RENEWAL_MILLIS;
+
   /**
    * Each correction delays an element by a round trip, and busy workers on several keys outdate
    * ranks all the time. Beyond this rate a called place is served even if another is older.
@@ -130,6 +133,9 @@ public final class BlockedClients implements BlockingQueues {
     /** How many sweeps there had been when it came last. */
     private long sweeps;
 
+    /** The same for the sweeps of other coordinators' keys. */
+    private long foreignSweeps;
+
     Entry(Place place, Queue queue) {
       this.place = place;
       this.queue = queue;
@@ -139,6 +145,7 @@ public final class BlockedClients implements BlockingQueues {
   private final EventLoop loop;
   private final BiConsumer<NodeName, List<Long>> call;
   private final Wave.Places places;
+  private final Predicate<Key> isOwn;
   private final long patienceMillis;
   private final long reservedBytes;
   private final Map<EntryId, Map<Line, Queue>> byKey = new LinkedHashMap<>();
@@ -150,23 +157,28 @@ public final class BlockedClients implements BlockingQueues {
   private @Nullable RequestId quietWrite;
   private long freeBytes;
   private long sweeps;
+  private long foreignSweeps;
   private int corrections;
   private boolean sweepComes;
+  private boolean foreignSweepComes;
   private boolean reviewComes;
 
   /**
    * @param call gets a node and the tickets that are called together; must not call back
+   * @param isOwn whether this node is a key's coordinator at present
    * @param budgetBytes who finds no room gets no place, and tries again at its renewal
    */
   public BlockedClients(
       EventLoop loop,
       BiConsumer<NodeName, List<Long>> call,
       Wave.Places places,
+      Predicate<Key> isOwn,
       int replicaTimeoutMillis,
       long budgetBytes) {
     this.loop = loop;
     this.call = call;
     this.places = places;
+    this.isOwn = isOwn;
     this.patienceMillis = (long) PATIENCE * replicaTimeoutMillis;
     this.freeBytes = budgetBytes;
     this.reservedBytes = budgetBytes / RESERVED_SHARE;
@@ -269,6 +281,7 @@ public final class BlockedClients implements BlockingQueues {
       startWave(queue, outcome);
     }
     entry.sweeps = sweeps;
+    entry.foreignSweeps = foreignSweeps;
     entry.clients = claim.othersWaiting() + (waits ? 1 : 0);
     if (claim.isCalled()) {
       entry.rankMicros = waits ? claim.arrivalMicros() : claim.nextMicros();
@@ -347,16 +360,20 @@ public final class BlockedClients implements BlockingQueues {
   }
 
   /** Keys may have got another coordinator; who waits for one of them is sent there. */
-  public void onRing(Predicate<Key> isOwn) {
+  public void onRing() {
     if (!reviewComes && !byPlace.isEmpty()) {
       reviewComes = true;
       loop.schedule(
           REVIEW_MILLIS,
           () -> {
             reviewComes = false;
-            dismissIf(entry -> !isOwn.test(entry.queue.line.key()));
+            dismissIf(this::isForeign);
           });
     }
+  }
+
+  private boolean isForeign(Entry entry) {
+    return !isOwn.test(entry.queue.line.key());
   }
 
   /** The clients of a node lose their places. */
@@ -456,12 +473,24 @@ public final class BlockedClients implements BlockingQueues {
       sweepComes = true;
       loop.schedule(SWEEP_MILLIS, this::sweep);
     }
+    if (!foreignSweepComes && !byPlace.isEmpty()) {
+      foreignSweepComes = true;
+      loop.schedule(FOREIGN_SWEEP_MILLIS, this::sweepForeign);
+    }
   }
 
   private void sweep() {
     sweepComes = false;
     dismissIf(entry -> entry.sweeps < sweeps);
     sweeps++;
+    sweepLater();
+  }
+
+  /** A key returns to its first owner without a change of the ring, and each node decides when. */
+  private void sweepForeign() {
+    foreignSweepComes = false;
+    dismissIf(entry -> entry.foreignSweeps < foreignSweeps && isForeign(entry));
+    foreignSweeps++;
     sweepLater();
   }
 

@@ -30,11 +30,13 @@ class BlockedClientsTest {
 
   private final SimulatedTime time = new SimulatedTime(1);
   private final List<Long> called = new ArrayList<>();
+  private boolean isOwnKey = true;
   private final BlockedClients lines =
       new BlockedClients(
           time.newLoop(),
           (node, tickets) -> called.addAll(tickets),
           new NoWaves(),
+          key -> isOwnKey,
           TIMEOUT_MILLIS,
           ROOM_PLACES * BlockedClients.PLACE_BYTES);
 
@@ -166,10 +168,21 @@ class BlockedClientsTest {
   }
 
   @Test
+  void atAKeyOfAnotherCoordinator_whoDoesNotRenew_isForgottenSooner() {
+    isOwnKey = false;
+    queue(2);
+    time.advanceMillis(BlockedClients.FOREIGN_SWEEP_MILLIS + 100);
+    queue(1);
+    time.advanceMillis(BlockedClients.FOREIGN_SWEEP_MILLIS);
+    assertCalled(1L);
+  }
+
+  @Test
   void keyThatHasMoved_sendsAwayAllWhoHadFoundRoom_andFreesIt() {
     for (int round = 0; round < 2; round++) {
       queue(ROOM_PLACES + 5);
-      lines.onRing(key -> false);
+      isOwnKey = false;
+      lines.onRing();
       time.advanceMillis(1_000);
       assertCalled(LongStream.range(0, ROOM_PLACES).boxed().toArray(Long[]::new));
     }
