@@ -35,7 +35,7 @@ final class ClientOracles {
    */
   static void demandAnswers(Simulation first) {
     for (Connection connection : connections(first)) {
-      if (connection.unansweredNanos() > ANSWER_NANOS) {
+      if (connection.unansweredNanos() > ANSWER_NANOS + connection.travelNanos()) {
         throw new AssertionError("no answer on " + connection);
       }
     }

@@ -4,6 +4,7 @@ import io.cartwheel.cluster.kit.FakeEventLoop;
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.protocol.ReplyReader;
+import io.cartwheel.resp.server.flow.SessionThreshold;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayDeque;
@@ -11,6 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -26,6 +28,10 @@ final class Connection {
 
   private static final String EVICTED = "connections.evicted";
   private static final long EVICTION_NANOS = 2_000_000_000;
+
+  /** With tiny excerpts, a command fetches several times. */
+  private static final long FETCHES_PER_COMMAND = 4;
+
   private static final String CLOSED_SUBSCRIBERS = "notices.subscribers-closed";
 
   /** The cluster, and the database that the connection has selected. */
@@ -149,6 +155,13 @@ final class Connection {
   /** For how long no byte has come for the oldest command; 0 if there is none, or it may block. */
   long unansweredNanos() {
     return pending.isEmpty() || mayBeBlocked() ? 0 : time.monotonicNanos() - progressNanos;
+  }
+
+  /** What long links can add: a batch fetches for its commands in turn, and answers at its end. */
+  long travelNanos() {
+    long roundTrips =
+        FETCHES_PER_COMMAND * Math.min(pending.size(), SessionThreshold.BATCH_COMMANDS.standard());
+    return TimeUnit.MILLISECONDS.toNanos(roundTrips * simulation.distances.roundTripMillis());
   }
 
   private boolean mayBeBlocked() {
