@@ -32,6 +32,11 @@ enum Excuse {
       "reference/transactions.md",
       "A partial result is visible only if no node with the whole transaction answers."),
 
+  PARTIAL_ARRIVAL(
+      "operating/sites.md",
+      "A transaction is atomic only at its own site. Readers at another site can see a part of it"
+          + " while it arrives"),
+
   SEVERAL_FAULTS(
       "reference/transactions.md",
       "A committed transaction reaches all its keys, perhaps late and in parts, and merges like any"
@@ -78,7 +83,12 @@ enum Excuse {
     Setup setup = exposure.faults();
     return switch (this) {
       case TWO_COORDINATORS, POPPED_TWICE -> setup.losesContact();
-      case SIBLINGS, CONCURRENT_DOCUMENTS, IN_DOUBT, PARTIAL_RESULT, STALE_WAITER ->
+      case SIBLINGS,
+          CONCURRENT_DOCUMENTS,
+          IN_DOUBT,
+          PARTIAL_RESULT,
+          PARTIAL_ARRIVAL,
+          STALE_WAITER ->
           setup.losesNodes();
       case MESSAGE_ORDER -> setup.losesNodes() || setup.hasAny(Fault.LOW_DISK);
       case UNREPORTED_GAP, MISSING_EVENT, SENT_WRITE, CLOSED_WITHOUT_PAUSE -> setup.losesNodes();

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Clients at all sites create keys in three keyspaces, alone or together in a transaction, and
  * later delete some or make them persistent. A key must be there until its time is up, unless it is
- * in a cache. One that has expired or was deleted must never be seen again.
+ * in a cache. One that has expired or was deleted must never be seen again, except at a site where
+ * its expiry has yet to arrive.
  */
 final class SessionWorkload implements Workload {
   /** Keyspaces that begin as eventual at any level of the run. */
@@ -187,7 +188,7 @@ final class SessionWorkload implements Workload {
               && (isAlive || isPersistent)
               && delete == null
               && !(evicts && key.startsWith(CACHE));
-      if (isThere && (write.call.isRefused() || hasExpired)) {
+      if (isThere && (write.call.isRefused() || (hasExpired && (isLast || !mayLackExpiry(read))))) {
         throw new AssertionError(read.call + " sees a refused or expired value: " + this);
       } else if ((isThere ? isDeleted : mustBeThere) && !mayBeStale(read)) {
         throw new AssertionError(read.call + " is stale: " + this);
@@ -196,6 +197,24 @@ final class SessionWorkload implements Workload {
 
     private static boolean reaches(@Nullable Sent write, Sent read, boolean isLast) {
       return write != null && write.call.precedes(read.call) && (isLast || write.site == read.site);
+    }
+
+    /**
+     * Whether the reader's site may have the transaction's element, but not yet its PEXPIRE. The
+     * head, which holds the expiry, is sent first, so the link must have lost it with a node.
+     */
+    private boolean mayLackExpiry(Sent read) {
+      return (type == Type.HASH || type == Type.SORTED_SET)
+          && read.site != write.site
+          && Stream.of(write, read)
+              .anyMatch(
+                  sent ->
+                      sent.site.excusesAt(
+                          Consistency.EVENTUAL,
+                          List.of(sent.call),
+                          write.call.beganNanos,
+                          read.call.endedNanos,
+                          Excuse.PARTIAL_ARRIVAL));
     }
 
     private boolean mayBeStale(Sent read) {
