@@ -23,6 +23,11 @@ enum Excuse {
       "reference/failures.md",
       "While nodes fail, are suspended or lose contact, plain writes of one key can become siblings, because they may not all pass through one coordinator."),
 
+  RETRIED_COUNT(
+      "reference/failures.md",
+      "The count in the reply can then be too low, because the retry finds the elements that the"
+          + " first attempt has added."),
+
   IN_DOUBT(
       "reference/transactions.md",
       "It can also take effect later, concurrently with commands that did not see it: strings then"
@@ -84,6 +89,7 @@ enum Excuse {
     return switch (this) {
       case TWO_COORDINATORS, POPPED_TWICE -> setup.losesContact();
       case SIBLINGS,
+          RETRIED_COUNT,
           CONCURRENT_DOCUMENTS,
           IN_DOUBT,
           PARTIAL_RESULT,

@@ -1,5 +1,6 @@
 package io.cartwheel.resp.simulate;
 
+import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -34,6 +35,12 @@ final class MixedPipeline {
     boolean isMet() {
       List<String> texts = call.texts();
       return isOrdered ? texts.equals(expected) : sorted(texts).equals(sorted(expected));
+    }
+
+    boolean countsTooFewFields() {
+      return call.words.get(0).equals("HSET")
+          && call.reply instanceof Reply.Int count
+          && count.value() < Long.parseLong(expected.get(0));
     }
 
     private static List<String> sorted(List<String> texts) {

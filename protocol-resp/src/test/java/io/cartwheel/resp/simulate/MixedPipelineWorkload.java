@@ -197,6 +197,7 @@ final class MixedPipelineWorkload implements Workload {
           texts.containsAll(step.expected())
               || texts.stream().anyMatch(text -> text.startsWith("-CONFLICT"));
       if (simulation.excusesAny(history, Excuse.FALLBACKS)
+          || (step.countsTooFewFields() && simulation.excuses(step.call(), Excuse.RETRIED_COUNT))
           || (hasSiblings && simulation.excusesAny(history, Excuse.SIBLINGS))) {
         return true;
       }
