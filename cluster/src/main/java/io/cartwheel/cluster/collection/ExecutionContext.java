@@ -70,7 +70,7 @@ public final class ExecutionContext {
           dots, clock, place, maxBytes, clusterVersion, NO_SITE, clusterVersion, Completeness.FULL);
     }
 
-    /** With the default blocks and thresholds. */
+    /** A coordinator with the default blocks and thresholds. */
     public Coordinator(
         DotAllocator dots,
         HybridClock clock,

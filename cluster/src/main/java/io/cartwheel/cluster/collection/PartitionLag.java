@@ -4,7 +4,7 @@ import io.cartwheel.cluster.ring.EntryId;
 import java.util.BitSet;
 import org.jspecify.annotations.NullMarked;
 
-/** In which partitions the reachable members still have writes to pass on. Immutable. */
+/** The partitions in which reachable members still have writes to pass on. Immutable. */
 @NullMarked
 public final class PartitionLag {
   public static final PartitionLag NONE = new PartitionLag(new byte[1], new BitSet());

@@ -236,7 +236,7 @@ public final class Node {
     return data.replica.rows(shard);
   }
 
-  /** For tests that nothing is left behind. */
+  /** The services in which tests look for what a request has left behind. */
   RequestServices requests() {
     return services.requests;
   }

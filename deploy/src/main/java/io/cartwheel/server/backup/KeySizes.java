@@ -18,7 +18,7 @@ public record KeySizes(int valueBytes, int siblings, long siblingBytes) {
 
   private static final Pattern TEXT = Pattern.compile("(\\d{1,9}) (\\d{1,9}) (\\d{1,18})");
 
-  /** With the key's next part. */
+  /** The sizes that include the key's next part. */
   KeySizes plus(StoredPart stored, KeyPart part) {
     int argumentBytes = Math.max(stored.key().length, LoadConnections.pieceBytes(stored));
     int longest = Math.max(valueBytes, Math.max(argumentBytes, part.longestValue()));

@@ -15,7 +15,7 @@ public final class StreamLimits {
 
   private final int maxValueBytes;
 
-  /** Of the latest group. */
+  /** The number of pending entries of the latest group. */
   private long pendingEntries;
 
   public StreamLimits(int maxValueBytes) {

@@ -30,7 +30,7 @@ final class OverwriteGuard {
   private final boolean deletesExtra;
   private final Report report;
 
-  /** Of the keys that were last announced. Each finding serves one write. */
+  /** The findings for the keys that were last announced. Each serves one write. */
   private Map<KeyName, Finding> expected = new HashMap<>();
 
   OverwriteGuard(

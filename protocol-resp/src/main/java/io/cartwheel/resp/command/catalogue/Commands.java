@@ -40,7 +40,7 @@ public final class Commands {
    */
   public record Catalogue(CommandTable table, Updates updates) {}
 
-  /** For a node that announces the default version of Redis. */
+  /** The commands of a node that announces the default version of Redis. */
   public static Catalogue forNode(ScriptThreads threads) {
     return forNode(threads, () -> ServerFacts.DEFAULT_REDIS_VERSION);
   }

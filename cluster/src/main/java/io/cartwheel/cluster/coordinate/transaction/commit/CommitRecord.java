@@ -184,7 +184,7 @@ public final class CommitRecord {
       return share;
     }
 
-    /** In how many steps all owners together merge one copy of the rows. */
+    /** The number of steps in which all owners together merge one copy of the rows. */
     public int slicesWithRows() {
       return shares.values().stream().mapToInt(share -> share.slices.size()).sum();
     }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class TransitWait {
-  /** In request timeouts. The key's other transactions at this node wait too. */
+  /** The longest wait, in request timeouts. The key's other transactions here wait too. */
   private static final int PATIENCE = 4;
 
   private final RequestShard shard;
