@@ -35,7 +35,7 @@ record Invocation(
     return new Invocation(name, argv, places, protocolVersion, limits, true);
   }
 
-  /** With the words of fewer keys. */
+  /** The same command with the words of fewer keys. */
   Invocation withKeys(byte[][] words, int[] theirPlaces) {
     return new Invocation(name, words, theirPlaces, protocolVersion, limits, isInTransaction);
   }
