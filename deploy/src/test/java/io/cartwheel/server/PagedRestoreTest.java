@@ -182,6 +182,8 @@ class PagedRestoreTest extends BackupFixture {
     RedisConnection source = node();
     setKeys(source, 6_000, "v");
     create(source);
+    // The backup of a new node may have noted that it waited for the node.
+    notes.clear();
     run(source, "FLUSHALL");
 
     assertEquals(new Counts(6_000, 0, 0), restore(source, Mode.EMPTY));
