@@ -1,24 +1,15 @@
 package io.cartwheel.server.settings;
 
 import com.typesafe.config.ConfigUtil;
-import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.node.NodeSettings;
-import io.cartwheel.cluster.ring.Keyspace;
-import io.cartwheel.cluster.ring.KeyspaceCheck;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.Member;
-import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.SharedSettings;
 import io.cartwheel.cluster.transport.handshake.PeerSecurity;
-import io.cartwheel.cluster.version.BlockLayout;
-import io.cartwheel.resp.command.OutputLimits;
-import io.cartwheel.resp.push.EventFilter;
 import io.cartwheel.server.support.Address;
 import io.cartwheel.server.support.UserError;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -69,7 +60,7 @@ public final class Settings {
     engines =
         new EngineChoice(text("storage.engine"), KeyspaceTexts.engines(byKeyspace), engineSettings);
     keyspaces = KeyspaceTexts.parse(byKeyspace, ofDatabases, number("databases"));
-    checkTogether();
+    SettingConstraints.check(this);
   }
 
   /** The same settings but for one. */
@@ -93,6 +84,18 @@ public final class Settings {
 
   public long bytes(String name) {
     return (Long) Setting.value(values, name);
+  }
+
+  long millis(String name) {
+    return (Long) Setting.value(values, name);
+  }
+
+  /** The parsed value as text, without a unit; empty for a number that is not set. */
+  String valueText(String name) {
+    Object value = values.get(name);
+    return value instanceof List<?> items
+        ? String.join(",", items.stream().map(String::valueOf).toList())
+        : value == null ? "" : value.toString();
   }
 
   public Reserve minFreeDisk() {
@@ -243,8 +246,8 @@ public final class Settings {
    * @throws UserError if versions were given more than the heap can spare
    */
   public void checkFits(long heapBytes) {
-    long spareBytes = Math.max(0, heapBytes / 2 - (Long) Setting.value(values, "row-cache-size"));
-    if ((Long) Setting.value(values, "version-cache-size") > spareBytes) {
+    long spareBytes = Math.max(0, heapBytes / 2 - bytes("row-cache-size"));
+    if (bytes("version-cache-size") > spareBytes) {
       throw wrong(
           "version-cache-size",
           "up to "
@@ -261,55 +264,14 @@ public final class Settings {
    */
   public long waitingBytes(long heapBytes) {
     long eighth = heapBytes / 8;
-    return Math.max(eighth, 3 * eighth - (Long) Setting.value(values, "version-cache-size"));
+    return Math.max(eighth, 3 * eighth - bytes("version-cache-size"));
   }
 
   /**
    * @param waitingBytes how much peers and writes may make the node keep on its heap
    */
   public NodeSettings toNodeSettings(long waitingBytes, PeerSecurity security) {
-    List<String> seeds = new ArrayList<>();
-    list("cluster.seeds").forEach(seed -> seeds.add(String.valueOf(seed)));
-    return new NodeSettings(
-        text("cluster.name"),
-        number("cluster.partitions"),
-        keyspaces,
-        new NodeSettings.Self(
-            new NodeName(nodeName()),
-            text("node.rack"),
-            number("node.weight"),
-            peerAnnounce(),
-            respAnnounce(),
-            clusterAnnounce(),
-            tlsAnnounce(),
-            LocalMachine.identity()),
-        new NodeSettings.Peering(
-            isGateway() ? List.of() : hosts("peer"), peerPort(), seeds, security),
-        new NodeSettings.Timeouts(
-            number("request-timeout"),
-            number("replica-timeout"),
-            number("attempt-timeout"),
-            number("heartbeat.interval"),
-            number("heartbeat.timeout"),
-            number("clock.step-delay")),
-        new NodeSettings.Limits(
-            number("max-value-size"),
-            number("version.vector-limit"),
-            number("version.sibling-limit"),
-            (Long) Setting.value(values, "tombstone.grace"),
-            (Long) Setting.value(values, "clock.tolerance"),
-            (Long) Setting.value(values, "row-cache-size"),
-            (Long) Setting.value(values, "version-cache-size"),
-            waitingBytes,
-            bytes("transaction.max-memory"),
-            new Pack.Limits(number("packed.max-elements"), number("packed.max-size")),
-            BlockLayout.DEFAULT),
-        new NodeSettings.Repair(
-            (Long) Setting.value(values, "hints.max-bytes"),
-            (Long) Setting.value(values, "hints.max-age"),
-            number("antientropy.interval"),
-            (Long) Setting.value(values, "reap.floor"),
-            (Long) Setting.value(values, "scrub.interval")));
+    return NodeSettingsMapper.map(this, waitingBytes, security);
   }
 
   /** What the node tells its peers. Taken from {@link #shown}, which has no secrets. */
@@ -333,136 +295,7 @@ public final class Settings {
    * @param present the cluster's keyspaces, which need not be those of these settings
    */
   public Map<String, String> shown(Keyspaces present) {
-    Map<String, String> shown = new TreeMap<>();
-    for (Setting setting : SettingTable.ALL) {
-      if (setting.kind() != Setting.Kind.SECRET) {
-        String unit = setting.kind() == Setting.Kind.DURATION ? "ms" : "";
-        shown.put(setting.name(), shown(values.get(setting.name())) + unit);
-      }
-    }
-    shown.put("node.name", nodeName());
-    shown.put("resp.announce", respAnnounce());
-    shown.put("resp.cluster-port", Integer.toString(clusterPort()));
-    shown.put("resp.cluster-announce", clusterAnnounce());
-    shown.put("tls-announce", tlsAnnounce().resp());
-    shown.put("tls-cluster-port", Integer.toString(tlsClusterPort()));
-    shown.put("tls-cluster-announce", tlsAnnounce().cluster());
-    shown.put("http.port", Integer.toString(httpPort()));
-    shown.put("peer.announce", peerAnnounce());
-    shown.put("peer.port", Integer.toString(peerPort()));
-    for (Keyspace k : present.all()) {
-      shown.put(
-          k.path(),
-          String.format(
-                  Locale.ROOT,
-                  "n=%d r=%d w=%d conflicts=%s default-ttl=%dms fsync=%s",
-                  k.n(),
-                  k.r(),
-                  k.w(),
-                  lower(k.conflicts()),
-                  k.defaultTtlMillis(),
-                  shown(k.fsync()))
-              + k.options().suffix());
-    }
-    shown.putAll(engines.shown());
-    return shown;
-  }
-
-  private void checkTogether() {
-    String unfit = KeyspaceCheck.ofEngine(keyspaces, !text("storage.engine").equals("memory"));
-    if (unfit != null) {
-      throw UserError.usage("setting cartwheel.storage.engine: " + unfit);
-    }
-    if (Integer.bitCount(number("cluster.partitions")) != 1) {
-      throw wrong("cluster.partitions", "a power of two from 1 to 16384");
-    }
-    if (number("attempt-timeout") * 2L >= number("request-timeout")) {
-      throw wrong(
-          "attempt-timeout",
-          "less than half of request-timeout, which is " + number("request-timeout") + " ms");
-    }
-    if (number("heartbeat.timeout") < 2L * number("heartbeat.interval")) {
-      throw wrong(
-          "heartbeat.timeout",
-          "at least twice heartbeat.interval, which is " + number("heartbeat.interval") + " ms");
-    }
-    if ((Long) Setting.value(values, "reap.floor") < 4L * number("request-timeout")) {
-      throw wrong(
-          "reap.floor",
-          "at least four times request-timeout, which is " + number("request-timeout") + " ms");
-    }
-    try {
-      OutputLimits.DEFAULT.with(text("client-output-buffer-limit"));
-    } catch (IllegalArgumentException e) {
-      throw wrong("client-output-buffer-limit", "class hard soft seconds, as normal 1gb 64mb 60");
-    }
-    try {
-      EventFilter unused = new EventFilter(text("notify-keyspace-events"));
-    } catch (IllegalArgumentException e) {
-      throw wrong("notify-keyspace-events", "letters of Ag$lshzxeKEtmdn, as in Redis");
-    }
-    if (mainPort() == 0) {
-      throw wrong("resp.port", "a whole number from 1 to 65535, or 0 if tls-port is set");
-    }
-    if (peerPort() > 65535) {
-      throw wrong(
-          hasPlainPort() ? "resp.port" : "tls-port",
-          "up to 55535, or set cartwheel.peer.port, which is resp.port + 10000 otherwise");
-    }
-    if (isGateway() && list("cluster.seeds").isEmpty()) {
-      throw UserError.usage(
-          "a gateway needs the peer address of a member; give --seeds HOST:PORT,... or set cartwheel.cluster.seeds");
-    }
-    if (hasPlainPort() && peerPort() == number("resp.port")) {
-      throw wrong("peer.port", "another port than resp.port");
-    }
-    if (clusterPort() > 65535) {
-      throw wrong(
-          "resp.port",
-          "up to 64535, or set cartwheel.resp.cluster-port, which is resp.port + 1000 otherwise");
-    }
-    if (clusterPort() != 0 && (clusterPort() == mainPort() || clusterPort() == peerPort())) {
-      throw wrong(
-          "resp.cluster-port",
-          "another port than resp.port and peer.port; it is resp.port + 1000 where empty");
-    }
-    for (String name :
-        List.of(
-            "resp.announce",
-            "resp.cluster-announce",
-            "peer.announce",
-            "tls-announce",
-            "tls-cluster-announce")) {
-      if (!text(name).isEmpty() && !Address.isValid(text(name))) {
-        throw wrong(name, "host:port");
-      }
-    }
-    for (String side : List.of("resp", "peer")) {
-      String announce = text(side + ".announce");
-      if (announce.isEmpty() && announced(side).isWildcard() && !isGateway()) {
-        throw UserError.usage(
-            "setting cartwheel."
-                + side
-                + ".bind is '"
-                + shown(bind(side))
-                + "', which others cannot connect to; set"
-                + " cartwheel."
-                + side
-                + ".announce to the host:port that they should use");
-      }
-    }
-    if (!peersAreLocal() && text("cluster.secret").isEmpty()) {
-      throw UserError.usage(
-          "setting cartwheel.peer.bind is '"
-              + shown(bind("peer"))
-              + "', beyond loopback, but cartwheel.cluster.secret is"
-              + " empty; set the same secret on all nodes");
-    }
-    try {
-      new NodeName(nodeName());
-    } catch (IllegalArgumentException e) {
-      throw wrong("node.name", "1 to 255 printable ASCII characters, no space, no comma");
-    }
+    return ShownSettings.of(this, present);
   }
 
   String announce(String side, int port) {
@@ -494,13 +327,9 @@ public final class Settings {
   }
 
   public UserError wrong(String name, String allowed) {
-    String value = Setting.withoutCredentials(shown(values.get(name)));
+    String value = Setting.withoutCredentials(valueText(name));
     return UserError.usage(
         "setting cartwheel." + name + " is '" + value + "'; allowed: " + allowed);
-  }
-
-  private static String shown(Keyspace.Fsync fsync) {
-    return fsync == Keyspace.Fsync.ONE ? "always durable-replicas=1" : lower(fsync);
   }
 
   /** The value is not shown: a misspelled name does not tell whether it is a password. */
@@ -527,15 +356,5 @@ public final class Settings {
       }
     }
     return null;
-  }
-
-  private static String shown(@Nullable Object value) {
-    return value instanceof List<?> items
-        ? String.join(",", items.stream().map(String::valueOf).toList())
-        : value == null ? "" : value.toString();
-  }
-
-  private static String lower(Enum<?> word) {
-    return word.name().toLowerCase(Locale.ROOT);
   }
 }

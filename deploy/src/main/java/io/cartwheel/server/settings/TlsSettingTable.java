@@ -1,6 +1,10 @@
 package io.cartwheel.server.settings;
 
-import io.cartwheel.server.settings.Setting.Kind;
+import static io.cartwheel.server.settings.Definitions.choice;
+import static io.cartwheel.server.settings.Definitions.port;
+import static io.cartwheel.server.settings.Definitions.secret;
+import static io.cartwheel.server.settings.Definitions.text;
+
 import java.util.List;
 
 /** The settings of TLS. They have Redis's names where Redis has them. */
@@ -8,13 +12,21 @@ final class TlsSettingTable {
   static final Setting SENTINEL =
       choice(
           "sentinel.tls",
-          "the Sentinel port uses TLS, and names the nodes' TLS ports",
           "no",
-          "yes");
+          List.of("no", "yes"),
+          "the Sentinel port uses TLS, and names the nodes' TLS ports");
   static final Setting SITE =
-      choice("site.tls", "whether this node requires mutual TLS with other sites", "no", "yes");
+      choice(
+          "site.tls",
+          "no",
+          List.of("no", "yes"),
+          "whether this node requires mutual TLS with other sites");
   static final Setting HTTP =
-      choice("http.tls", "the HTTP port uses TLS; it asks for no client certificate", "no", "yes");
+      choice(
+          "http.tls",
+          "no",
+          List.of("no", "yes"),
+          "the HTTP port uses TLS; it asks for no client certificate");
 
   static final List<Setting> ALL =
       List.of(
@@ -39,44 +51,22 @@ final class TlsSettingTable {
               "",
               "PEM file with the node's certificate, followed by any intermediate ones"),
           text("tls-key-file", "", "PEM file with that certificate's private key"),
-          new Setting(
-              "tls-key-file-pass",
-              Kind.SECRET,
-              "",
-              0,
-              0,
-              List.of(),
-              false,
-              "password of that key, if it is encrypted"),
+          secret("tls-key-file-pass", "password of that key, if it is encrypted"),
           text(
               "tls-ca-cert-file",
               "",
               "PEM file with the CAs that issue the certificates of clients and of nodes"),
           choice(
               "tls-auth-clients",
-              "whether TLS clients must present a certificate",
               "yes",
-              "no",
-              "optional"),
+              List.of("yes", "no", "optional"),
+              "whether TLS clients must present a certificate"),
           text("tls-protocols", "TLSv1.2 TLSv1.3", "the versions of TLS that are accepted"),
           choice(
               "tls-cluster",
-              "whether this node requires mutual TLS with the other nodes",
               "no",
-              "yes"));
+              List.of("no", "yes"),
+              "whether this node requires mutual TLS with the other nodes"));
 
   private TlsSettingTable() {}
-
-  private static Setting port(String name, String value, String description) {
-    return new Setting(name, Kind.NUMBER, value, 0, 65535, List.of(), false, description);
-  }
-
-  private static Setting text(String name, String value, String description) {
-    return new Setting(name, Kind.TEXT, value, 0, 0, List.of(), false, description);
-  }
-
-  /** The first choice is the default. */
-  private static Setting choice(String name, String description, String... choices) {
-    return new Setting(name, Kind.CHOICE, choices[0], 0, 0, List.of(choices), false, description);
-  }
 }
