@@ -131,7 +131,7 @@ download_tools_for() { # stage
     backup) conda_install servers/seaweedfs-4.18 weed seaweedfs=4.18 ;;
     storage) conda_install mysql mysqld mysql-server=9.6.0 ;;
     # The tests need root for their chroots and namespaces, and are skipped without it.
-    packaging) ! can_apt || { make_debian_root; make_host_root; package_previous_release; } ;;
+    packaging) ! can_apt || { make_debian_root; make_host_root; package_release "$previous_release" previous-package; } ;;
   esac
 }
 
@@ -183,15 +183,10 @@ install_python_applications() {
 
 host_packages="systemd-sysv dbus sudo openssh-server openssh-client iproute2 procps default-jre-headless"
 
-# A minimal system from apt's configured sources, which the tests copy. Its only source is a directory with the packages
-# that the .deb, the Dockerfile and the test hosts ask for, so the tests install them as users do, but offline.
-make_debian_root() {
-  local root="$home/.cartwheel/debian-root" sources="" parts="" file suite
-  local packages="adduser redis-tools redis-server curl zip $host_packages" repository=/var/local/packages
-  [ "$(cat "$root$repository/requested" 2>/dev/null)" != "$packages" ] || return 0
-  echo "cartwheel: making a minimal Debian system in $root" >&2
+# Makes a Debian system from apt's configured sources. It keeps none of them.
+bootstrap_debian() { # directory, options of mmdebstrap...
+  local root="$1" sources="" parts="" file suite options=("${@:2}" --aptopt="$1.conf")
   eval "$(apt-config shell sources Dir::Etc::SourceList/f parts Dir::Etc::SourceParts/d)"
-  local options=(--variant=minbase --skip=cleanup/apt/lists --aptopt="$root.conf")
   for file in "$sources" "$parts"*.list "$parts"*.sources; do
     [ ! -s "$file" ] || options+=("$file")
   done
@@ -201,11 +196,21 @@ make_debian_root() {
   # Proxies and the like.
   apt-config dump Acquire >"$root.conf"
   # In a mount namespace of its own, nothing stays mounted if it is interrupted.
-  unshare --mount mmdebstrap --quiet "$suite" "$root" "${options[@]}" --customize-hook="
+  unshare --mount mmdebstrap --quiet "$suite" "$root" "${options[@]}" || die 3 "mmdebstrap could not make $root"
+  rm -rf "$root.conf" "$root"/etc/apt/sources.list.d/* "$root"/var/lib/apt/lists/* "$root/etc/apt/apt.conf.d/99mmdebstrap"
+}
+
+# A minimal system from apt's configured sources, which the tests copy. Its only source is a directory with the packages
+# that the .deb, the Dockerfile and the test hosts ask for, so the tests install them as users do, but offline.
+make_debian_root() {
+  local root="$home/.cartwheel/debian-root"
+  local packages="adduser redis-tools redis-server curl zip $host_packages" repository=/var/local/packages
+  [ "$(cat "$root$repository/requested" 2>/dev/null)" != "$packages" ] || return 0
+  echo "cartwheel: making a minimal Debian system in $root" >&2
+  bootstrap_debian "$root" --variant=minbase --skip=cleanup/apt/lists --customize-hook="
     mkdir -p \"\$1$repository/partial\" &&
     APT_CONFIG=\$MMDEBSTRAP_APT_CONFIG apt-get -qq install --download-only --no-install-recommends \
-      -o Dir::Cache::Archives=\"\$1$repository\" $packages" || die 3 "mmdebstrap could not make $root"
-  rm -rf "$root.conf" "$root"/etc/apt/sources.list.d/* "$root"/var/lib/apt/lists/* "$root/etc/apt/apt.conf.d/99mmdebstrap"
+      -o Dir::Cache::Archives=\"\$1$repository\" $packages"
   echo "deb [trusted=yes] file:$repository ./" >"$root/etc/apt/sources.list"
   (cd "$root$repository" && dpkg-scanpackages . >Packages 2>/dev/null && echo "$packages" >requested) ||
     die 3 "dpkg-scanpackages failed in $root$repository"
@@ -247,20 +252,20 @@ SCRIPT
 }
 
 # Not in the directory of build-commit, because other groups may be running on the jars that packaging would rebuild.
-package_previous_release() {
-  local kept="$home/.cartwheel/previous-package" source="$home/.cartwheel/previous-source"
-  [ "$(cat "$kept/commit" 2>/dev/null)" != "$previous_release" ] || return 0
+package_release() { # commit, directory below .cartwheel for its Debian package and its unpacked archive
+  local kept="$home/.cartwheel/$2" source="$home/.cartwheel/$2-source"
+  [ "$(cat "$kept/commit" 2>/dev/null)" != "$1" ] || return 0
   rm -rf "$kept" "$source"
-  if ! git -C "$home" cat-file -e "$previous_release" 2>/dev/null; then
-    echo "cartwheel: this clone lacks the previous release; whatever needs its package is skipped" >&2
+  if ! git -C "$home" cat-file -e "$1" 2>/dev/null; then
+    echo "cartwheel: this clone lacks the release $1; whatever needs its packages is skipped" >&2
     return
   fi
-  echo "cartwheel: packaging the previous release" >&2
-  { mkdir -p "$kept" "$source" && git -C "$home" archive "$previous_release" | tar -xm -C "$source" &&
-    "$source/deploy/bin/package" >&2 && mv "$source"/deploy/target/dist/*.deb "$kept"; } ||
-    die 1 "the previous release could not be packaged in $source"
+  echo "cartwheel: packaging the release $1" >&2
+  { mkdir -p "$kept" "$source" && git -C "$home" archive "$1" | tar -xm -C "$source" &&
+    "$source/deploy/bin/package" >&2 && mv "$source"/deploy/target/dist/{*.deb,cartwheel} "$kept"; } ||
+    die 1 "the release could not be packaged in $source"
   rm -rf "$source"
-  echo "$previous_release" >"$kept/commit"
+  echo "$1" >"$kept/commit"
 }
 
 # Redis's own tests, for RedisUnitsTest, which counts on exactly this release.
