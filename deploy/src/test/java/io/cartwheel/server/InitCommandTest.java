@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The files that {@code cartwheel init} writes. No node runs, and no host is contacted. */
 class InitCommandTest {
@@ -144,6 +145,45 @@ class InitCommandTest {
     keyspaces.all().forEach(one -> assertEquals(Keyspace.Conflicts.NEWEST, one.conflicts()));
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"transactional", "linearizable"})
+  void eventualPrefixes_stayText_throughLaterRuns(String level) throws Exception {
+    List<String> prefixes = List.of("session:", "db1", "a.\"b\"=${HOME}#\n}\u2028%s");
+    init(MEMBERS
+            + " --consistency "
+            + level
+            + " --eventual "
+            + String.join(" --eventual ", prefixes))
+        .text();
+    init("--add --gateways 127.0.0.2").text();
+    init("--renew").text();
+    init("--add --members 127.0.0.4").text();
+
+    Keyspaces keyspaces = settings("127.0.0.4/cartwheel.conf").keyspaces();
+    assertEquals(settings("127.0.0.1/cartwheel.conf").keyspaces(), keyspaces);
+    assertEquals(Consistency.parse(level), keyspaces.at(1, "").consistency());
+    for (String prefix : prefixes) {
+      Keyspace keyspace = keyspaces.at(0, prefix);
+      assertEquals(Consistency.EVENTUAL, keyspace.consistency(), prefix);
+      assertEquals(Keyspace.Conflicts.NEWEST, keyspace.conflicts(), prefix);
+      assertEquals(Keyspace.Fsync.EVERYSEC, keyspace.fsync(), prefix);
+      assertFalse(keyspace.isCache(), prefix);
+    }
+  }
+
+  @Test
+  void planOfAnEarlierRelease_hasNoEventualPrefixes() throws Exception {
+    init(MEMBERS).text();
+    Path plan = out.resolve("cluster.conf");
+    String present = Files.readString(plan);
+    assertTrue(present.contains("eventual = []\n"));
+    Files.writeString(plan, present.replace("eventual = []\n", ""));
+
+    init("--add --members 127.0.0.4").text();
+
+    assertEquals(1, settings("127.0.0.4/cartwheel.conf").keyspaces().all().size());
+  }
+
   @Test
   void eventualKeyspace_thatIsAddedByHand_showsNoSiblings() throws Exception {
     init(MEMBERS).text();
@@ -216,6 +256,13 @@ class InitCommandTest {
           MEMBERS --cache c:=1gb --linearizable c:  | each prefix only once
           MEMBERS --linearizable lock:,id:          | repeat the option
           MEMBERS --cache a:=1gb,b:=2gb             | repeat the option
+          MEMBERS --eventual=                       | allowed: a key prefix
+          MEMBERS --eventual default                | --consistency sets the level of all keys
+          MEMBERS --eventual session:*              | it is no pattern
+          MEMBERS --eventual session:,page:         | repeat the option
+          MEMBERS --eventual s: --eventual s:       | each prefix only once
+          MEMBERS --eventual s: --linearizable s:   | each prefix only once
+          MEMBERS --eventual c: --cache c:=1gb      | each prefix only once
           MEMBERS --days 0                          | from 1 to 3650
           --renew                                   | has no cluster.conf
           """)
@@ -235,6 +282,7 @@ class InitCommandTest {
           --add --members 127.0.0.3                 | 2 | would have the same files
           --add --members 127.0.0.4 --racks a       | 2 | for all or none
           --add --members 127.0.0.4 --cache c:=1gb  | 2 | --cache does not apply to init --add
+          --add --members 127.0.0.4 --eventual s:   | 2 | --eventual does not apply to init --add
           --add --gateways 127.0.0.2                | 2 | gateway.conf exists
           --add --members 127.0.0.4,127.0.0.5       | 1 | 127.0.0.5 exists, and is no directory
           """)

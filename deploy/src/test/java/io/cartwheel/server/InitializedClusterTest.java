@@ -2,6 +2,7 @@ package io.cartwheel.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
@@ -49,7 +50,7 @@ class InitializedClusterTest {
     memberPort = ports.get(0);
     gatewayPort = ports.get(3);
     init(
-        "--members 127.0.0.1:%d,127.0.0.1:%d,127.0.0.1:%d --gateways 127.0.0.1:%d"
+        "--members 127.0.0.1:%d,127.0.0.1:%d,127.0.0.1:%d --gateways 127.0.0.1:%d --eventual visit:"
             .formatted(ports.toArray()));
     for (int port : ports) {
       start(port, port == gatewayPort ? "gateway.conf" : "cartwheel.conf");
@@ -105,6 +106,25 @@ class InitializedClusterTest {
     }
     assertEquals(List.of(), cures(tool("doctor")));
     assertEquals(List.of(), cures(importNothing()));
+  }
+
+  @Test
+  void eventualPrefix_takesConcurrentWritesAtAGateway_andShowsTheNewest() throws Exception {
+    try (NodeClient client = gateway()) {
+      String token = client.text("GET", "visit:1", "CONTEXT");
+      client.text("SET", "visit:1", "older", "CONTEXT", token);
+      client.text("SET", "visit:1", "newer", "CONTEXT", token);
+
+      assertEquals(List.of("newer"), client.items("GET", "visit:1"));
+      assertEquals("1", client.text("DEL", "visit:1"));
+      assertEquals("0", client.text("EXISTS", "visit:1"));
+
+      String other = client.text("GET", "other:1", "CONTEXT");
+      Exception refusal =
+          assertThrows(Exception.class, () -> client.text("SET", "other:1", "v", "CONTEXT", other));
+      assertTrue(
+          String.valueOf(refusal.getMessage()).contains("consistency eventual"), refusal::toString);
+    }
   }
 
   @Test

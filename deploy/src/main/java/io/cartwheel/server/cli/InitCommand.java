@@ -89,6 +89,14 @@ final class InitCommand implements Callable<Integer> {
   private List<String> caches = new ArrayList<>();
 
   @Option(
+      names = "--eventual",
+      paramLabel = "PREFIX",
+      description =
+          "Make keys with this prefix eventual, which is cheaper for values that are only set, read"
+              + " and deleted. Repeatable.")
+  private List<String> eventual = new ArrayList<>();
+
+  @Option(
       names = "--linearizable",
       paramLabel = "PREFIX",
       description = "Make keys with this prefix linearizable, as for locks. Repeatable.")
@@ -152,7 +160,8 @@ final class InitCommand implements Callable<Integer> {
       nodes.add(PlannedNode.ANY_GATEWAY);
     }
     return directory.create(
-        ClusterPlan.create(name, new KeyspacePlan(consistency, caches, linearizable), nodes));
+        ClusterPlan.create(
+            name, new KeyspacePlan(consistency, caches, eventual, linearizable), nodes));
   }
 
   private static List<PlannedNode> named(

@@ -19,7 +19,8 @@ import java.util.Set;
  * @param level the consistency level of all other keys
  * @param caches each as {@code PREFIX=SIZE}
  */
-public record KeyspacePlan(String level, List<String> caches, List<String> linearizable) {
+public record KeyspacePlan(
+    String level, List<String> caches, List<String> eventual, List<String> linearizable) {
   private static final long MIB = 1 << 20;
 
   /**
@@ -28,7 +29,7 @@ public record KeyspacePlan(String level, List<String> caches, List<String> linea
    * @throws UserError if a level, prefix or size is wrong
    */
   List<String> lines() {
-    if (caches.size() + linearizable.size() >= KeyspaceEdit.MAX_KEYSPACES) {
+    if (caches.size() + eventual.size() + linearizable.size() >= KeyspaceEdit.MAX_KEYSPACES) {
       throw UserError.usage("too many prefixes; allowed: " + (KeyspaceEdit.MAX_KEYSPACES - 1));
     }
     Set<String> seen = new HashSet<>();
@@ -40,6 +41,9 @@ public record KeyspacePlan(String level, List<String> caches, List<String> linea
       String size = size(cache, equals < 0 ? "" : cache.substring(equals + 1));
       String key = key("--cache", cache.substring(0, equals), seen);
       lines.add(key + " { consistency = eventual, max-size = " + size + " }");
+    }
+    for (String prefix : eventual) {
+      lines.add(key("--eventual", prefix, seen) + " { consistency = eventual }");
     }
     for (String prefix : linearizable) {
       lines.add(key("--linearizable", prefix, seen) + " { consistency = linearizable }");

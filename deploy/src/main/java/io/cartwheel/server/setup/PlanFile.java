@@ -26,6 +26,7 @@ final class PlanFile {
         password = %s
         consistency = %s
         caches = %s
+        eventual = %s
         linearizable = %s
         nodes = [
         %s]
@@ -36,6 +37,7 @@ final class PlanFile {
             quoteString(plan.password()),
             quoteString(plan.keyspaces().level()),
             SettingsText.list(plan.keyspaces().caches()),
+            SettingsText.list(plan.keyspaces().eventual()),
             SettingsText.list(plan.keyspaces().linearizable()),
             plan.nodes().stream().map(PlanFile::line).collect(joining()));
   }
@@ -60,6 +62,8 @@ final class PlanFile {
           new KeyspacePlan(
               stored.getString("consistency"),
               stored.getStringList("caches"),
+              // Releases up to 1.6.0 wrote no such list.
+              stored.hasPath("eventual") ? stored.getStringList("eventual") : List.of(),
               stored.getStringList("linearizable")),
           stored.getConfigList("nodes").stream().map(PlanFile::node).toList());
     } catch (ConfigException.Missing | UserError e) {
