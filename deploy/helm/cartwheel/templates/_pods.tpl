@@ -1,0 +1,171 @@
+{{/*
+The fields that every pod has; they meet the Pod Security Standard "restricted". Takes the root, and the values that place
+the pod.
+*/}}
+{{- define "cartwheel.pod" -}}
+# The variables of the Services would look like settings.
+enableServiceLinks: false
+securityContext:
+  runAsNonRoot: true
+  runAsUser: 10001
+  runAsGroup: 10001
+  fsGroup: 10001
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+{{- with (first .).Values.image.pullSecrets }}
+imagePullSecrets:
+  {{- range . }}
+  - name: {{ quote . }}
+  {{- end }}
+{{- end }}
+{{- range $field := list "priorityClassName" "nodeSelector" "tolerations" }}
+{{- with get (last $) $field }}
+{{ dict $field . | toYaml }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{/* The fields that every container has. */}}
+{{- define "cartwheel.container" -}}
+image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion | toJson | trimAll "\"") | quote }}
+{{- with .Values.image.pullPolicy }}
+imagePullPolicy: {{ . }}
+{{- end }}
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities: {drop: [ALL]}
+{{- end }}
+
+{{/* Takes the root and "live" or "ready". */}}
+{{- define "cartwheel.probe" -}}
+httpGet: {path: /health/{{ last . }}, port: http{{ if include "cartwheel.tlsSecret" (first .) }}, scheme: HTTPS{{ end }}}
+{{- end }}
+
+{{/* The variables that members and gateways share. */}}
+{{- define "cartwheel.nodeEnv" -}}
+{{- $name := include "cartwheel.name" . -}}
+# Kubernetes 1.35 and later copy this label from the pod's machine; before that it is empty.
+- name: CARTWHEEL_NODE_RACK
+  valueFrom:
+    fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}
+- name: POD_NAMESPACE
+  valueFrom:
+    fieldRef: {fieldPath: metadata.namespace}
+- name: PODS_DOMAIN
+  value: {{ $name }}-nodes.$(POD_NAMESPACE).svc.{{ .Values.clusterDomain }}
+# The founding members. Another list for more replicas could found a second ring.
+- name: CARTWHEEL_CLUSTER_SEEDS
+  value: {{ range $i := until (eq (int .Values.replicas) 1 | ternary 1 3) }}{{ if $i }},{{ end }}{{ $name }}-{{ $i }}.$(PODS_DOMAIN):16379{{ end }}
+- name: CARTWHEEL_CLUSTER_SECRET
+  valueFrom:
+    secretKeyRef: {name: {{ $name }}, key: cluster-secret}
+- name: CARTWHEEL_CLUSTER_OLD_SECRET
+  valueFrom:
+    secretKeyRef: {name: {{ $name }}, key: old-cluster-secret, optional: true}
+- name: CARTWHEEL_REQUIREPASS
+  valueFrom:
+    secretKeyRef: {{ include "cartwheel.passwordRef" . }}
+# For redis-cli and the commands of cartwheel inside the pod.
+- name: REDISCLI_AUTH
+  valueFrom:
+    secretKeyRef: {{ include "cartwheel.passwordRef" . }}
+{{- if include "cartwheel.tlsSecret" . }}
+- {name: CARTWHEEL_TLS_CERT_FILE, value: /etc/cartwheel-tls/tls.crt}
+- {name: CARTWHEEL_TLS_KEY_FILE, value: /etc/cartwheel-tls/tls.key}
+- {name: CARTWHEEL_TLS_CA_CERT_FILE, value: /etc/cartwheel-tls/ca.crt}
+- {name: CARTWHEEL_TLS_CLUSTER, value: {{ ternary "yes" "no" .Values.tls.peers | quote }}}
+- {name: CARTWHEEL_HTTP_TLS, value: "yes"}
+{{- end }}
+{{- end }}
+
+{{/* Makes a node serve its clients only with TLS, at the usual ports. */}}
+{{- define "cartwheel.tlsPortEnv" -}}
+- {name: CARTWHEEL_RESP_PORT, value: "0"}
+- {name: CARTWHEEL_TLS_PORT, value: "6379"}
+- {name: CARTWHEEL_TLS_AUTH_CLIENTS, value: "no"}
+{{- end }}
+
+{{- define "cartwheel.memberEnv" -}}
+{{- $settings := include "cartwheel.settings" .Values.config | fromJson -}}
+- name: CARTWHEEL_NODE_NAME
+  valueFrom:
+    fieldRef: {fieldPath: metadata.name}
+{{ include "cartwheel.nodeEnv" . }}
+# Without a CPU limit, the event loops, the compactions and the garbage collector would otherwise get their
+# threads by the cores of the machine.
+- name: POD_CORES
+  valueFrom:
+    resourceFieldRef: {resource: requests.cpu}
+{{- if not (hasKey $settings "node.loops") }}
+- name: CARTWHEEL_NODE_LOOPS
+  value: $(POD_CORES)
+{{- end }}
+- name: CARTWHEEL_JAVA_OPTS
+  value: {{ print "-XX:ActiveProcessorCount=$(POD_CORES) " (.Values.javaOptions | default "" | replace "$" "$$") | trim | toJson }}
+- name: CARTWHEEL_RESP_ANNOUNCE
+  value: $(CARTWHEEL_NODE_NAME).$(PODS_DOMAIN):6379
+- name: CARTWHEEL_PEER_ANNOUNCE
+  value: $(CARTWHEEL_NODE_NAME).$(PODS_DOMAIN):16379
+- name: CARTWHEEL_PEER_BIND
+  value: "0.0.0.0 -::"
+- name: CARTWHEEL_CLUSTER_AUTO_JOIN
+  value: "yes"
+{{- if include "cartwheel.tlsSecret" . }}
+{{ include "cartwheel.tlsPortEnv" . }}
+- {name: CARTWHEEL_CLI_HOST, value: $(CARTWHEEL_NODE_NAME).$(PODS_DOMAIN)}
+- {name: CARTWHEEL_CLI_CACERT, value: /etc/cartwheel-tls/ca.crt}
+{{- end }}
+{{- range $path, $value := include "cartwheel.recommended" . | fromYaml }}
+{{- if not (hasKey $settings $path) }}
+- {name: {{ include "cartwheel.variable" $path }}, value: {{ $value }}}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- define "cartwheel.gatewayEnv" -}}
+{{ include "cartwheel.nodeEnv" . }}
+{{- /* The members refuse a gateway that differs in these. */}}
+{{- range $path, $value := pick (include "cartwheel.settings" .Values.config | fromJson) "cluster.name" "cluster.partitions" }}
+- {name: {{ include "cartwheel.variable" $path }}, value: {{ include "cartwheel.literal" $value }}}
+{{- end }}
+{{- with .Values.gateway.javaOptions }}
+- {name: CARTWHEEL_JAVA_OPTS, value: {{ include "cartwheel.literal" . }}}
+{{- end }}
+{{- if include "cartwheel.tlsSecret" . }}
+# Nobody connects to this name, but the certificate's wildcard covers it.
+- name: CARTWHEEL_PEER_ANNOUNCE
+  value: gateway.$(PODS_DOMAIN):16379
+{{- end }}
+{{- if .Values.tls.clients }}
+{{ include "cartwheel.tlsPortEnv" . }}
+{{- end }}
+{{- end }}
+
+{{/* The volumes of a node. It rereads renewed certificates, which a subPath would hide. */}}
+{{- define "cartwheel.volumes" -}}
+- name: tmp
+  emptyDir: {}
+{{- with include "cartwheel.tlsSecret" . }}
+- name: tls
+  secret: {secretName: {{ quote . }}, defaultMode: 288}
+{{- end }}
+{{- end }}
+
+{{- define "cartwheel.mounts" -}}
+- {name: tmp, mountPath: /tmp}
+{{- if include "cartwheel.tlsSecret" . }}
+- {name: tls, mountPath: /etc/cartwheel-tls, readOnly: true}
+{{- end }}
+{{- end }}
+
+{{/* Defines the shell function "api PATH OPTION...", which asks Kubernetes as the pod's service account. */}}
+{{- define "cartwheel.apiFunction" -}}
+account=/var/run/secrets/kubernetes.io/serviceaccount
+host=$KUBERNETES_SERVICE_HOST
+case $host in *:*) host="[$host]" ;; esac
+api() {
+  curl -sS -m 20 --noproxy '*' --cacert $account/ca.crt -H "Authorization: Bearer `cat $account/token`" \
+    "https://$host:$KUBERNETES_SERVICE_PORT$@"
+}
+{{- end }}

@@ -1,0 +1,89 @@
+{{/* The members' settings in the recommended setup, which hold unless "config" has others. */}}
+{{- define "cartwheel.recommended" -}}
+keyspaces.default.consistency: transactional
+keyspaces.default.conflicts: newest
+resp.pubsub-scope: cluster
+resp.client-list-scope: cluster
+{{- end }}
+
+{{/* The variable that sets a setting. */}}
+{{- define "cartwheel.variable" -}}
+CARTWHEEL_{{ regexReplaceAll "[.-]" . "_" | upper }}
+{{- end }}
+
+{{/*
+Takes HOCON, and gives a JSON object with the first word of each value by its path. That is enough to guard the settings
+on which the data depends; the node itself checks the rest.
+*/}}
+{{- define "cartwheel.settings" -}}
+{{- $string := `"""(?s:.*?)"""|"(?:[^"\\\n]|\\.)*"` }}
+{{- $comment := `(?:#|//).*` }}
+{{- $word := printf `(?:%s|\$\{[^}]*\}|[^\s"#{}\[\]=:,/]|/[^\s"#{}\[\]=:,/])+` $string }}
+{{- $settings := dict }}
+{{- $parents := list }}
+{{- $key := "" }}
+{{- $lists := 0 }}
+{{- $isInValue := false }}
+{{- range regexFindAll (printf `%s|%s|[{}\[\],\n]` $comment $word) (default "" .) -1 }}
+  {{- if or (hasPrefix "#" .) (hasPrefix "//" .) }}
+  {{- else if eq . "]" }}
+    {{- $lists = sub $lists 1 }}
+  {{- else if $lists }}
+  {{- else if eq . "{" }}
+    {{- $parents = append $parents $key }}
+    {{- $key = "" }}
+  {{- else if eq . "}" }}
+    {{- if not $parents }}{{ fail "a config has a } without its {" }}{{ end }}
+    {{- $parents = initial $parents }}
+    {{- $isInValue = false }}
+  {{- else if or (eq . ",") (eq . "\n") }}
+    {{- $isInValue = false }}
+  {{- else if $isInValue }}
+  {{- else if $key }}
+    {{- $_ := set $settings (append $parents $key | join ".") (trimAll "\"" .) }}
+    {{- $lists = eq . "[" | ternary 1 0 }}
+    {{- $key = "" }}
+    {{- $isInValue = true }}
+  {{- else }}
+    {{- $key = replace "\"" "" . }}
+  {{- end }}
+{{- end }}
+{{- if $parents }}{{ fail "a config has a { without its }" }}{{ end }}
+{{- toJson $settings }}
+{{- end }}
+
+{{/* What the volumes and the running pods depend on, as JSON. The ConfigMap NAME-record keeps it for the next upgrade. */}}
+{{- define "cartwheel.record" -}}
+{{- $record := dict "cluster.name" "cartwheel" "cluster.partitions" "256" "storage.engine" "rocksdb" }}
+{{- range $path, $value := include "cartwheel.settings" .Values.config | fromJson }}
+  {{- if hasKey $record $path }}{{ $_ := set $record $path $value }}{{ end }}
+{{- end }}
+{{- $tls := empty (include "cartwheel.tlsSecret" .) | ternary "off" (ternary "required" "optional" .Values.tls.peers) }}
+{{- $members := int .Values.replicas | default (include "cartwheel.formerMembers" . | int) }}
+{{- toJson (merge $record (dict "tls" $tls "members" (toString $members))) }}
+{{- end }}
+
+{{/*
+The record of the last installation or upgrade, as JSON. It is empty once the volumes are gone, and where the chart is
+rendered without access to the cluster.
+*/}}
+{{- define "cartwheel.recorded" -}}
+{{- $name := include "cartwheel.name" . }}
+{{- $recorded := dict }}
+{{- range $i := until 3 }}
+  {{- if and (not $recorded) (lookup "v1" "PersistentVolumeClaim" $.Release.Namespace (printf "data-%s-%d" $name $i)) }}
+    {{- $recorded = lookup "v1" "ConfigMap" $.Release.Namespace (print $name "-record") | dig "data" dict }}
+  {{- end }}
+{{- end }}
+{{- toJson $recorded }}
+{{- end }}
+
+{{/* The StatefulSet's replicas before this change; 0 if there is none. */}}
+{{- define "cartwheel.runningMembers" -}}
+{{ lookup "apps/v1" "StatefulSet" .Release.Namespace (include "cartwheel.name" .) | dig "spec" "replicas" 0 }}
+{{- end }}
+
+{{/* How many members have data, be they running or stopped; 0 if that is unknown. */}}
+{{- define "cartwheel.formerMembers" -}}
+{{ include "cartwheel.runningMembers" . | int | default (get (include "cartwheel.recorded" . | fromJson) "members" | int) }}
+{{- end }}

@@ -1,0 +1,86 @@
+{{- /*
+A Job generates the Secrets, because a template's random values would change each time that a tool such as Argo CD renders
+it, and a new cluster secret locks out every restarted pod. For the same reason, an upgrade never makes the cluster's Secret.
+*/}}
+{{- $name := include "cartwheel.name" . }}
+{{- $hasBackupUser := and .Values.backup.place .Values.backup.createUser }}
+{{- if and .Values.auth.generate (or .Release.IsInstall $hasBackupUser) }}
+{{- $metadata := include "cartwheel.metadata" (list . "cartwheel-secrets" "-secrets") }}
+{{- $hook := dict "helm.sh/hook" "pre-install,pre-upgrade" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" -}}
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  {{- $metadata | nindent 2 }}
+  annotations:
+    {{- toYaml $hook | nindent 4 }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  {{- $metadata | nindent 2 }}
+  annotations:
+    {{- toYaml $hook | nindent 4 }}
+rules:
+  - {apiGroups: [""], resources: [secrets], verbs: [create]}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  {{- $metadata | nindent 2 }}
+  annotations:
+    {{- toYaml $hook | nindent 4 }}
+    helm.sh/hook-weight: "1"
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }}-secrets}
+subjects:
+  - {kind: ServiceAccount, name: {{ $name }}-secrets}
+---
+apiVersion: batch/v1
+kind: Job
+metadata:
+  {{- $metadata | nindent 2 }}
+  annotations:
+    {{- toYaml $hook | nindent 4 }}
+    helm.sh/hook-weight: "2"
+spec:
+  backoffLimit: 3
+  template:
+    metadata:
+      labels:
+        {{- include "cartwheel.selector" (list . "cartwheel-secrets") | nindent 8 }}
+    spec:
+      restartPolicy: Never
+      serviceAccountName: {{ $name }}-secrets
+      {{- include "cartwheel.pod" (list . .Values) | nindent 6 }}
+      containers:
+        - name: secrets
+          {{- include "cartwheel.container" . | nindent 10 }}
+          command:
+            - sh
+            - -ec
+            - |
+              {{- include "cartwheel.apiFunction" . | nindent 14 }}
+              create() { # name, keys
+                name=$1 data=
+                shift
+                for key; do
+                  data="$data${data:+,}\"$key\":\"`od -An -vtx1 -N32 /dev/urandom | tr -d ' \n'`\""
+                done
+                status=`printf '{"metadata":{"name":"%s"},"stringData":{%s}}' "$name" "$data" |
+                  api /api/v1/namespaces/{{ .Release.Namespace }}/secrets -H 'Content-Type: application/json' -d @- \
+                    -o /dev/null -w '%{http_code}'`
+                case $status in
+                  201) echo "created the Secret $name" ;;
+                  409) echo "kept the Secret $name" ;;
+                  *) echo "could not create the Secret $name: Kubernetes answers $status"; exit 1 ;;
+                esac
+              }
+              {{- if .Release.IsInstall }}
+              create {{ $name }} cluster-secret password
+              {{- end }}
+              {{- if $hasBackupUser }}
+              create {{ $name }}-backup-user password
+              {{- end }}
+          resources:
+            requests: {cpu: 50m, memory: 64Mi}
+            limits: {memory: 64Mi}
+{{- end }}
