@@ -28,6 +28,10 @@ COPY LICENSE NOTICE bom.cdx.json /opt/cartwheel/
 COPY deploy/container/entrypoint /opt/cartwheel/bin/
 COPY deploy/container/cartwheel.conf /etc/cartwheel/
 
+# With the archive of its classes a node starts in half the time, and a container could not keep one that it made.
+ENV CACHE_DIRECTORY=/opt/cartwheel/cache
+RUN CACHE_DIRECTORY=/opt/cartwheel/cache cartwheel class-archive && chmod -R a+rX /opt/cartwheel/cache
+
 LABEL org.opencontainers.image.title=Cartwheel org.opencontainers.image.licenses=Apache-2.0
 # glibc otherwise keeps up to eight arenas of RocksDB's freed memory for each core of the host.
 ENV LANG=C.UTF-8 MALLOC_ARENA_MAX=4

@@ -32,6 +32,9 @@ final class Supervisor {
   /** How long a clean stop may make no progress, beyond its wait for the requests under way. */
   private static final int STALL_SECONDS = 30;
 
+  /** The exit code after a clean stop, if the JVM's own is not wanted. The image sets it. */
+  private static final @Nullable Integer STOP_CODE = Integer.getInteger("cartwheel-stop-code");
+
   private final Supplier<Settings> settings;
   private final String file;
   private final Supplier<String> secretAtNextStart;
@@ -146,12 +149,15 @@ final class Supervisor {
     closed = true;
     Server running = server;
     if (running == null) {
-      ProcessExit.halt(ProcessExit.TERMINATED);
+      ProcessExit.halt(Objects.requireNonNullElse(STOP_CODE, ProcessExit.TERMINATED));
       return;
     }
     try {
       new StopWatchdog(running::stopProgress, stallLimitSeconds, this::onStopStalled).start();
       running.close();
+      if (STOP_CODE != null) {
+        ProcessExit.halt(STOP_CODE);
+      }
     } catch (RuntimeException | Error e) { // The edge of the thread.
       ProcessExit.fail(e);
     }
