@@ -112,6 +112,7 @@ download_tools_for() { # stage
   need_node20
   npm_install conformance-tests/src/test/node "ioredis and node-redis"
   case "$1" in
+    slow) install_helm ;;
     compatibility)
       fetch_redis_source
       install_server kvrocks "$kvrocks_version"
@@ -145,6 +146,8 @@ conda_install() { # directory below .cartwheel, a program that it will hold, pac
   fi
   echo "cartwheel: $prefix/bin/$2 could not be installed with micromamba; whatever needs it is skipped" >&2
 }
+
+install_helm() { conda_install helm-4.2.0 helm kubernetes-helm=4.2.0; }
 
 install_server() { # name, version
   conda_install "servers/${1%-server}-$2" "$1" "$1=$2"

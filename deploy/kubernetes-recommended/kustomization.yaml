@@ -5,8 +5,12 @@ kind: Kustomization
 resources:
   - ../kubernetes
   - gateway.yaml
+  # Daily backups to S3, once you have created the Secret "cartwheel-backup".
+  # - backup.yaml
 patches:
   - path: members.yaml
+  # Kubernetes before 1.34 needs this.
+  # - path: no-fallback.yaml
 # The generated name changes with the file, so an edit replaces the gateways.
 configMapGenerator:
   - name: cartwheel-gateway

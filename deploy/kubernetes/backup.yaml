@@ -1,13 +1,10 @@
-# See docs/operating/backup.md. The Secret "cartwheel-backup" is yours to create.
+# Generated from the Helm chart by deploy/bin/manifests.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
   name: cartwheel-backup
   labels:
     app.kubernetes.io/name: cartwheel-backup
-  # On EKS, a role can replace the keys in the Secret:
-  # annotations:
-  #   eks.amazonaws.com/role-arn: arn:aws:iam::ACCOUNT:role/NAME
 ---
 apiVersion: batch/v1
 kind: CronJob
@@ -34,44 +31,52 @@ spec:
           serviceAccountName: cartwheel-backup
           # The job needs no Kubernetes API; the token for a cloud role is mounted separately.
           automountServiceAccountToken: false
+          # The variables of the Services would look like settings.
           enableServiceLinks: false
           securityContext:
             runAsNonRoot: true
             runAsUser: 10001
             runAsGroup: 10001
             fsGroup: 10001
+            fsGroupChangePolicy: OnRootMismatch
             seccompProfile: {type: RuntimeDefault}
+          volumes:
+            - name: tmp
+              emptyDir: {}
           # So the prune runs only after a complete backup.
           initContainers:
             - name: create
-              image: cartwheel
               args: [backup, create, "$(BACKUP_PLACE)", --host, cartwheel, --wait, "300"]
-              envFrom:
-                - secretRef: {name: cartwheel-backup}
-              resources:
-                requests: {cpu: 500m, memory: 512Mi}
-                limits: {memory: 512Mi}
+              image: cartwheel
               securityContext:
                 allowPrivilegeEscalation: false
                 readOnlyRootFilesystem: true
                 capabilities: {drop: [ALL]}
+              envFrom:
+                - secretRef: {name: "cartwheel-backup"}
+              resources:
+                limits:
+                  memory: 512Mi
+                requests:
+                  cpu: 500m
+                  memory: 512Mi
               volumeMounts:
                 - {name: tmp, mountPath: /tmp}
           containers:
             - name: prune
-              image: cartwheel
               args: [backup, prune, "$(BACKUP_PLACE)", --keep, "7"]
-              envFrom:
-                - secretRef: {name: cartwheel-backup}
-              resources:
-                requests: {cpu: 500m, memory: 512Mi}
-                limits: {memory: 512Mi}
+              image: cartwheel
               securityContext:
                 allowPrivilegeEscalation: false
                 readOnlyRootFilesystem: true
                 capabilities: {drop: [ALL]}
+              envFrom:
+                - secretRef: {name: "cartwheel-backup"}
+              resources:
+                limits:
+                  memory: 512Mi
+                requests:
+                  cpu: 500m
+                  memory: 512Mi
               volumeMounts:
                 - {name: tmp, mountPath: /tmp}
-          volumes:
-            - name: tmp
-              emptyDir: {}

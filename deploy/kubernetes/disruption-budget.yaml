@@ -1,3 +1,4 @@
+# Generated from the Helm chart by deploy/bin/manifests.
 # With three copies and quorums of two, one node can be away.
 apiVersion: policy/v1
 kind: PodDisruptionBudget

@@ -1,3 +1,4 @@
+# Generated from the Helm chart by deploy/bin/manifests.
 # Gives each pod a stable name, such as cartwheel-0.cartwheel-nodes.NAMESPACE.svc.
 apiVersion: v1
 kind: Service
@@ -15,7 +16,7 @@ spec:
     - {name: peer, port: 16379, targetPort: peer}
     - {name: http, port: 8379, targetPort: http}
 ---
-# For applications: any ready node serves any key.
+# For tools, and for applications without a gateway: any ready member serves any key.
 apiVersion: v1
 kind: Service
 metadata:

@@ -1,3 +1,4 @@
+# Generated from the Helm chart by deploy/bin/manifests.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -11,6 +12,8 @@ spec:
   podManagementPolicy: Parallel
   # During an update, a restarted node gets its hints before the next one stops.
   minReadySeconds: 30
+  # Otherwise a stop by zero replicas would delete all data.
+  persistentVolumeClaimRetentionPolicy: {whenScaled: Retain, whenDeleted: Retain}
   selector:
     matchLabels:
       app.kubernetes.io/name: cartwheel
@@ -19,11 +22,12 @@ spec:
       labels:
         app.kubernetes.io/name: cartwheel
     spec:
-      automountServiceAccountToken: false
-      # The variables of the Service "cartwheel" would look like settings.
-      enableServiceLinks: false
-      # The most that the preStop hook may wait for another node to catch up.
+      serviceAccountName: cartwheel
+      automountServiceAccountToken: true
+      # The most that the preStop hook may wait for another member, or for the handover of its data.
       terminationGracePeriodSeconds: 86400
+      # The variables of the Services would look like settings.
+      enableServiceLinks: false
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001
@@ -48,6 +52,10 @@ spec:
       containers:
         - name: cartwheel
           image: cartwheel
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: {drop: [ALL]}
           args: [server]
           ports:
             - {name: resp, containerPort: 6379}
@@ -67,6 +75,22 @@ spec:
                 fieldRef: {fieldPath: metadata.namespace}
             - name: PODS_DOMAIN
               value: cartwheel-nodes.$(POD_NAMESPACE).svc.cluster.local
+            # The founding members. Another list for more replicas could found a second ring.
+            - name: CARTWHEEL_CLUSTER_SEEDS
+              value: cartwheel-0.$(PODS_DOMAIN):16379,cartwheel-1.$(PODS_DOMAIN):16379,cartwheel-2.$(PODS_DOMAIN):16379
+            - name: CARTWHEEL_CLUSTER_SECRET
+              valueFrom:
+                secretKeyRef: {name: cartwheel, key: cluster-secret}
+            - name: CARTWHEEL_CLUSTER_OLD_SECRET
+              valueFrom:
+                secretKeyRef: {name: cartwheel, key: old-cluster-secret, optional: true}
+            - name: CARTWHEEL_REQUIREPASS
+              valueFrom:
+                secretKeyRef: {name: cartwheel, key: password}
+            # For redis-cli and the commands of cartwheel inside the pod.
+            - name: REDISCLI_AUTH
+              valueFrom:
+                secretKeyRef: {name: cartwheel, key: password}
             # Without a CPU limit, the event loops, the compactions and the garbage collector would otherwise get their
             # threads by the cores of the machine.
             - name: POD_CORES
@@ -75,34 +99,27 @@ spec:
             - name: CARTWHEEL_NODE_LOOPS
               value: $(POD_CORES)
             - name: CARTWHEEL_JAVA_OPTS
-              value: -XX:ActiveProcessorCount=$(POD_CORES)
+              value: "-XX:ActiveProcessorCount=$(POD_CORES)"
             - name: CARTWHEEL_RESP_ANNOUNCE
               value: $(CARTWHEEL_NODE_NAME).$(PODS_DOMAIN):6379
             - name: CARTWHEEL_PEER_ANNOUNCE
               value: $(CARTWHEEL_NODE_NAME).$(PODS_DOMAIN):16379
             - name: CARTWHEEL_PEER_BIND
               value: "0.0.0.0 -::"
-            # The founding members. Leave the list as it is when you add replicas.
-            - name: CARTWHEEL_CLUSTER_SEEDS
-              value: cartwheel-0.$(PODS_DOMAIN):16379,cartwheel-1.$(PODS_DOMAIN):16379,cartwheel-2.$(PODS_DOMAIN):16379
-            - name: CARTWHEEL_CLUSTER_SECRET
-              valueFrom:
-                secretKeyRef: {name: cartwheel, key: cluster-secret}
-            - name: CARTWHEEL_REQUIREPASS
-              valueFrom:
-                secretKeyRef: {name: cartwheel, key: password}
-            # For redis-cli and cartwheel doctor inside the pod.
-            - name: REDISCLI_AUTH
-              valueFrom:
-                secretKeyRef: {name: cartwheel, key: password}
+            - name: CARTWHEEL_CLUSTER_AUTO_JOIN
+              value: "yes"
           # The heap is half of the memory limit. There is no CPU limit, because throttling looks like a failed node.
           resources:
-            requests: {cpu: "2", memory: 4Gi}
-            limits: {memory: 4Gi}
+            limits:
+              memory: 4Gi
+            requests:
+              cpu: "2"
+              memory: 4Gi
           # A start can take long after a crash or an upgrade, when the node replays its log or converts its data.
           startupProbe:
             httpGet: {path: /health/live, port: http}
             periodSeconds: 5
+            timeoutSeconds: 5
             failureThreshold: 360
             terminationGracePeriodSeconds: 90
           livenessProbe:
@@ -116,31 +133,11 @@ spec:
             httpGet: {path: /health/ready, port: http}
             periodSeconds: 5
             timeoutSeconds: 3
-          # The pod waits for as long as another node is catching up or partitions are moving, and up to 90 s for
-          # what may not end by itself. It then serves on, drained, until the Service has stopped sending it connections.
+          # Waits until the cluster can do without this member, and says why in the container's log.
           lifecycle:
             preStop:
               exec:
-                command:
-                  - sh
-                  - -c
-                  - |
-                    waited=0
-                    while [ "$waited" -lt 90 ]; do
-                      case `timeout 10 redis-cli RING OKTOSTOP` in
-                        *UNSAFE*unreachable*) waited=`expr "$waited" + 1` ;;
-                        *UNSAFE*"catching up"* | *UNSAFE*"are moving"*) ;;
-                        *UNSAFE*) waited=`expr "$waited" + 1` ;;
-                        *) break ;;
-                      esac
-                      sleep 1
-                    done
-                    timeout 10 redis-cli RING DRAIN
-                    sleep 5
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities: {drop: [ALL]}
+                command: [cartwheel, prestop, --log, /proc/1/fd/2]
           volumeMounts:
             - {name: data, mountPath: /var/lib/cartwheel}
             - {name: tmp, mountPath: /tmp}

@@ -47,6 +47,9 @@ final class StatefulSet {
   Containers.Spec pod(int ordinal, Manifest running) {
     Map<String, String> environment = new HashMap<>(SERVICE_LINKS);
     for (Manifest variable : running.list("env")) {
+      if (lacksOptionalKey(variable)) {
+        continue;
+      }
       environment.put(
           variable.text("name"),
           variable.has("value")
@@ -71,6 +74,13 @@ final class StatefulSet {
         .findFirst()
         .orElseThrow()
         .text("containerPort");
+  }
+
+  private static boolean lacksOptionalKey(Manifest variable) {
+    return variable.has("valueFrom")
+        && variable.at("valueFrom").has("secretKeyRef")
+        && variable.at("valueFrom.secretKeyRef").has("optional")
+        && !SECRET.containsKey(variable.text("valueFrom.secretKeyRef.key"));
   }
 
   /** Only variables that stand earlier in the list are known. */
