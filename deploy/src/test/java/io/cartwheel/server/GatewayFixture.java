@@ -86,10 +86,16 @@ abstract class GatewayFixture {
 
   /** The doctor's findings about gateways, a line for each. */
   static String doctor(OneNode node) throws Exception {
+    return doctor(node, "gateways");
+  }
+
+  static String doctor(OneNode node, String check) throws Exception {
     Survey survey =
         Survey.take(
             new Address("127.0.0.1", node.port()), address -> NodeClient.connect(address, null));
-    return Doctor.examine(survey, SettingTable.clusterWideNames()).get("gateways").stream()
+    return Doctor.examine(survey, SettingTable.clusterWideNames())
+        .getOrDefault(check, List.of())
+        .stream()
         .map(Finding::problem)
         .collect(Collectors.joining("\n"));
   }

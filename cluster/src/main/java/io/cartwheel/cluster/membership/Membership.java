@@ -21,6 +21,7 @@ import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.RefusedPeer;
 import io.cartwheel.cluster.transport.Network;
 import java.util.List;
 import java.util.Set;
@@ -59,6 +60,11 @@ public final class Membership {
   /** What is known now; from any thread. */
   public MembershipView view() {
     return parts.views.current();
+  }
+
+  /** As {@link Network.Links#refusedPeers}; from any thread. */
+  public List<RefusedPeer> refusedPeers() {
+    return parts.links.isOpen() ? parts.links.opened().refusedPeers() : List.of();
   }
 
   /** As {@link Network.Links#refusals}; from any thread. */

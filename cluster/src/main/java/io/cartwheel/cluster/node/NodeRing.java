@@ -15,6 +15,7 @@ import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.MemberProfile;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Ownership;
+import io.cartwheel.cluster.ring.RefusedPeer;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.state.NodeState;
 import java.util.List;
@@ -199,6 +200,11 @@ final class NodeRing implements RingView {
   @Override
   public List<NodeName> seedNodes() {
     return membership.seedNodes();
+  }
+
+  @Override
+  public List<RefusedPeer> refusedPeers() {
+    return membership.refusedPeers();
   }
 
   private Gateway describe(Member holder) {

@@ -14,6 +14,7 @@ import io.cartwheel.cluster.ring.MemberProfile;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.ring.PartitionSet;
+import io.cartwheel.cluster.ring.RefusedPeer;
 import io.cartwheel.cluster.shard.OwnerChoice;
 import io.cartwheel.cluster.state.Condition;
 import io.cartwheel.cluster.state.NodeState;
@@ -80,6 +81,11 @@ public interface RingView {
 
   /** The nodes to which this node's seeds lead. A gateway needs one of them for each start. */
   default List<NodeName> seedNodes() {
+    return List.of();
+  }
+
+  /** The nodes that have lately called this one, and failed the handshake. */
+  default List<RefusedPeer> refusedPeers() {
     return List.of();
   }
 

@@ -9,6 +9,7 @@ import io.cartwheel.cluster.message.MessageCodec;
 import io.cartwheel.cluster.message.Refusal;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.RefusedPeer;
 import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.transport.frame.Frames;
 import io.cartwheel.cluster.transport.frame.PeerChannel;
@@ -94,6 +95,7 @@ final class NettyTransport implements Network.Links {
   private final Lane.Budgets budgets;
   private final TransportMetrics metrics;
   private final RepeatedWarnings warnings;
+  private final RefusedPeers refusedPeers;
   private final TlsHandshakes tls;
   private final Connector connector;
   private final Network.Gate gate;
@@ -128,6 +130,7 @@ final class NettyTransport implements Network.Links {
                 environment.memory().newBudget(MemoryUse.RECEIVED, settings.maxReceivedBytes())));
     this.metrics = new TransportMetrics(environment.metrics());
     this.warnings = new RepeatedWarnings(machine, settings.warnIntervalMillis(), LOG::warn);
+    this.refusedPeers = new RefusedPeers(machine);
     this.handshake =
         new Handshake(
             environment.facts(),
@@ -266,6 +269,11 @@ final class NettyTransport implements Network.Links {
   }
 
   @Override
+  public List<RefusedPeer> refusedPeers() {
+    return refusedPeers.recent();
+  }
+
+  @Override
   public long silentNanos(NodeName peer) {
     Link link = table.get(peer);
     return link != null && link.isUp() ? link.silentNanos() : Long.MAX_VALUE;
@@ -382,6 +390,11 @@ final class NettyTransport implements Network.Links {
     }
 
     @Override
+    public void onLockedOut(RefusedPeer peer) {
+      refusedPeers.onRefused(peer);
+    }
+
+    @Override
     public void onEnded() {
       strangers.decrementAndGet();
     }
@@ -393,6 +406,9 @@ final class NettyTransport implements Network.Links {
       Link link = table.get(peer.name());
       Link joined = link != null && isOf(link, hello) ? link : null;
       String reason = joined != null ? null : table.refusal(hello.card());
+      if (reason == null) {
+        refusedPeers.onAdmitted(shake.remoteHost());
+      }
       if (closed) {
         channel.close();
       } else if (reason != null) {

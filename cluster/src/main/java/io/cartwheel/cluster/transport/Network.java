@@ -4,6 +4,7 @@ import io.cartwheel.cluster.format.NodeVersions;
 import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.RefusedPeer;
 import io.cartwheel.cluster.transport.handshake.LinkClock;
 import io.cartwheel.cluster.version.HybridClock;
 import java.util.List;
@@ -77,6 +78,11 @@ public interface Network {
      * that was refused the last time, by either side. From any thread.
      */
     List<String> refusals();
+
+    /** The nodes that have lately called this one, and were refused. From any thread. */
+    default List<RefusedPeer> refusedPeers() {
+      return List.of();
+    }
 
     /**
      * Nanoseconds since anything was received from the peer, on any connection; {@link

@@ -37,10 +37,15 @@ final class ClusterChecks {
   private ClusterChecks() {}
 
   static List<Finding> members(Survey survey) {
-    List<Finding> findings = new ArrayList<>();
+    List<Finding> findings = new ArrayList<>(MissingMembers.examine(survey));
+    List<String> missing = MissingMembers.of(survey);
     for (Fields line : survey.ring()) {
-      findings.addAll(member(line, survey));
+      if (!missing.contains(line.text("name"))) {
+        findings.addAll(member(line, survey, missing.size()));
+      }
     }
+    findings.addAll(LockoutCheck.ofMembers(survey));
+    findings.addAll(SeedCheck.ofMembers(survey));
     if (survey.members().size() < survey.copies()) {
       findings.add(
           warning(
@@ -63,7 +68,7 @@ final class ClusterChecks {
     return findings;
   }
 
-  private static List<Finding> member(Fields line, Survey survey) {
+  private static List<Finding> member(Fields line, Survey survey, int down) {
     String name = line.text("name");
     if (line.text("status").equals("waiting")) {
       return List.of(
@@ -72,25 +77,13 @@ final class ClusterChecks {
               "Run cartwheel ring join " + name + " and cartwheel ring commit, or stop the node."));
     }
     String silence = survey.silent().get(name);
-    if (silence != null && line.text("reachable").equals("no")) {
-      return List.of(
-          failure(
-              name + " is down or cut off",
-              "Start it. If it is lost for good, run cartwheel ring replace or ring remove:"
-                  + " no tombstone is purged while a member is down."));
-    }
     if (silence != null) {
       return List.of(
           warning(
               name + " is up, but could not be checked (" + silence + ")",
               "Run the doctor where clients run, and check the node's resp.announce and password."));
     }
-    // Members that are down are reported above; any others that a node misses are link faults.
-    long down =
-        survey.members().stream()
-            .filter(member -> member.text("reachable").equals("no"))
-            .filter(member -> survey.silent().containsKey(member.text("name")))
-            .count();
+    // Members that are down have their own finding; any others that a node misses are link faults.
     return survey.nodes().stream()
         .filter(node -> node.name().equals(name))
         .map(NodeReport::info)

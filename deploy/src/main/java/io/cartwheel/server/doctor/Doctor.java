@@ -32,11 +32,15 @@ public final class Doctor {
     checks.put("racks", ClusterChecks.racks(survey));
     checks.put("import", ImportCheck.examine(survey));
     checks.put("security", onEachNode(survey, NodeChecks::security));
+    if (BackupCheck.isPossible(survey)) {
+      checks.put("backup", BackupCheck.examine(survey));
+    }
     if (survey.nodes().stream().anyMatch(node -> node.info().number("site_lag") > 0)) {
       checks.put("sites", List.of());
     }
-    if (!survey.gatewayNames().isEmpty()) {
-      checks.put("gateways", GatewayCheck.examine(survey, clusterWide));
+    List<Finding> gateways = GatewayCheck.examine(survey, clusterWide);
+    if (!gateways.isEmpty() || !survey.gatewayNames().isEmpty()) {
+      checks.put("gateways", gateways);
     }
     StateFindings.addTo(checks, survey);
     return checks;

@@ -2,7 +2,6 @@ package io.cartwheel.server.doctor;
 
 import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.state.Condition;
-import io.cartwheel.resp.command.PeerProbe;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -19,10 +18,11 @@ final class GatewayCheck {
    * @param clusterWide the settings that must be the same on all members
    */
   static List<Finding> examine(Survey survey, Set<String> clusterWide) {
-    List<Finding> findings = new ArrayList<>(asSeenByMembers(survey));
+    List<Finding> findings = new ArrayList<>(LockoutCheck.ofGateways(survey));
+    findings.addAll(asSeenByMembers(survey));
     for (NodeReport gateway : survey.gateways().reports()) {
       findings.addAll(service(gateway));
-      findings.addAll(seeds(gateway, survey));
+      findings.addAll(SeedCheck.ofGateway(gateway, survey));
       findings.addAll(NodeChecks.descriptors(gateway));
       findings.addAll(NodeChecks.settingsFile(gateway));
       findings.addAll(NodeChecks.security(gateway));
@@ -40,24 +40,6 @@ final class GatewayCheck {
                         "gateway %s could not be checked (%s)".formatted(name, reason),
                         "The doctor needs the right to RING GATEWAYS, and members of its own release. Or run it at that gateway.")));
     return findings;
-  }
-
-  private static List<Finding> seeds(NodeReport gateway, Survey survey) {
-    List<String> lasting =
-        survey.members().stream()
-            .filter(line -> line.text("status").equals("member"))
-            .map(line -> line.text("name"))
-            .toList();
-    if (!new PeerProbe.GatewayReport(
-            gateway.name(), gateway.info().values(), gateway.settings().values())
-        .lacksSeedAmong(lasting)) {
-      return List.of();
-    }
-    return List.of(
-        Finding.warning(
-            "gateway %s would not find the cluster after a restart: no member stays at its seeds %s"
-                .formatted(gateway.name(), gateway.settings().text("cluster.seeds")),
-            "Put the peer addresses of present members into its cluster.seeds, and restart it."));
   }
 
   private static List<Finding> service(NodeReport gateway) {

@@ -41,8 +41,7 @@ record NodeReport(Fields info, Fields settings, List<Fields> hints, List<Fields>
     return section
         .lines()
         .skip(1)
-        .map(line -> line.substring(line.indexOf(':') + 1).replace(',', ' '))
-        .map(pairs -> new Fields(Replies.pairs(pairs).get(0)))
+        .map(line -> Fields.ofInfoValue(line.substring(line.indexOf(':') + 1)))
         .toList();
   }
 

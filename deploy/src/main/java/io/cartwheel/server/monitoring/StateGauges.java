@@ -16,7 +16,6 @@ import io.cartwheel.resp.command.Migrations;
 import io.cartwheel.resp.command.Services;
 import io.cartwheel.resp.command.backup.LatestBackup;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
@@ -79,7 +78,7 @@ public final class StateGauges {
                       "backup.age",
                       "age of the data in the cluster's latest complete backup; negative if none is recorded")
                   .in(MILLISECONDS),
-              StateGauges::backupAgeMillis),
+              LatestBackup::ageMillis),
           new Computed(
               gauge(
                   "import.following",
@@ -119,11 +118,6 @@ public final class StateGauges {
   /** A gateway that no member has accepted yet has not even a ring. */
   private static boolean lacksLease(RingView ring) {
     return ring.lacksLease() || (ring.isGateway() && ring.ownership() == null);
-  }
-
-  private static long backupAgeMillis(Services node) {
-    OptionalLong time = LatestBackup.timeMillis(node.system().contents());
-    return time.isEmpty() ? -1_000 : Math.max(0, node.coordinator().nowMillis() - time.getAsLong());
   }
 
   private static Migrations.ImportHealth importOf(Services node) {

@@ -1,11 +1,15 @@
 package io.cartwheel.server.doctor;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.node.DrainAdmin;
 import io.cartwheel.cluster.state.Condition;
 import io.cartwheel.server.client.Replies;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -79,6 +83,11 @@ class DoctorTest {
           info     | import_stalled=1 import_lag_seconds=9 | import FAILURE the import is stalled 9 s behind
           info     | import_state=following import_lag_seconds=61 | import WARNING the import is 61 s behind
           info     | site_lag=31000                | sites WARNING b finds another site 31 s behind
+          info     | backup_age_seconds=108001     | backup WARNING the latest complete backup is 30 hours old
+          info     | backup_age_seconds=-1 uptime_in_seconds=172801 | backup WARNING the cluster has recorded no backup
+          info     | refused_peer0=host=::1,name=g,role=gateway | gateways WARNING gateway g at ::1 is locked out: its handshakes with b fail
+          info     | refused_peer0=host=::1,name=d,role=member | members WARNING node d at ::1 is locked out
+          info     | refused_peer0=host=::1        | gateways WARNING a gateway or other node at ::1 is locked out
           ring     | rack=x                        | racks WARNING no rack is set on a, c
           """)
   void oneFault_givesOneFinding(String source, String change, String expected) {
@@ -150,6 +159,76 @@ class DoctorTest {
     assertFindings("members FAILURE c is down", "hints WARNING a holds 3 hints for c");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "db-0 db-1 db-2 db-3 db-4 db-5, db-3 db-4 db-5, true, true",
+    "db-0 db-1 db-2 db-3,           db-3,           true, false",
+    "db-0 db-1 db-2 db-3,           db-1,           false, false",
+    "db-1 db-2 db-3 db-4,           db-3 db-4,      false, false",
+    "a b c d,                       b c d,          false, true"
+  })
+  void missingMembers_shareAFinding_whoseAdviceFitsTheirNamesAndNumber(
+      String all, String missing, boolean mayBeScaledDown, boolean mayHoldAllCopies) {
+    nodes.clear();
+    List.of(all.split(" ", -1)).forEach(this::add);
+    for (String name : missing.split(" ", -1)) {
+      nodes.get(name).ring.put("reachable", "no");
+      silent.put(name, "unknown host");
+    }
+
+    List<Finding> findings = ClusterChecks.members(survey());
+
+    assertEquals(1, findings.size(), findings.toString());
+    Finding found = findings.get(0);
+    assertTrue(found.problem().startsWith(missing.replace(" ", ", ") + " "), found.problem());
+    assertTrue(found.problem().contains(silent.size() + " of " + nodes.size() + " members"));
+    assertEquals(mayBeScaledDown, found.advice().contains("replicas back to " + nodes.size()));
+    assertEquals(mayHoldAllCopies, found.advice().contains("can lose them"));
+  }
+
+  @Test
+  void membersWhoseSeedsHaveAllLeft_shareAFinding() {
+    add("d").ring.putAll(pairs("status=leaving"));
+    nodes.forEach((name, node) -> node.ring.put("rack", name));
+    nodes.values().forEach(node -> node.settings.put("cluster.seeds", "d:1,e:1"));
+    nodes.values().forEach(node -> node.info.put("seed_nodes", "d"));
+    nodes.get("c").info.put("seed_nodes", "a,d");
+    assertFindings("members WARNING no member stays at the seeds of a, b: d:1,e:1");
+  }
+
+  @Test
+  void founderWithoutSeeds_andMemberThatDoesNotTell_giveNoFinding() {
+    nodes.get("a").info.put("seed_nodes", "");
+    nodes.get("b").settings.put("cluster.seeds", "gone:1");
+    assertFindings();
+  }
+
+  @Test
+  void backup_isAsOldAsTheBestInformedNodeSays() {
+    nodes.get("a").info.putAll(pairs("backup_age_seconds=-1 uptime_in_seconds=999999"));
+    nodes.get("b").info.put("backup_age_seconds", "999999");
+    nodes.get("c").info.put("backup_age_seconds", "108000");
+    assertFindings();
+  }
+
+  @Test
+  void backup_isNotCalledOk_ifNoNodeTellsItsAge() {
+    assertFalse(Doctor.examine(survey(), Set.of()).containsKey("backup"));
+    nodes.get("a").info.put("backup_age_seconds", "-1");
+    assertEquals(List.of(), Doctor.examine(survey(), Set.of()).get("backup"));
+  }
+
+  @Test
+  void backupLimits_areThoseOfTheAlerts() throws IOException {
+    String rules = Files.readString(Path.of("monitoring/alerts.yml")).replaceAll("\\s+", " ");
+    for (String rule :
+        List.of(
+            "(cartwheel_backup_age_seconds >= 0) > " + BackupCheck.MAX_AGE.toHours() + " * 3600 ",
+            "(cartwheel_backup_age_seconds) < 0 for: " + BackupCheck.MAX_WITHOUT.toDays() + "d ")) {
+      assertTrue(rules.contains(rule), rule);
+    }
+  }
+
   @Test
   void memberThatOnlyTheDoctorCannotReach_isAWarning() {
     silent.put("c", "refused");
@@ -188,7 +267,7 @@ class DoctorTest {
     return node;
   }
 
-  private void assertFindings(String... beginnings) {
+  private Survey survey() {
     List<Fields> ring = new ArrayList<>();
     List<NodeReport> reports = new ArrayList<>();
     nodes.forEach(
@@ -200,8 +279,12 @@ class DoctorTest {
                 new NodeReport(new Fields(node.info), new Fields(node.settings), hints, List.of()));
           }
         });
+    return new Survey(ring, reports, silent, GatewaySurvey.NONE);
+  }
+
+  private void assertFindings(String... beginnings) {
     List<String> found = new ArrayList<>();
-    Doctor.examine(new Survey(ring, reports, silent, GatewaySurvey.NONE), Set.of("reap.floor"))
+    Doctor.examine(survey(), Set.of("reap.floor"))
         .forEach(
             (check, findings) ->
                 findings.forEach(

@@ -29,7 +29,7 @@ public interface PeerProbe {
    * @param settings what CONFIG GET shows, which includes no secret
    */
   record GatewayReport(String name, Map<String, String> info, Map<String, String> settings) {
-    /** The field of INFO that lists the nodes to which a gateway's seeds lead. */
+    /** The field of INFO that lists the nodes to which a node's seeds lead. */
     public static final String SEED_NODES = "seed_nodes";
 
     /**

@@ -1,5 +1,7 @@
 package io.cartwheel.cluster.transport.handshake;
 
+import io.cartwheel.cluster.ring.Member;
+import io.cartwheel.cluster.ring.RefusedPeer;
 import io.cartwheel.cluster.transport.frame.Frames;
 import io.cartwheel.cluster.transport.frame.PeerChannel;
 import io.cartwheel.cluster.transport.handshake.Handshake.Hello;
@@ -26,6 +28,9 @@ public final class AcceptorHandshake implements PeerChannel.Conversation {
 
     /** A peer was refused, or refused us; a line for the log. */
     void onRefused(String line);
+
+    /** Follows {@link #onRefused}, unless the caller does not speak the peers' protocol. */
+    default void onLockedOut(RefusedPeer peer) {}
 
     /** The handshake is over, however it went; called once. */
     void onEnded();
@@ -78,7 +83,7 @@ public final class AcceptorHandshake implements PeerChannel.Conversation {
         onTlsHello(channel);
       } else if (type == Frames.REFUSED && (state == State.AWAITS_PROOF || hasAskedForTls)) {
         state = State.DONE;
-        host.onRefused("peer " + peer() + " refuses this node: " + PeerChannel.reasonOf(body));
+        lockOut("peer " + peer() + " refuses this node: " + PeerChannel.reasonOf(body));
         channel.close();
       } else {
         onGarbage("a frame of type " + type);
@@ -131,7 +136,7 @@ public final class AcceptorHandshake implements PeerChannel.Conversation {
   @Override
   public void onTlsFailed(String reason) {
     state = State.DONE;
-    host.onRefused("no TLS with peer " + peer() + ": " + reason);
+    lockOut("no TLS with peer " + peer() + ": " + reason);
   }
 
   private void welcome() {
@@ -160,8 +165,22 @@ public final class AcceptorHandshake implements PeerChannel.Conversation {
   public void refuse(String why) {
     String reason = PeerChannel.printable(why);
     state = State.DONE;
-    host.onRefused("refused peer " + peer() + ": " + reason);
+    lockOut("refused peer " + peer() + ": " + reason);
     channel.refuse(clock.handshakeTime(), reason);
+  }
+
+  private void lockOut(String line) {
+    host.onRefused(line);
+    Member claimed = hello == null ? null : hello.card().member();
+    host.onLockedOut(
+        claimed == null
+            ? new RefusedPeer(remoteHost(), null, false)
+            : new RefusedPeer(remoteHost(), claimed.name(), claimed.isGateway()));
+  }
+
+  /** The IP address from which the peer has called. */
+  public String remoteHost() {
+    return hostOf(channel.channel().remoteAddress());
   }
 
   /** The handshake has succeeded; on the channel's loop. */
@@ -177,7 +196,7 @@ public final class AcceptorHandshake implements PeerChannel.Conversation {
   }
 
   private String peer() {
-    String address = hostOf(channel.channel().remoteAddress());
+    String address = remoteHost();
     return hello == null ? address : hello.card().member().name() + " (" + address + ")";
   }
 

@@ -21,8 +21,13 @@ public final class LatestBackup {
 
   private LatestBackup() {}
 
-  /** When its snapshot was taken; empty if no backup is recorded. */
-  public static OptionalLong timeMillis(SystemDatabase.Contents contents) {
+  /** How long ago its snapshot was taken; minus one second if no backup is recorded. */
+  public static long ageMillis(Services node) {
+    OptionalLong time = timeMillis(node.system().contents());
+    return time.isEmpty() ? -1_000 : Math.max(0, node.coordinator().nowMillis() - time.getAsLong());
+  }
+
+  private static OptionalLong timeMillis(SystemDatabase.Contents contents) {
     SystemDatabase.Entry entry = contents.get(NAME);
     return entry == null
         ? OptionalLong.empty()

@@ -5,6 +5,7 @@ import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.KeyCount;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Ownership;
+import io.cartwheel.cluster.ring.RefusedPeer;
 import io.cartwheel.cluster.state.NodeState;
 import io.cartwheel.resp.command.Migrations;
 import io.cartwheel.resp.command.PeerProbe;
@@ -12,6 +13,7 @@ import io.cartwheel.resp.command.SentinelRole;
 import io.cartwheel.resp.command.ServerFacts;
 import io.cartwheel.resp.command.ServerMode;
 import io.cartwheel.resp.command.Services;
+import io.cartwheel.resp.command.backup.LatestBackup;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -208,10 +210,12 @@ public final class InfoSections {
     fields.put("members", ring.members().size());
     fields.put(
         "members_reachable", ring.members().stream().filter(RingView.Peer::reachable).count());
-    if (ring.isGateway()) {
-      fields.put(
-          PeerProbe.GatewayReport.SEED_NODES,
-          String.join(",", ring.seedNodes().stream().map(NodeName::value).toList()));
+    fields.put(
+        PeerProbe.GatewayReport.SEED_NODES,
+        String.join(",", ring.seedNodes().stream().map(NodeName::value).toList()));
+    List<RefusedPeer> refused = ring.refusedPeers();
+    for (int i = 0; i < refused.size(); i++) {
+      fields.put("refused_peer" + i, describe(refused.get(i)));
     }
     fields.put("partitions", ownership == null ? 0 : ownership.partitions());
     NodeState state = ring.state().snapshot();
@@ -220,6 +224,7 @@ public final class InfoSections {
     state.byCode().forEach((code, reason) -> fields.put("reason_" + code, reason));
     fields.put("login_required", services.acl().users().isOpen() ? 0 : 1);
     fields.put("unsaved_keyspace_events", services.config().hasUnsavedEvents() ? 1 : 0);
+    fields.put("backup_age_seconds", Math.floorDiv(LatestBackup.ageMillis(services), 1000));
     Migrations.ImportHealth imported = services.process().migrations().importHealth();
     fields.put("import_state", imported.state());
     fields.put("import_stalled", imported.isStalled() ? 1 : 0);
@@ -228,5 +233,12 @@ public final class InfoSections {
     fields.putAll(sample.metricFields());
     fields.putAll(services.frontMetrics().siblingReplies.fields());
     return fields;
+  }
+
+  private static String describe(RefusedPeer peer) {
+    String host = "host=" + peer.host();
+    return peer.name() == null
+        ? host
+        : host + ",name=" + peer.name() + ",role=" + (peer.isGateway() ? "gateway" : "member");
   }
 }

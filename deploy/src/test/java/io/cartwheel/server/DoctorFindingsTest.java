@@ -1,0 +1,77 @@
+package io.cartwheel.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.netty.pkitesting.X509Bundle;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Faults that no client notices at once, found in real nodes. */
+@NullMarked
+@Tag("slow")
+class DoctorFindingsTest extends GatewayFixture {
+  @Test
+  void backup_isNamedWhileItIsTooOld() throws Exception {
+    OneNode member = member();
+    assertFinds("backup_age_seconds:-1", ask(member, "INFO ring"));
+    long nowMillis = System.currentTimeMillis();
+
+    long oldMillis = nowMillis - Duration.ofMinutes(31 * 60 + 1).toMillis();
+    assertEquals("OK", ask(member, "SNAPSHOT COMPLETED " + oldMillis));
+    assertEquals("the latest complete backup is 31 hours old", doctor(member, "backup"));
+
+    assertEquals("OK", ask(member, "SNAPSHOT COMPLETED " + nowMillis));
+    assertEquals("", doctor(member, "backup"));
+  }
+
+  @Test
+  void gatewayWithAFormerSecret_isNamedUntilItIsMended() throws Exception {
+    OneNode member = member("cluster.secret=new", "node.name=a");
+    OneNode stale =
+        start(
+            List.of("node.role=gateway", "node.name=shop", "cluster.secret=old", seedsOf(member)));
+
+    await(() -> doctor(member), "gateway shop-\\w+ at 127.0.0.1 is locked out: .* with a fail");
+
+    stale.close();
+    gateway(member, "cluster.secret=new");
+    await(() -> doctor(member), "(?s)^(?!.*locked out)");
+  }
+
+  @Test
+  void gatewayWithACertificateOfAnotherCa_isNamedByItsAddress() throws Exception {
+    OneNode member = member(peerTls("ours"));
+    List<String> settings = new ArrayList<>(List.of(peerTls("theirs")));
+    settings.addAll(List.of("node.role=gateway", seedsOf(member)));
+    start(settings);
+
+    await(() -> doctor(member), "a gateway or other node at 127.0.0.1 is locked out");
+  }
+
+  private String[] peerTls(String authority) throws Exception {
+    X509Bundle ca = authority(authority);
+    String words = certificate(ca, "127.0.0.1", 100) + " " + trusting(ca) + " tls-cluster yes";
+    return words.replaceAll("(\\S+) (\\S+)", "$1=$2").split(" ", -1);
+  }
+
+  @Test
+  void member_isNamedOnceItsSeedsHaveLeft_butNotForASeedUnderAnotherName() throws Exception {
+    OneNode old = member("node.name=old");
+    OneNode fresh =
+        start(List.of("node.name=fresh", seedsOf(old).replace("127.0.0.1", "localhost")));
+    await(() -> ask(old, "RING JOIN fresh"), "^OK");
+    assertEquals("OK", ask(old, "RING COMMIT"));
+    await(() -> ask(fresh, "INFO ring"), "(?s)members:2.*seed_nodes:old");
+    assertFalse(doctor(fresh, "members").contains("seeds"));
+
+    await(() -> ask(old, "RING LEAVE old"), "^OK");
+    await(() -> ask(old, "RING COMMIT"), "^OK");
+
+    await(() -> doctor(fresh, "members"), "no member stays at the seeds of fresh: localhost:");
+  }
+}
