@@ -167,6 +167,7 @@ public final class Bench {
               progress,
               home);
       case "gateway" -> new RecommendedSetup(options, sandbox, launcher, commit, progress, home);
+      case "growth" -> new Growth(options, launcher, progress);
       case "consistency" -> new ConsistencyCosts(options, sandbox, launcher, progress);
       case "failover" -> new Failover(options, sandbox, home, progress);
       case "cache" -> new CacheCost(options, sandbox, launcher, progress);

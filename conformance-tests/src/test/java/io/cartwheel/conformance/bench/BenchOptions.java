@@ -96,6 +96,7 @@ record BenchOptions(
           "applications",
           "queues",
           "gateway",
+          "growth",
           "consistency",
           "failover",
           "cache",
@@ -130,8 +131,8 @@ record BenchOptions(
                              for their parts, no footprint, compactions or Merkle exchanges
         --only PART[,...]    of throughput, latency, coordination, fsync, versions, moves,
                              footprint (these), engines, commands, collections, transactions,
-                             applications, queues, gateway, consistency, failover, cache, hitrates,
-                             json, production, tls, peers, large, maintenance
+                             applications, queues, gateway, growth, consistency, failover, cache,
+                             hitrates, json, production, tls, peers, large, maintenance
         --against COMMIT     builds that commit, runs commands (or --only applications, queues, gateway,
                              maintenance) on it and on the checkout, and prints the ratios of rate and CPU time
         --delay MS           of messages between nodes, in each direction; for commands, collections,
@@ -187,6 +188,8 @@ record BenchOptions(
       queues        BullMQ, Sidekiq and Celery, beside Redis with its append-only file and two replicas
       gateway       the cluster that cartwheel init writes: commands, scripts, pipelines, one client and
                     BullMQ, at one gateway and at several; beside eventual keys at a member, Redis and Kvrocks
+      growth        that cluster as it grows to 6 and 9 members: their CPU time and packets per command,
+                    beside three members with more event loops; SET of eventual and of transactional keys
       consistency   each consistency level beside etcd, and the longest wait after a kill
       failover      acknowledged writes lost and seconds without service when a machine is killed, paused
                     or cut off, beside Redis 7 or later with Sentinel; needs Linux

@@ -277,6 +277,18 @@ class BenchTest {
   }
 
   @Test
+  void growth_countsThePacketsOfEachSizeAndLevel() throws Exception {
+    Ended ended = run("--only growth --keys 300 --warm-up 0.1" + briefly());
+
+    assertHasRows(ended, "SET", "GET", "HSET", "two-key script", "3 members", "6 members");
+    assertHasRows(ended, "3 members, 3 times the loops", "eventual, 50 clients");
+    assertTrue(figure(ended, "9 members", 1) > figure(ended, "3 members", 1), ended.output);
+    // A lone client shares no packet: a lock round and a commit, against one round of copies.
+    assertEquals(12, figure(ended, "transactional, one client", 1), 3, ended.output);
+    assertEquals(6, figure(ended, "eventual, one client", 1), 2, ended.output);
+  }
+
+  @Test
   void delay_liesBetweenAGatewayAndItsMember() throws Exception {
     Ended ended = run("--only gateway --gateways 1 --delay 25 --keys 300" + briefly());
 

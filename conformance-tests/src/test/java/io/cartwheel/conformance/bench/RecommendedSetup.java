@@ -37,7 +37,7 @@ record RecommendedSetup(
     Path home)
     implements Experiment {
   /** Without blanks, which separate the words of a command. */
-  private static final String TWO_KEY_SCRIPT =
+  static final String TWO_KEY_SCRIPT =
       "return{redis.call('HSET',KEYS[1],'f',ARGV[1]),redis.call('RPUSH',KEYS[2],ARGV[1]),"
           + "redis.call('LPOP',KEYS[2])}";
 

@@ -40,6 +40,8 @@ public final class InitCluster implements AutoCloseable {
   private final Map<Integer, Process> running = new HashMap<>();
   private final List<Runnable> linkClosers = new ArrayList<>();
   private final List<String> memberOptions = new ArrayList<>();
+  private final List<String> initOptions = new ArrayList<>();
+  private final List<String> javaOptions = new ArrayList<>();
 
   /**
    * @param command {@code deploy/bin/cartwheel}
@@ -60,6 +62,15 @@ public final class InitCluster implements AutoCloseable {
   /** Overrides a setting, as {@code name=value}, at the members that start from now on. */
   void override(String setting) {
     memberOptions.add("-D" + setting);
+  }
+
+  void addInitOption(String option) {
+    initOptions.add(option);
+  }
+
+  /** For the members and gateways that start from now on. */
+  void addJavaOption(String option) {
+    javaOptions.add(option);
   }
 
   /** Returns once all members are in sync, and all gateways take writes. */
@@ -95,7 +106,7 @@ public final class InitCluster implements AutoCloseable {
             "--members=" + addresses(members, 0),
             "--gateways=" + addresses(gateways, 0),
             "--out=" + files());
-    startup.sandbox().run(init, INIT_MILLIS);
+    startup.sandbox().run(Stream.concat(init.stream(), initOptions.stream()).toList(), INIT_MILLIS);
   }
 
   /** Writes the files of a further member, which is neither started nor in the ring yet. */
@@ -118,16 +129,20 @@ public final class InitCluster implements AutoCloseable {
     if (links != null) {
       builder.command().add("-Dpeer.announce=" + addresses(List.of(member), LINK_PORT_OFFSET));
     }
-    builder
-        .environment()
-        .merge("CARTWHEEL_JAVA_OPTS", "-Xmx512m", (user, ours) -> ours + " " + user);
+    passToJvm(builder, "-Xmx512m");
     startNode(member, builder);
+  }
+
+  /** The user's options come last, so that they win. */
+  private static void passToJvm(ProcessBuilder builder, String option) {
+    builder.environment().merge("CARTWHEEL_JAVA_OPTS", option, (user, ours) -> ours + " " + user);
   }
 
   private ProcessBuilder node(String role, int port, String fileName) {
     Path file = folder(port).resolve(fileName);
     ProcessBuilder builder =
         new ProcessBuilder(command.toString(), role, "--config", file.toString(), "-Drequirepass=");
+    javaOptions.forEach(option -> passToJvm(builder, option));
     if (links != null) {
       // A gateway opens all its connections itself, so the members' links delay them too.
       builder.command().add("-Dcluster.seeds=" + addresses(members, LINK_PORT_OFFSET));

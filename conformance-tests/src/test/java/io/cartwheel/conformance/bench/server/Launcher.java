@@ -88,11 +88,37 @@ public final class Launcher {
     return ProductionCluster.start(command, startup, sandbox.newDirectory(), nodes);
   }
 
-  /** As {@link #startFromInit}. */
+  /**
+   * As {@link #startFromInit}, with one gateway. The members read past the system's cache, so most
+   * of their data is uncached.
+   */
   public OperatedCluster startOperated() throws IOException {
     progress.accept("the cluster from init starts");
     build();
-    return OperatedCluster.start(command, startup);
+    return OperatedCluster.start(
+        command, startup, 1, cluster -> cluster.override("storage.rocksdb.direct-reads=yes"));
+  }
+
+  /**
+   * As {@link #startFromInit}, with three members that others can join.
+   *
+   * @param loops of each member
+   * @param eventualPrefix for {@code init --eventual}
+   */
+  public OperatedCluster startGrowing(int gateways, int loops, String eventualPrefix)
+      throws IOException {
+    progress.accept("the cluster from init starts");
+    build();
+    return OperatedCluster.start(
+        command,
+        startup,
+        gateways,
+        cluster -> {
+          cluster.override("node.loops=" + loops);
+          cluster.addInitOption("--eventual=" + eventualPrefix);
+          // Otherwise a JVM drops its queued compilations whenever the load pauses for them.
+          cluster.addJavaOption("-XX:TieredCompileTaskTimeout=600000");
+        });
   }
 
   /** As {@link #start}, with {@code --tls}; the certificates are in {@code cluster/tls}. */

@@ -5,12 +5,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * An operator's procedures on an {@link InitCluster} of three members and a gateway. The members
- * read past the system's cache, so most of their data is uncached. The last of them is the victim,
- * which gets killed.
+ * An operator's procedures on an {@link InitCluster} that begins with three members. The third is
+ * the victim, which gets killed.
  */
 @NullMarked
 public final class OperatedCluster implements AutoCloseable {
@@ -34,9 +34,11 @@ public final class OperatedCluster implements AutoCloseable {
     this.victim = cluster.members().get(InitCluster.MIN_MEMBERS - 1);
   }
 
-  static OperatedCluster start(Path command, Startup startup) throws IOException {
-    InitCluster cluster = new InitCluster(command, startup, null, InitCluster.MIN_MEMBERS, 1);
-    cluster.override("storage.rocksdb.direct-reads=yes");
+  static OperatedCluster start(
+      Path command, Startup startup, int gateways, Consumer<InitCluster> configure)
+      throws IOException {
+    InitCluster cluster = new InitCluster(command, startup, null, InitCluster.MIN_MEMBERS, gateways);
+    configure.accept(cluster);
     cluster.start();
     return new OperatedCluster(command, startup.sandbox(), cluster);
   }
@@ -77,14 +79,14 @@ public final class OperatedCluster implements AutoCloseable {
     cluster.await(member, () -> Startup.isListening(InitCluster.plainPort(member)));
   }
 
-  /** Starts a fourth member, and stages its join. */
+  /** Starts a further member, and stages its join. */
   public void planJoin() throws IOException {
     spare = cluster.addMember();
     startMember(spare);
     await(() -> Console.ask(first, "RING JOIN " + InitCluster.nodeName(spare)).startsWith("+OK"));
   }
 
-  /** Returns once the fourth member has all its partitions. */
+  /** Returns once that member has all its partitions. */
   public void commitJoin() throws IOException {
     Console.expectOk(first, "RING COMMIT");
     await(() -> Console.info(InitCluster.plainPort(spare), "ring", "stream_bytes") > 0);

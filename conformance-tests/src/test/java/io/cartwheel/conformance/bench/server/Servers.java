@@ -53,6 +53,12 @@ public final class Servers implements AutoCloseable {
     return ports;
   }
 
+  /** Those behind some of the ports. Closing them ends nothing. */
+  public Servers only(List<Integer> some) {
+    return new Servers(
+        some, some.stream().map(port -> processes.get(ports.indexOf(port))).toList(), directory, () -> {});
+  }
+
   /**
    * Returns once asynchronous replicas have all writes so far, and so have spent their CPU time.
    */
