@@ -43,10 +43,6 @@ public final class ShardSyncState {
       int missedMillis,
       boolean isEmptied,
       @Nullable PartitionSet salvaged) {
-    /** Without a salvage. */
-    public Settings(int partitions, int replicaTimeoutMillis, int missedMillis, boolean isEmptied) {
-      this(partitions, replicaTimeoutMillis, missedMillis, isEmptied, null);
-    }
 
     private long pauseNanos() {
       int passedOverMillis = Math.min(TICK_MILLIS + replicaTimeoutMillis, missedMillis);

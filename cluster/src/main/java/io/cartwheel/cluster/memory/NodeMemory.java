@@ -26,19 +26,10 @@ public final class NodeMemory {
   /**
    * @param rowGrowthBytes how far the row caches together may outgrow their configured size
    */
-  public NodeMemory(long totalBytes, long rowGrowthBytes) {
-    this(totalBytes, rowGrowthBytes, Footprint.NO_WASTE);
-  }
-
   public NodeMemory(long totalBytes, long rowGrowthBytes, Footprint footprint) {
     this.footprint = footprint;
     this.totalBytes = totalBytes;
     this.caches = new CacheMemory(totalBytes, rowGrowthBytes, this::usedBytes, footprint);
-  }
-
-  /** Only their own ceilings limit the budgets and caches. */
-  public static NodeMemory unlimited() {
-    return new NodeMemory(Long.MAX_VALUE / 2, 0);
   }
 
   /**

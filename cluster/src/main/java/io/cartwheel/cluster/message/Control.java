@@ -268,42 +268,7 @@ public sealed interface Control extends Message {
       @Nullable Holdings holdings,
       @Nullable Transit transit,
       long spareBytes)
-      implements Control {
-    /** Of a node without a table. */
-    public Heartbeat(
-        NodeName from,
-        long losses,
-        byte[] hintsForYou,
-        byte[] handingOn,
-        boolean diskLow,
-        boolean stopping,
-        long ring,
-        ClockReading clock,
-        Load load,
-        byte[] applicationState) {
-      this(
-          from,
-          losses,
-          hintsForYou,
-          handingOn,
-          diskLow,
-          stopping,
-          ring,
-          clock,
-          load,
-          applicationState,
-          null,
-          false,
-          false,
-          new byte[0],
-          Intake.NONE,
-          null,
-          false,
-          null,
-          null,
-          0);
-    }
-  }
+      implements Control {}
 
   /**
    * What the sender of a heartbeat stores.
@@ -330,11 +295,7 @@ public sealed interface Control extends Message {
       long sentNanos,
       long answersNanos,
       long heldNanos,
-      @Nullable TimeReport time) {
-    public ClockReading(long wallMillis, long sentNanos, long answersNanos, long heldNanos) {
-      this(wallMillis, sentNanos, answersNanos, heldNanos, null);
-    }
-  }
+      @Nullable TimeReport time) {}
 
   /**
    * The time on which the sender of a heartbeat runs.

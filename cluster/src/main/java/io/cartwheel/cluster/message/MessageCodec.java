@@ -28,7 +28,6 @@ public final class MessageCodec {
   public static final int VERSION = DataFormat.PEER_PROTOCOL.only();
 
   private static final int BATCH_TAG = 39;
-  private static final StoredVersion NEWEST = StoredVersion.at(SUPPORTED.newest());
 
   private static final List<Format<?>> FORMATS =
       Stream.of(
@@ -90,11 +89,6 @@ public final class MessageCodec {
       }
     }
     return layouts;
-  }
-
-  /** Appends the message to what the writer holds, as the newest cluster version has it. */
-  public static void write(ByteWriter out, Message message) {
-    write(out, message, NEWEST);
   }
 
   /**

@@ -65,11 +65,6 @@ public interface KeyspaceAdmin {
    */
   void change(UnaryOperator<Keyspaces> edit, boolean isForced, Consumer<@Nullable String> done);
 
-  /** Begins a change that needs a majority. */
-  default void change(UnaryOperator<Keyspaces> edit, Consumer<@Nullable String> done) {
-    change(edit, false, done);
-  }
-
   /**
    * Lets the change that is under way go on without the members that cannot be reached.
    *

@@ -51,48 +51,6 @@ public record NodePorts(
     NodeMemory memory,
     @Nullable SitePort site,
     Thresholds<ClusterThreshold> thresholds) {
-  /** Without a total for memory. */
-  public NodePorts(
-      Clock clock,
-      List<EventLoop> loops,
-      EventLoop control,
-      Network network,
-      StorageEngine engine,
-      DiskSpace space,
-      Executor io,
-      Executor readers,
-      SplittableRandom random,
-      Build build) {
-    this(
-        clock,
-        loops,
-        control,
-        network,
-        engine,
-        space,
-        io,
-        readers,
-        ReadLimiter.NONE,
-        random,
-        build,
-        NodeMemory.unlimited(),
-        null,
-        ClusterThreshold.STANDARD);
-  }
-
-  /** For {@link Build#UNMARKED}. */
-  public NodePorts(
-      Clock clock,
-      List<EventLoop> loops,
-      EventLoop control,
-      Network network,
-      StorageEngine engine,
-      DiskSpace space,
-      Executor io,
-      Executor readers,
-      SplittableRandom random) {
-    this(clock, loops, control, network, engine, space, io, readers, random, Build.UNMARKED);
-  }
 
   public NodePorts {
     loops = List.copyOf(loops);

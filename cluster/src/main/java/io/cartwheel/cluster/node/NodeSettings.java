@@ -117,29 +117,6 @@ public record NodeSettings(
       String clusterAnnounce,
       Member.TlsAddresses tlsAnnounce,
       MachineIdentity machine) {
-    /** A node without a TLS port, on an unknown machine. */
-    public Self(
-        NodeName name,
-        String rack,
-        int weight,
-        String peerAnnounce,
-        String respAnnounce,
-        String clusterAnnounce) {
-      this(
-          name,
-          rack,
-          weight,
-          peerAnnounce,
-          respAnnounce,
-          clusterAnnounce,
-          Member.TlsAddresses.NONE,
-          MachineIdentity.UNKNOWN);
-    }
-
-    public Self on(MachineIdentity other) {
-      return new Self(
-          name, rack, weight, peerAnnounce, respAnnounce, clusterAnnounce, tlsAnnounce, other);
-    }
 
     public Self {
       if (weight < 1) {
@@ -162,11 +139,6 @@ public record NodeSettings(
     public Peering {
       bindHosts = List.copyOf(bindHosts);
       seeds = List.copyOf(seeds);
-    }
-
-    /** With one secret, which is empty for none, and without TLS. */
-    public Peering(List<String> bindHosts, int bindPort, List<String> seeds, String secret) {
-      this(bindHosts, bindPort, seeds, PeerSecurity.of(secret));
     }
   }
 

@@ -77,19 +77,11 @@ public interface ClusterBus {
   void want(long events, List<byte[]> prefixes, Runnable done);
 
   /**
-   * Asks to be told once when a key changes or expires.
-   *
-   * @param done run when the key may be read: should what is read after this go out of date, the
-   *     listener will have been told so after this call began
-   */
-  default void track(Key key, Runnable done) {
-    track(key, Long.MAX_VALUE, done);
-  }
-
-  /**
-   * The same for a key that may have been read already.
+   * Asks to be told once when a key changes or expires. The key may have been read already.
    *
    * @param readMillis the instant of that read: an expiry after it is reported even if it is past
+   * @param done run when the key may be read: should what is read after this go out of date, the
+   *     listener will have been told so after this call began
    */
   void track(Key key, long readMillis, Runnable done);
 

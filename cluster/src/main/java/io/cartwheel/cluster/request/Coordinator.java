@@ -272,11 +272,6 @@ public interface Coordinator {
           null);
     }
 
-    /** A page of all partitions that asks as many owners as a read does. */
-    public ScanRequest(int database, long from, long to, int limit, int granularityBits) {
-      this(database, from, to, limit, granularityBits, true, PartitionSet.ALL);
-    }
-
     /** The same request from another position on. */
     public ScanRequest startingAt(long position) {
       return startingAt(position, limit);

@@ -9,15 +9,6 @@ public final class ElementId extends EntryId {
   private final byte[] element;
   private final long hash;
 
-  /**
-   * An element of a key of database 0.
-   *
-   * @param element its name, not empty
-   */
-  public ElementId(byte[] key, byte[] element) {
-    this(0, key, element, Position.of(key));
-  }
-
   /** Another element of the key that an entry belongs to. */
   public static ElementId of(EntryId entry, byte[] element) {
     return new ElementId(entry.database(), entry.key(), element, entry.position());

@@ -12,10 +12,6 @@ package io.cartwheel.cluster.ring;
  * @param isFloor whether a request's own R or W can only raise a quorum
  */
 public record QuorumPolicy(int n, int r, int w, int leastW, int surplus, boolean isFloor) {
-  /** Of a keyspace that is not changing. */
-  public QuorumPolicy(int n, int r, int w) {
-    this(n, r, w, w, 0, false);
-  }
 
   /**
    * The policy whose quorums contain those of both. The shorter list of owners is the start of the

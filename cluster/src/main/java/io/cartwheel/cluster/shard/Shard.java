@@ -31,11 +31,7 @@ public final class Shard {
       HybridClock hybrid,
       Ring ring,
       Sender sender,
-      Thresholds<ClusterThreshold> thresholds) {
-    public Node(Clock clock, HybridClock hybrid, Ring ring, Sender sender) {
-      this(clock, hybrid, ring, sender, ClusterThreshold.STANDARD);
-    }
-  }
+      Thresholds<ClusterThreshold> thresholds) {}
 
   private final Share share;
   private final EventLoop loop;

@@ -58,7 +58,7 @@ class ExchangeTest {
       new ReplicaSyncState(
           List.of(part),
           new PeerReports(),
-          new ShardSyncState.Settings(1, 150, 800, false),
+          new ShardSyncState.Settings(1, 150, 800, false, null),
           () -> {});
   private final ShardSyncState freshness = replicas.ofShard(0);
   private final Conversation conversation =

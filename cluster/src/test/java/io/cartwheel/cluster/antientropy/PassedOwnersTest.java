@@ -10,6 +10,7 @@ import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.threshold.ClusterThreshold;
 import io.cartwheel.cluster.version.HybridClock;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +28,8 @@ class PassedOwnersTest {
           time,
           new HybridClock(time),
           new FakeRing(new NodeName("n0"), null, OneShard.KEYSPACES),
-          this::send);
+          this::send,
+          ClusterThreshold.STANDARD);
   private final PassedOwners passed = new PassedOwners(List.of(shard(0), shard(1)));
 
   private Shard shard(int index) {

@@ -15,6 +15,7 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.threshold.ClusterThreshold;
 import io.cartwheel.cluster.version.HybridClock;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -56,10 +57,15 @@ class ShardSyncStateTest {
         new Shard(
             new Share(1, 2),
             loop,
-            new Shard.Node(time, new HybridClock(time), ring, (shard, to, message) -> false),
+            new Shard.Node(
+                time,
+                new HybridClock(time),
+                ring,
+                (shard, to, message) -> false,
+                ClusterThreshold.STANDARD),
             1),
         reports,
-        new ShardSyncState.Settings(4, REPLICA_TIMEOUT_MILLIS, 800, isEmptied));
+        new ShardSyncState.Settings(4, REPLICA_TIMEOUT_MILLIS, 800, isEmptied, null));
   }
 
   @BeforeEach

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.kit.FakeRing;
 import io.cartwheel.cluster.kit.OneShard;
-import io.cartwheel.cluster.memory.NodeMemory;
+import io.cartwheel.cluster.kit.Unbounded;
 import io.cartwheel.cluster.message.MergeMessages.Merge;
 import io.cartwheel.cluster.message.MergeMessages.Merged;
 import io.cartwheel.cluster.message.Message;
@@ -37,7 +37,7 @@ class HintDispatcherTest {
   private final Map<Merge, NodeName> sent = new LinkedHashMap<>();
   private final Shard part = shard.in(ring, this::send);
   private final HintBudget budget =
-      new HintBudget(1L << 30, NodeMemory.unlimited(), shard.time, new MetricRegistry());
+      new HintBudget(1L << 30, Unbounded.memory(), shard.time, new MetricRegistry());
   private final Hints hints = ReplicaPieces.hints(shard, part, budget);
   private final HandoffShard handoff =
       new HandoffShard(new HandoffPorts(part, shard.rows, shard.walker, hints, budget), 60_000);

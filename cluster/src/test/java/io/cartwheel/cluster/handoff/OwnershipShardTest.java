@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.kit.FakeRing;
 import io.cartwheel.cluster.kit.OneShard;
-import io.cartwheel.cluster.memory.NodeMemory;
+import io.cartwheel.cluster.kit.Unbounded;
 import io.cartwheel.cluster.message.MergeMessages.Merge;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.StreamMessages.Taken;
@@ -52,7 +52,7 @@ class OwnershipShardTest {
   private final SortedMap<NodeName, Message.Request> sent = new TreeMap<>();
   private final Shard shared = shard.in(ring, this::send);
   private final HintBudget budget =
-      new HintBudget(1L << 30, NodeMemory.unlimited(), shard.time, new MetricRegistry());
+      new HintBudget(1L << 30, Unbounded.memory(), shard.time, new MetricRegistry());
   private final Hints hints = ReplicaPieces.hints(shard, shared, budget);
   private final HandoffPorts ports =
       new HandoffPorts(shared, shard.rows, shard.walker, hints, budget);

@@ -24,6 +24,7 @@ import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.shard.LocalElements;
 import io.cartwheel.cluster.shard.MergeAcks;
 import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.threshold.ClusterThreshold;
 import io.cartwheel.cluster.version.DotAllocator;
 import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.StoredRow;
@@ -84,7 +85,7 @@ public final class CoordinatorNode extends FakeRing {
         new Shard(
             new Share(0, 1),
             loop,
-            new Shard.Node(clock, hybrid, this, this::send),
+            new Shard.Node(clock, hybrid, this, this::send, ClusterThreshold.STANDARD),
             random.nextLong());
     this.shard =
         new CoordinatorShard(

@@ -2,7 +2,6 @@ package io.cartwheel.cluster.kit;
 
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.environment.ReadLimiter;
-import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.cluster.replica.ReplicaService;
 import io.cartwheel.cluster.replica.hints.HintBudget;
 import io.cartwheel.cluster.replica.rows.PeerUpdates;
@@ -26,6 +25,7 @@ import io.cartwheel.cluster.shard.InSyncState;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Sender;
 import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.threshold.ClusterThreshold;
 import io.cartwheel.cluster.version.DotAllocator;
 import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.RequestId;
@@ -88,7 +88,7 @@ public final class OneShard {
    */
   public OneShard(
       SimulatedTime time, FakeEngine engine, UnaryOperator<Row> vectorLimit, Executor io) {
-    this(time, engine, vectorLimit, io, new RowLimits(MAX_WAITING, 0));
+    this(time, engine, vectorLimit, io, Unbounded.rowLimits(MAX_WAITING, 0));
   }
 
   /** On an empty engine, with these limits. */
@@ -112,12 +112,21 @@ public final class OneShard {
     this.walker = new Walker(loop, disk, surveyThrottle, 1);
     this.rows =
         new RowStore(
-            loop, disk, KEYSPACES, (keyspace, before, row) -> vectorLimit.apply(row), limits);
+            loop,
+            disk,
+            KEYSPACES,
+            (keyspace, before, row) -> vectorLimit.apply(row),
+            limits,
+            limits.newLargeRowCache(1));
   }
 
   /** The shard as its parts share it; they send nothing unless there is a sender. */
   public Shard in(Ring ring, Sender sender) {
-    return new Shard(new Share(0, 1), loop, new Shard.Node(time, clock, ring, sender), 77L << 32);
+    return new Shard(
+        new Share(0, 1),
+        loop,
+        new Shard.Node(time, clock, ring, sender, ClusterThreshold.STANDARD),
+        77L << 32);
   }
 
   /** All that a node with this shard has on the same disk; it does not see {@link #rows}. */
@@ -133,11 +142,11 @@ public final class OneShard {
             KEYSPACES,
             new VectorLimit(10, 0),
             30_000,
-            new RowLimits(100, cacheBytes)),
+            Unbounded.rowLimits(100, cacheBytes)),
         disk,
         List.of(shard),
         inSync,
-        new HintBudget(1 << 20, NodeMemory.unlimited(), time, metrics),
+        new HintBudget(1 << 20, Unbounded.memory(), time, metrics),
         time.newRandom());
   }
 

@@ -4,6 +4,7 @@ import io.cartwheel.cluster.request.Trait;
 import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.request.Update.Change;
+import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.BlockString;
 import io.cartwheel.cluster.version.Reading;
@@ -207,5 +208,10 @@ public final class TestUpdates implements Update.Decoder {
 
   private static Change put(String value, long expiryMillis) {
     return new Change.Put(bytes(value), Sibling.STRING, expiryMillis);
+  }
+
+  /** An element of a key of database 0. */
+  public static ElementId element(byte[] key, byte[] element) {
+    return ElementId.of(new Key(0, key), element);
   }
 }

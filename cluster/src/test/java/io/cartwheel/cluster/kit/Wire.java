@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.kit;
 
+import io.cartwheel.cluster.message.EncodedMessages;
 import io.cartwheel.cluster.message.MergeAll;
 import io.cartwheel.cluster.message.MergeMessages;
 import io.cartwheel.cluster.message.Message;
@@ -15,7 +16,7 @@ public final class Wire {
 
   public static byte[] bytes(Message message) {
     ByteWriter out = new ByteWriter();
-    MessageCodec.write(out, message);
+    MessageCodec.write(out, message, EncodedMessages.NEWEST);
     return out.toByteArray();
   }
 

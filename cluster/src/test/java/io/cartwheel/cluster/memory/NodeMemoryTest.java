@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class NodeMemoryTest {
   private static final int MB = 1_000_000;
 
-  private final NodeMemory memory = new NodeMemory(100 * MB, 0);
+  private final NodeMemory memory = new NodeMemory(100 * MB, 0, Footprint.NO_WASTE);
   private final ByteBudget writes = memory.newBudget(MemoryUse.WRITES, 80 * MB);
   private final ByteBudget merges = memory.newBudget(MemoryUse.MERGES, 80 * MB);
 

@@ -1,11 +1,16 @@
 package io.cartwheel.cluster.message;
 
+import io.cartwheel.cluster.format.DataFormat;
+import io.cartwheel.cluster.format.StoredVersion;
 import io.cartwheel.cluster.version.ByteWriter;
 import java.util.List;
 import java.util.SplittableRandom;
 
 /** Valid input for a fuzzer to start from. */
 public final class EncodedMessages {
+  /** The versions of a node that may write every message in its latest layout. */
+  public static final StoredVersion NEWEST = StoredVersion.at(DataFormat.SUPPORTED.newest());
+
   private EncodedMessages() {}
 
   public static List<byte[]> oneOfEachType() {
@@ -14,7 +19,7 @@ public final class EncodedMessages {
         .map(
             type -> {
               ByteWriter out = new ByteWriter();
-              MessageCodec.write(out, messages.message(type));
+              MessageCodec.write(out, messages.message(type), NEWEST);
               return out.toByteArray();
             })
         .toList();

@@ -59,7 +59,7 @@ public class MessageCodecBenchmark {
   @Benchmark
   public ByteWriter write() {
     out.clear();
-    MessageCodec.write(out, merge);
+    MessageCodec.write(out, merge, EncodedMessages.NEWEST);
     return out;
   }
 

@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.format.StoredVersion;
+import io.cartwheel.cluster.kit.Heartbeats;
 import io.cartwheel.cluster.kit.Tier;
 import io.cartwheel.cluster.message.Control.ClockReading;
-import io.cartwheel.cluster.message.Control.Heartbeat;
 import io.cartwheel.cluster.message.ReadMessages.ReadRow;
 import io.cartwheel.cluster.message.StreamMessages.FetchedPage;
 import io.cartwheel.cluster.ring.Key;
@@ -39,7 +39,7 @@ class MessageCodecTest {
 
   private static byte[] encode(Message message) {
     ByteWriter out = new ByteWriter();
-    MessageCodec.write(out, message);
+    MessageCodec.write(out, message, EncodedMessages.NEWEST);
     return out.toByteArray();
   }
 
@@ -206,7 +206,7 @@ class MessageCodecTest {
     assertEquals(
         64,
         encode(
-                new Heartbeat(
+                Heartbeats.withoutTable(
                     new NodeName("n1"),
                     0,
                     new byte[0],
@@ -214,7 +214,7 @@ class MessageCodecTest {
                     false,
                     false,
                     0,
-                    new ClockReading(0, 0, 0, 0),
+                    new ClockReading(0, 0, 0, 0, null),
                     Load.NONE,
                     new byte[0]))
             .length);

@@ -74,7 +74,8 @@ class CacheClusterTest {
         SimulatedCluster.keyspace(prefix, 3, 2, 2)
             .with(KeyspaceOptions.DEFAULTS.with(Map.of("max-size", "" + bytes)));
     KeyspaceAdmin admin = cluster.machine(0).node.ring().admin().keyspaces();
-    assertNull(cluster.<String>call(done -> admin.change(all -> all.with(wanted), done), "change"));
+    assertNull(
+        cluster.<String>call(done -> admin.change(all -> all.with(wanted), false, done), "change"));
     cluster.time.advanceMillis(500);
   }
 

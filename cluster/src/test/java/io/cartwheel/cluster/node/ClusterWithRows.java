@@ -59,7 +59,8 @@ abstract class ClusterWithRows {
         SimulatedCluster.keyspace("c:", 3, 2, 2)
             .with(KeyspaceOptions.DEFAULTS.with(Map.of("max-size", "" + CACHE_BYTES)));
     KeyspaceAdmin admin = first.node.ring().admin().keyspaces();
-    assertNull(cluster.<String>call(done -> admin.change(all -> all.with(cache), done), "change"));
+    assertNull(
+        cluster.<String>call(done -> admin.change(all -> all.with(cache), false, done), "change"));
     cluster.time.advanceMillis(500);
     long expiryMillis = first.node.coordinator().nowMillis() + TTL_MILLIS;
     write("large", new CacheWrite(300, 10));

@@ -74,7 +74,7 @@ class DatabasesClusterTest {
     List<Key> keys = new ArrayList<>();
     long from = 0;
     do {
-      ScanRequest request = new ScanRequest(database, from, 0, 2, 53);
+      ScanRequest request = new ScanRequest(database, from, 0, 2, 53, true, PartitionSet.ALL);
       ScanPage page =
           cluster.<Result<ScanPage>>call(done -> at(node).scan(request, done), "scan").value();
       keys.addAll(page.keys());

@@ -14,6 +14,7 @@ import io.cartwheel.cluster.request.Coordinator.ScanRequest;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.PartitionSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -51,7 +52,7 @@ class DeadRowCostTest extends ClusterWithRows {
     List<Key> keys = new ArrayList<>();
     long from = 0;
     do {
-      ScanRequest request = new ScanRequest(0, from, 0, 1_000, 53);
+      ScanRequest request = new ScanRequest(0, from, 0, 1_000, 53, true, PartitionSet.ALL);
       Result<ScanPage> page =
           cluster.call(done -> first.node.coordinator().scan(request, done), "page");
       keys.addAll(page.value().keys());

@@ -118,7 +118,8 @@ class EffectivePolicyTest {
     String refusal =
         cluster.<String>call(
             done ->
-                admin.change(all -> (deletes ? edit.asDelete() : edit.asSet()).apply(all), done),
+                admin.change(
+                    all -> (deletes ? edit.asDelete() : edit.asSet()).apply(all), false, done),
             "command");
 
     history.add((deletes ? "DEL '" : "SET '") + name.text() + "' " + words + ": " + refusal);

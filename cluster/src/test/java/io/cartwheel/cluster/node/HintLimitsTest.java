@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.environment.Footprint;
 import io.cartwheel.cluster.memory.MemoryUse;
 import io.cartwheel.cluster.memory.NodeMemory;
 import java.nio.file.Path;
@@ -66,7 +67,7 @@ class HintLimitsTest {
   @Test
   void index_staysWithinAQuarterOfTheMemoryTotal_andIsReleased() {
     try (SimulatedCluster cluster = new SimulatedCluster(directory, 1, 3, 1)) {
-      cluster.newMemory = () -> new NodeMemory(1_000_000, 0);
+      cluster.newMemory = () -> new NodeMemory(1_000_000, 0, Footprint.NO_WASTE);
       startWithOneNodeDown(cluster);
       NodeMemory memory = cluster.machine(0).memory;
 

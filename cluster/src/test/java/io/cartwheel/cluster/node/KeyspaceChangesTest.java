@@ -47,7 +47,8 @@ class KeyspaceChangesTest extends TransactionCluster {
 
   /** Returns the refusal, or null. */
   private String change(int at, Keyspace wanted) {
-    return cluster.<String>call(done -> admin(at).change(all -> all.with(wanted), done), "change");
+    return cluster.<String>call(
+        done -> admin(at).change(all -> all.with(wanted), false, done), "change");
   }
 
   private Stream<Machine> machines() {
@@ -119,7 +120,7 @@ class KeyspaceChangesTest extends TransactionCluster {
 
     assertNull(
         cluster.<String>call(
-            done -> admin(2).change(all -> all.without(Database.ALL, "k1"), done), "del"));
+            done -> admin(2).change(all -> all.without(Database.ALL, "k1"), false, done), "del"));
     awaitDone();
     KEYS.forEach(key -> assertEquals(3, holders(key).size(), key));
     assertAllRead("old");
@@ -145,7 +146,7 @@ class KeyspaceChangesTest extends TransactionCluster {
   void whileNodesDiffer_everyReadQuorumMeetsEveryWriteQuorum() {
     startFilled(3, keyspace("", 3, 1, 3));
     // The answer is not awaited: the nodes differ before it comes.
-    admin(0).change(all -> all.with(keyspace("", 3, 3, 1)), refusal -> assertNull(refusal));
+    admin(0).change(all -> all.with(keyspace("", 3, 3, 1)), false, refusal -> assertNull(refusal));
 
     cluster.await(
         () -> {
@@ -179,7 +180,7 @@ class KeyspaceChangesTest extends TransactionCluster {
   @CsvSource({"PREPARE, 2", "JOINT, 2", "COPY, 2", "PREPARE, 3", "DRAIN, 3"})
   void ownerRemovedWhileNIsLowered_isReplacedAndFilledFirst(Step diesIn, int w) {
     startFilled(4, keyspace("", 3, 2, w));
-    admin(0).change(all -> all.with(keyspace("", 1, 1, 1)), refusal -> assertNull(refusal));
+    admin(0).change(all -> all.with(keyspace("", 1, 1, 1)), false, refusal -> assertNull(refusal));
     awaitStep(0, diesIn);
     remove(
         KEYS.stream()
@@ -244,8 +245,8 @@ class KeyspaceChangesTest extends TransactionCluster {
     startFilled(3, keyspace("", 3, 2, 2));
     List<String> refusals = new ArrayList<>();
 
-    admin(0).change(all -> all.with(keyspace("a", 2, 1, 2)), refusals::add);
-    admin(1).change(all -> all.with(keyspace("b", 2, 1, 2)), refusals::add);
+    admin(0).change(all -> all.with(keyspace("a", 2, 1, 2)), false, refusals::add);
+    admin(1).change(all -> all.with(keyspace("b", 2, 1, 2)), false, refusals::add);
     cluster.await(() -> refusals.size() == 2, "answers");
     awaitDone();
 

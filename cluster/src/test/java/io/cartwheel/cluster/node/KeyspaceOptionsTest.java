@@ -96,7 +96,7 @@ class KeyspaceOptionsTest {
       Keyspace added = keyspace("jobs:", 3, 2, 2);
       assertNull(
           cluster.<String>call(
-              done -> admin.keyspaces().change(all -> all.with(added), done), "change"));
+              done -> admin.keyspaces().change(all -> all.with(added), false, done), "change"));
       assertEquals(
           PLAIN.with(CACHE).with(added), NodeProbe.keyspaceChange(cluster.machine(2).node).to());
     }

@@ -73,7 +73,7 @@ class KeyspaceSafetyTest {
   }
 
   private String set(int at, String command) {
-    return cluster.<String>call(done -> admin(at).change(edit(command), done), command);
+    return cluster.<String>call(done -> admin(at).change(edit(command), false, done), command);
   }
 
   private Keyspace policy(int at, String key) {
@@ -123,7 +123,8 @@ class KeyspaceSafetyTest {
         };
 
     assertRefused(
-        "may not last", cluster.<String>call(done -> admin(2).change(cutOff, done), "change"));
+        "may not last",
+        cluster.<String>call(done -> admin(2).change(cutOff, false, done), "change"));
     assertNull(set(0, "a default-ttl 9s"));
     cluster.network.heal();
     awaitDone();
@@ -151,7 +152,10 @@ class KeyspaceSafetyTest {
 
     for (int at : List.of(0, 2)) {
       admin(at)
-          .change(edit(at + " default-ttl " + seconds + "s"), refusal -> refusals.put(at, refusal));
+          .change(
+              edit(at + " default-ttl " + seconds + "s"),
+              false,
+              refusal -> refusals.put(at, refusal));
     }
     cluster.await(() -> refusals.size() == 2, "answers");
     cluster.network.heal();

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.environment.ByteBudget;
+import io.cartwheel.cluster.environment.Footprint;
 import io.cartwheel.cluster.kit.TestLists;
 import io.cartwheel.cluster.kit.TestLists.Step;
 import io.cartwheel.cluster.memory.MemoryUse;
@@ -29,7 +30,7 @@ class MemoryPressureTest extends TransactionCluster {
     small.limits =
         new NodeSettings.Limits(
             1 << 20, 10, 100, 86_400_000L, 5_000, 512 << 10, 0, 64 << 20, TRANSACTION_BYTES);
-    small.newMemory = () -> new NodeMemory(TOTAL_BYTES, TOTAL_BYTES);
+    small.newMemory = () -> new NodeMemory(TOTAL_BYTES, TOTAL_BYTES, Footprint.NO_WASTE);
     start(small);
   }
 

@@ -2,14 +2,17 @@ package io.cartwheel.cluster.node;
 
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.environment.DiskSpace;
+import io.cartwheel.cluster.kit.PlainPeers;
 import io.cartwheel.cluster.kit.TestUpdates;
+import io.cartwheel.cluster.kit.Unbounded;
 import io.cartwheel.cluster.membership.stored.Build;
-import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.cluster.message.ForwardMessages.Write.Kind;
 import io.cartwheel.cluster.request.Coordinator.GetRequest;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.Keyspaces;
+import io.cartwheel.cluster.ring.MachineIdentity;
+import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.transport.loop.Io;
 import io.cartwheel.cluster.version.Reading;
@@ -101,8 +104,17 @@ final class NettyCluster implements AutoCloseable {
                     List.of(
                         SimulatedCluster.keyspace("", 3, 2, 2),
                         SimulatedCluster.keyspace("one:", 3, 2, 1))),
-                new NodeSettings.Self(new NodeName(name), "", 1, address, address, address),
-                new NodeSettings.Peering(List.of("127.0.0.1"), port(i), addresses, secret),
+                new NodeSettings.Self(
+                    new NodeName(name),
+                    "",
+                    1,
+                    address,
+                    address,
+                    address,
+                    Member.TlsAddresses.NONE,
+                    MachineIdentity.UNKNOWN),
+                new NodeSettings.Peering(
+                    List.of("127.0.0.1"), port(i), addresses, PlainPeers.security(secret)),
                 timeouts,
                 limits,
                 NodeSettings.Repair.DEFAULTS),
@@ -116,7 +128,7 @@ final class NettyCluster implements AutoCloseable {
                 metrics[i],
                 broken::add,
                 Build.UNMARKED,
-                NodeMemory.unlimited(),
+                Unbounded.memory(),
                 null));
   }
 

@@ -266,7 +266,7 @@ class NodeClusterTest {
     assertEquals(new Result<>(100L, null), count);
     long from = 0;
     do {
-      ScanRequest request = new ScanRequest(0, from, 0, 10, 53);
+      ScanRequest request = new ScanRequest(0, from, 0, 10, 53, true, PartitionSet.ALL);
       Result<ScanPage> page =
           cluster.<Result<ScanPage>>call(d -> coordinator.scan(request, d), "scan");
       assertNull(page.failure());

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.node;
 
 import io.cartwheel.cluster.collection.ElementKind;
+import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.replica.rows.cache.RowCache;
 import io.cartwheel.cluster.ring.ElementId;
@@ -58,7 +59,7 @@ public final class NodeProbe {
   public static void evictRecords(Node node, int shard, long cacheBytes) {
     byte[] filler = new byte[1_500];
     RowCache cache = node.rows(shard).lookup().cache();
-    ElementId id = new ElementId(new byte[0], ElementKind.ITEM.stored(new byte[1]));
+    ElementId id = TestUpdates.element(new byte[0], ElementKind.ITEM.stored(new byte[1]));
     for (int i = 0; i < 2 * cacheBytes / filler.length; i++) {
 
       cache.put(id, 0, filler, 0, filler.length);

@@ -96,7 +96,8 @@ class NoticesTest {
   }
 
   private void track(String key) {
-    cluster.call(done -> at(0).track(key(key), () -> done.accept(true)), "tracking");
+    cluster.call(
+        done -> at(0).track(key(key), Long.MAX_VALUE, () -> done.accept(true)), "tracking");
   }
 
   private void write(String key, TestUpdate update) {

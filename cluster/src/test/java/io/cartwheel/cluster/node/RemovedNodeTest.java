@@ -75,7 +75,7 @@ class RemovedNodeTest {
       Keyspace added = SimulatedCluster.keyspace("a:", 2, 1, 2);
       assertNull(
           cluster.<String>call(
-              done -> admin.keyspaces().change(all -> all.with(added), done), "change"));
+              done -> admin.keyspaces().change(all -> all.with(added), false, done), "change"));
       cluster.time.advanceMillis(30_000);
 
       assertEquals(KeyspaceChange.Step.DONE, NodeProbe.keyspaceChange(survivor.node).step());

@@ -7,6 +7,7 @@ import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.ScanPage;
 import io.cartwheel.cluster.request.Coordinator.ScanRequest;
 import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.ring.PartitionSet;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -120,6 +121,7 @@ class ReturnedOwnersTest {
   private static Result<ScanPage> scan(SimulatedCluster cluster, int at) {
     Coordinator coordinator = cluster.machine(at).node.coordinator();
     return cluster.call(
-        done -> coordinator.scan(new ScanRequest(0, 0, 0, 1_000, 50), done), "scan at " + at);
+        done -> coordinator.scan(new ScanRequest(0, 0, 0, 1_000, 50, true, PartitionSet.ALL), done),
+        "scan at " + at);
   }
 }

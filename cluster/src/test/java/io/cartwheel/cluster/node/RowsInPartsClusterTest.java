@@ -16,7 +16,6 @@ import io.cartwheel.cluster.message.StreamMessages.FetchPage;
 import io.cartwheel.cluster.replica.RowProbe;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Result;
-import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.Dot;
@@ -52,7 +51,8 @@ class RowsInPartsClusterTest {
     List<EntryId> entries = new ArrayList<>();
     for (int i = 0; i < 2_000; i++) {
       entries.add(
-          new ElementId(new byte[] {'h'}, ByteBuffer.allocate(Integer.BYTES).putInt(i).array()));
+          TestUpdates.element(
+              new byte[] {'h'}, ByteBuffer.allocate(Integer.BYTES).putInt(i).array()));
     }
     exchange(entries, 500, version);
   }
@@ -68,8 +68,8 @@ class RowsInPartsClusterTest {
   void write_changesElementsOfAKeyTogether_andEachIsReadAloneAtAnyNode() {
     byte[] key = {'h'};
     EntryId head = new Key(key);
-    EntryId one = new ElementId(key, new byte[] {1});
-    EntryId two = new ElementId(key, new byte[] {2});
+    EntryId one = TestUpdates.element(key, new byte[] {1});
+    EntryId two = TestUpdates.element(key, new byte[] {2});
     try (SimulatedCluster cluster = new SimulatedCluster(directory, 1, 3, 2)) {
       cluster.startAll();
       for (int at = 0; at < cluster.size(); at++) {

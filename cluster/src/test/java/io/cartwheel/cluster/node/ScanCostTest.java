@@ -14,6 +14,7 @@ import io.cartwheel.cluster.request.Coordinator.ScanRequest;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.storage.StorageEngine;
 import io.cartwheel.storage.StorageEngines;
 import java.util.ArrayList;
@@ -139,7 +140,8 @@ class ScanCostTest extends ClusterWithRows {
     long from = 0;
     do {
       ScanRequest request =
-          new ScanRequest(database, from, 0, limit, 53).withPrefix(prefix.getBytes(UTF_8));
+          new ScanRequest(database, from, 0, limit, 53, true, PartitionSet.ALL)
+              .withPrefix(prefix.getBytes(UTF_8));
       Result<ScanPage> page =
           cluster.call(done -> first.node.coordinator().scan(request, done), "page");
       keys.addAll(page.value().keys());

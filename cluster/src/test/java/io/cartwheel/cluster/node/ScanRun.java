@@ -18,6 +18,7 @@ import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.MemberState;
+import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.cluster.version.VersionVector;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -268,7 +269,8 @@ final class ScanRun implements AutoCloseable {
       askAgainAt = tick;
       if (at.isRunning()) {
         askAgainAt += PATIENCE_TICKS;
-        ScanRequest request = new ScanRequest(database, cursor, 0, limit, 53);
+        ScanRequest request =
+            new ScanRequest(database, cursor, 0, limit, 53, true, PartitionSet.ALL);
         at.node.coordinator().scan(request.withPrefix(prefix.getBytes(UTF_8)), answer::add);
       }
     }

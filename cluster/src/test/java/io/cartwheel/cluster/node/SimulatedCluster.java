@@ -10,9 +10,11 @@ import io.cartwheel.cluster.format.VersionRange;
 import io.cartwheel.cluster.kit.FakeEventLoop;
 import io.cartwheel.cluster.kit.LastingFault;
 import io.cartwheel.cluster.kit.MachineClock;
+import io.cartwheel.cluster.kit.PlainPeers;
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.kit.TestUpdates;
+import io.cartwheel.cluster.kit.Unbounded;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.kit.Wire;
 import io.cartwheel.cluster.membership.stored.Build;
@@ -29,6 +31,7 @@ import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.MachineIdentity;
+import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.Ownership;
@@ -93,7 +96,7 @@ final class SimulatedCluster implements AutoCloseable {
   Update.Decoder decoder = new TestUpdates();
 
   /** Asked at each start of a node. */
-  Supplier<NodeMemory> newMemory = NodeMemory::unlimited;
+  Supplier<NodeMemory> newMemory = Unbounded::memory;
 
   /** Sees whatever is sent. */
   Consumer<Message> onMessage = message -> {};
@@ -258,9 +261,15 @@ final class SimulatedCluster implements AutoCloseable {
                   partitions,
                   keyspaces,
                   new NodeSettings.Self(
-                          name(), rack, weight, address(), address() + "0", address() + "1")
-                      .on(MachineIdentity.of(machine)),
-                  new NodeSettings.Peering(List.of(), 0, seeds, ""),
+                      name(),
+                      rack,
+                      weight,
+                      address(),
+                      address() + "0",
+                      address() + "1",
+                      Member.TlsAddresses.NONE,
+                      MachineIdentity.of(machine)),
+                  new NodeSettings.Peering(List.of(), 0, seeds, PlainPeers.security("")),
                   NodeSettings.Timeouts.DEFAULTS,
                   limits,
                   repair,

@@ -209,6 +209,7 @@ final class SimulatedSites implements AutoCloseable {
         .change(
             all ->
                 all.with(all.at(Database.ALL, prefix).atLevel(options.consistency()).with(options)),
+            false,
             done);
   }
 

@@ -237,6 +237,7 @@ class SiteLeadersTest extends TwoSites {
                                     Keyspace.Conflicts.NEWEST,
                                     0,
                                     Keyspace.Fsync.EVERYSEC)),
+                        false,
                         done),
             "KEYSPACE"));
     pass(5_000);

@@ -51,7 +51,9 @@ class SiteMergesTest extends TwoSites {
     KeyspaceAdmin admin = site.machine(0).node.ring().admin().keyspaces();
     assertNull(
         site.<String>call(
-            done -> admin.change(all -> all.with(edit.apply(all.at(Database.ALL, "queue:"))), done),
+            done ->
+                admin.change(
+                    all -> all.with(edit.apply(all.at(Database.ALL, "queue:"))), false, done),
             "KEYSPACE"));
     pass(5_000);
   }
@@ -241,7 +243,7 @@ class SiteMergesTest extends TwoSites {
     show(Keyspace.Conflicts.NEWEST);
     assertEquals(0, keyCount());
 
-    ScanRequest scan = new ScanRequest(0, 0, 0, 10, 53);
+    ScanRequest scan = new ScanRequest(0, 0, 0, 10, 53, true, PartitionSet.ALL);
     assertEquals(0, scanned(scan));
     assertEquals(1, scanned(scan.withHidden()));
     sites.write(east, "queue:k", Draft::deleteHidden);

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.codahale.metrics.Gauge;
+import io.cartwheel.cluster.environment.Footprint;
 import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.format.VersionRange;
 import io.cartwheel.cluster.kit.TestUpdates;
@@ -177,7 +178,7 @@ class SliceReadsTest {
   void cachedValues_giveWayToRequests() {
     long totalBytes = 4 << 20;
     SimulatedCluster small = new SimulatedCluster(directory, 1, 4, 1);
-    small.newMemory = () -> new NodeMemory(totalBytes, 0);
+    small.newMemory = () -> new NodeMemory(totalBytes, 0, Footprint.NO_WASTE);
     start(small);
     Machine owner = nodes.get(0);
     set(KEY, value("end"));

@@ -90,7 +90,7 @@ class SplitStringsTest extends EditedStrings {
     List<String> keys = new ArrayList<>();
     long cursor = 0;
     do {
-      ScanRequest request = new ScanRequest(0, cursor, 0, 10, 50);
+      ScanRequest request = new ScanRequest(0, cursor, 0, 10, 50, true, PartitionSet.ALL);
       ScanPage page =
           cluster
               .<Result<ScanPage>>call(

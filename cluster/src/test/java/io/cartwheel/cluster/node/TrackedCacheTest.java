@@ -90,7 +90,7 @@ class TrackedCacheTest {
       if (byPrefix) {
         read.run();
       } else {
-        node.notices().track(key, read);
+        node.notices().track(key, Long.MAX_VALUE, read);
       }
     }
 

@@ -108,7 +108,7 @@ class WaitingWorkTest {
           admin.seats().get(3).plan(MemberState.Status.LEAVING, 1), () -> admin.commit(() -> {}));
       admin
           .keyspaces()
-          .change(all -> all.with(SimulatedCluster.keyspace("a:", 3, 1, 3)), any -> {});
+          .change(all -> all.with(SimulatedCluster.keyspace("a:", 3, 1, 3)), false, any -> {});
 
       awaitWarning(cluster, Condition.MOVES_WAITING, "n2 (unreachable)");
       awaitWarning(cluster, Condition.KEYSPACES_WAITING, "n2 (unreachable)");

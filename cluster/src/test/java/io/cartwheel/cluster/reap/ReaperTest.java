@@ -10,7 +10,7 @@ import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.kit.FakeRing;
 import io.cartwheel.cluster.kit.OneShard;
-import io.cartwheel.cluster.memory.NodeMemory;
+import io.cartwheel.cluster.kit.Unbounded;
 import io.cartwheel.cluster.message.ExchangeMessages.ConfirmDead;
 import io.cartwheel.cluster.message.ExchangeMessages.DeadConfirmed;
 import io.cartwheel.cluster.message.ExchangeMessages.ForgetDead;
@@ -87,7 +87,7 @@ class ReaperTest {
                         Pack.Limits.NONE),
                     1,
                     0,
-                    NodeMemory.unlimited().caches()),
+                    Unbounded.memory().caches()),
                 partition -> handingOn,
                 () -> false),
             ring.table().partitions(),

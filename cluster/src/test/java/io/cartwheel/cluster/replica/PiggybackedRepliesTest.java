@@ -8,11 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.cluster.kit.FakeFreshness;
 import io.cartwheel.cluster.kit.FakeRing;
 import io.cartwheel.cluster.kit.OneShard;
+import io.cartwheel.cluster.kit.Unbounded;
 import io.cartwheel.cluster.message.ForwardMessages.Forwarded;
 import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.message.MergeMessages;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.replica.rows.RowLimits;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.shard.Shard;
@@ -29,7 +29,7 @@ class PiggybackedRepliesTest {
   private static final long EPOCH = 5;
   private static final long OLDEST_MERGE_MILLIS = 30_000;
 
-  private final OneShard shard = new OneShard(1, new RowLimits(100, 1 << 20));
+  private final OneShard shard = new OneShard(1, Unbounded.rowLimits(100, 1 << 20));
   private final FakeRing ring = new FakeRing(SELF, table(SELF), OneShard.KEYSPACES);
   private final FakeFreshness freshness = new FakeFreshness();
   private final List<Message> sent = new ArrayList<>();

@@ -10,7 +10,7 @@ import io.cartwheel.cluster.kit.FakeFreshness;
 import io.cartwheel.cluster.kit.FakeRing;
 import io.cartwheel.cluster.kit.OneShard;
 import io.cartwheel.cluster.kit.SimulatedTime;
-import io.cartwheel.cluster.memory.NodeMemory;
+import io.cartwheel.cluster.kit.Unbounded;
 import io.cartwheel.cluster.message.MergeMessages.Merge;
 import io.cartwheel.cluster.message.MergeMessages.Merged;
 import io.cartwheel.cluster.message.Message;
@@ -24,7 +24,6 @@ import io.cartwheel.cluster.message.ScanMessages.Scan;
 import io.cartwheel.cluster.message.ScanMessages.Scanned;
 import io.cartwheel.cluster.replica.hints.HintBudget;
 import io.cartwheel.cluster.replica.hints.Hints;
-import io.cartwheel.cluster.replica.rows.RowLimits;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.replica.rows.disk.StorageMetrics;
 import io.cartwheel.cluster.ring.EntryId;
@@ -37,6 +36,7 @@ import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.threshold.ClusterThreshold;
 import io.cartwheel.cluster.version.DotAllocator;
 import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.RequestId;
@@ -99,17 +99,19 @@ final class ReplicaNode {
                 OneShard.KEYSPACES,
                 new VectorLimit(10, 0),
                 Long.MAX_VALUE,
-                new RowLimits(100, 20_000)),
+                Unbounded.rowLimits(100, 20_000)),
             disk,
             shards(),
             new FakeFreshness(),
-            new HintBudget(1 << 20, NodeMemory.unlimited(), time, metrics),
+            new HintBudget(1 << 20, Unbounded.memory(), time, metrics),
             time.newRandom());
   }
 
   private List<Shard> shards() {
     Ring ring = new FakeRing(SELF, TABLE, OneShard.KEYSPACES);
-    Shard.Node node = new Shard.Node(time, clock, ring, (shard, to, reply) -> replies.add(reply));
+    Shard.Node node =
+        new Shard.Node(
+            time, clock, ring, (shard, to, reply) -> replies.add(reply), ClusterThreshold.STANDARD);
     List<Shard> shards = new ArrayList<>();
     for (int i = 0; i < SHARDS; i++) {
       shards.add(new Shard(new Share(i, SHARDS), loops.get(i), node, 1));

@@ -1,7 +1,7 @@
 package io.cartwheel.cluster.replica;
 
 import io.cartwheel.cluster.kit.OneShard;
-import io.cartwheel.cluster.memory.NodeMemory;
+import io.cartwheel.cluster.kit.Unbounded;
 import io.cartwheel.cluster.replica.count.LiveCounts;
 import io.cartwheel.cluster.replica.hashtree.DatabaseLeaves;
 import io.cartwheel.cluster.replica.hashtree.HashRoots;
@@ -34,7 +34,7 @@ public final class ReplicaPieces {
   public static ReplicaShard replica(
       OneShard on, Shard shard, InSyncState inSync, long oldestMergeMillis) {
     Hints hints =
-        hints(on, shard, new HintBudget(1 << 20, NodeMemory.unlimited(), on.time, on.metrics));
+        hints(on, shard, new HintBudget(1 << 20, Unbounded.memory(), on.time, on.metrics));
     int partitions = shard.ring().table().partitions();
     LiveCounts unsurveyed =
         new LiveCounts(shard.share(), partitions, on.loop, shard.ring().keyspaces(), () -> 0);

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.OneShard;
+import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.message.ExchangeMessages.CompareRows;
 import io.cartwheel.cluster.message.KeyedRow;
-import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.StorageKey;
@@ -141,7 +141,7 @@ class RowComparisonTest {
   /** Half of them keys of their own, the others elements of one. */
   private static EntryId entry(int i) {
     byte[] name = ("k" + i).getBytes(StandardCharsets.UTF_8);
-    return i % 2 == 0 ? new Key(name) : new ElementId(new byte[] {'h'}, name);
+    return i % 2 == 0 ? new Key(name) : TestUpdates.element(new byte[] {'h'}, name);
   }
 
   private static Map<EntryId, Row> from(TreeMap<EntryId, Row> rows, StorageKey from) {

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.FakeEngine;
 import io.cartwheel.cluster.kit.OneShard;
+import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.message.ScanMessages.Scanned;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
-import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.StorageKey;
@@ -33,7 +33,7 @@ class RowInPartsTest {
   private final OneShard shard = new OneShard(1, engine);
 
   private static EntryId element(int i) {
-    return new ElementId(HASH.bytes(), ByteBuffer.allocate(Integer.BYTES).putInt(i).array());
+    return TestUpdates.element(HASH.bytes(), ByteBuffer.allocate(Integer.BYTES).putInt(i).array());
   }
 
   private static List<EntryId> entries() {

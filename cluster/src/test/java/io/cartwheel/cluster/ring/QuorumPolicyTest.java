@@ -76,7 +76,7 @@ class QuorumPolicyTest {
 
   @Test
   void aRecordFromBeforeALowerN_stillToleratesAFailedOwner() {
-    QuorumPolicy lowered = new QuorumPolicy(3, 2, 2);
+    QuorumPolicy lowered = new QuorumPolicy(3, 2, 2, 2, 0, false);
 
     assertEquals(new Quorum(4), lowered.recordedUnderHigherN(4, 5, 5));
     assertEquals(new Quorum(3), lowered.recordedUnderHigherN(4, 5, 4));

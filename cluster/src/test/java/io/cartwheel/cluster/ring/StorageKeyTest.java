@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.SharedPosition;
+import io.cartwheel.cluster.kit.TestUpdates;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -55,7 +56,7 @@ class StorageKeyTest {
       SplittableRandom random = new SplittableRandom(seed);
       EntryId a = randomEntry(random);
       EntryId b =
-          random.nextBoolean() ? randomEntry(random) : new ElementId(a.key(), new byte[] {1});
+          random.nextBoolean() ? randomEntry(random) : TestUpdates.element(a.key(), new byte[] {1});
       String atSeed = "seed " + seed;
 
       assertEquals(a, StorageKey.entryAt(StorageKey.bytesOf(a)), atSeed);

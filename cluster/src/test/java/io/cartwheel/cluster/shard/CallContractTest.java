@@ -17,6 +17,7 @@ import io.cartwheel.cluster.message.AdminMessages.CheckpointTold;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Share;
+import io.cartwheel.cluster.threshold.ClusterThreshold;
 import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.MalformedException;
 import java.util.ArrayList;
@@ -48,7 +49,11 @@ class CallContractTest {
           new Share(0, 1),
           time.newLoop(),
           new Shard.Node(
-              time, new HybridClock(time), ring, (index, to, message) -> send(to, message)),
+              time,
+              new HybridClock(time),
+              ring,
+              (index, to, message) -> send(to, message),
+              ClusterThreshold.STANDARD),
           1);
   private final CallGroup group = new CallGroup(shard);
   private final RepeatedCall repeated =

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 class OwnerChoiceTest {
   private static final NodeName A = new NodeName("a");
-  private static final QuorumPolicy MAJORITY = new QuorumPolicy(3, 2, 2);
+  private static final QuorumPolicy MAJORITY = new QuorumPolicy(3, 2, 2, 2, 0, false);
 
   @ParameterizedTest
   @CsvSource(

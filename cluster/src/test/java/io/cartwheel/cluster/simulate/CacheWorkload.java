@@ -58,7 +58,8 @@ final class CacheWorkload {
     KeyspaceAdmin admin = run.ring().members().get(0).node.ring().admin().keyspaces();
     run.awaitInSteps(
         () -> {
-          admin.change(all -> all.with(all.at(Database.ALL, PREFIX).with(options)), refusal -> {});
+          admin.change(
+              all -> all.with(all.at(Database.ALL, PREFIX).with(options)), false, refusal -> {});
           return !admin.status().change().isUnderWay()
               && admin.status().keyspaces().at(Database.ALL, PREFIX).options().equals(options);
         },

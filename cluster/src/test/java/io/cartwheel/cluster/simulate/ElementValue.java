@@ -3,6 +3,7 @@ package io.cartwheel.cluster.simulate;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.cartwheel.cluster.collection.Score;
+import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.version.Sibling;
 import java.util.ArrayList;
@@ -44,7 +45,7 @@ final class ElementValue {
   ElementValue(int number, Visit by, byte[] storedName, long expiryMillis) {
     this.number = number;
     this.by = by;
-    this.id = new ElementId(History.bytes(by.key), storedName);
+    this.id = TestUpdates.element(History.bytes(by.key), storedName);
     this.name = nameOf(storedName);
     this.expiryMillis = Visit.deadline(expiryMillis);
   }

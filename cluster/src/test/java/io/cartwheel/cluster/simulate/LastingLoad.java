@@ -61,7 +61,7 @@ final class LastingLoad {
     Keyspace durable = keyspace(DURABLE, w);
     Keyspace cache = keyspace(CACHE, w).with(limit);
     List<@Nullable String> answer = new ArrayList<>();
-    admin.change(all -> all.with(durable).with(cache), answer::add);
+    admin.change(all -> all.with(durable).with(cache), false, answer::add);
     run.await(() -> !answer.isEmpty(), "answer to a change of keyspaces");
     if (answer.get(0) != null) {
       throw new Violation("a change of keyspaces is refused: " + answer.get(0));

@@ -4,15 +4,18 @@ import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.environment.DiskSpace;
 import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.environment.ReadLimiter;
 import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.format.VersionRange;
 import io.cartwheel.cluster.kit.CacheWrite;
 import io.cartwheel.cluster.kit.FakeEventLoop;
 import io.cartwheel.cluster.kit.LastingFault;
 import io.cartwheel.cluster.kit.MachineClock;
+import io.cartwheel.cluster.kit.PlainPeers;
 import io.cartwheel.cluster.kit.Salvages;
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.kit.TestUpdates;
+import io.cartwheel.cluster.kit.Unbounded;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.membership.stored.Build;
 import io.cartwheel.cluster.membership.stored.StartRefusedException;
@@ -24,8 +27,11 @@ import io.cartwheel.cluster.node.NodeSettings;
 import io.cartwheel.cluster.replica.RowProbe;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.MachineIdentity;
+import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.threshold.ClusterThreshold;
 import io.cartwheel.cluster.version.ExpiryClock;
 import io.cartwheel.cluster.version.TimeSource;
 import io.cartwheel.storage.StorageException;
@@ -318,8 +324,12 @@ final class Machine implements LastingFault.Host {
                 measuresFreeSpace ? this::space : DiskSpace.AMPLE,
                 task -> io(present, task),
                 task -> io(present, task),
+                ReadLimiter.NONE,
                 around.time.newRandom(),
-                new Build(build, version -> true)),
+                new Build(build, version -> true),
+                Unbounded.memory(),
+                null,
+                ClusterThreshold.STANDARD),
             decoder(),
             metrics,
             cause -> around.onDiskFailed.run());
@@ -391,8 +401,10 @@ final class Machine implements LastingFault.Host {
             around.plan.layout().weightOf(index),
             address(),
             address() + "0",
-            address() + "1"),
-        new NodeSettings.Peering(List.of(), 0, seeds, ""),
+            address() + "1",
+            Member.TlsAddresses.NONE,
+            MachineIdentity.UNKNOWN),
+        new NodeSettings.Peering(List.of(), 0, seeds, PlainPeers.security("")),
         timeouts(),
         around
             .plan

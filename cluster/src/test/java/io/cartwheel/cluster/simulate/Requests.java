@@ -362,7 +362,7 @@ final class Requests {
     at.node
         .coordinator()
         .scan(
-            new ScanRequest(0, from, 0, 1 + random.nextInt(10), SCAN_BITS),
+            new ScanRequest(0, from, 0, 1 + random.nextInt(10), SCAN_BITS, true, PartitionSet.ALL),
             result -> onScanned(at, request, result, found, then));
     whenOrphaned(at, request, () -> then.accept(found, false));
   }

@@ -38,7 +38,7 @@ class ClockVerdictTest {
     List<PeerClock> peers =
         clocks(aheadMillis).values().stream()
             .skip(1)
-            .map(wall -> new PeerClock(wall, new ClockReading(0, 0, 0, 0)))
+            .map(wall -> new PeerClock(wall, new ClockReading(0, 0, 0, 0, null)))
             .toList();
     return new ClockVotes(aheadMillis[0], peers, members, TOLERANCE).target(0);
   }

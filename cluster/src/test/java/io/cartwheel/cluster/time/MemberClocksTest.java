@@ -51,11 +51,11 @@ class MemberClocksTest {
   @Test
   void peerWhoseMonotonicClockRunsFaster_isHeardWhenItsTimeOfDayIsSet() {
     clocks.onRing(Set.of(SELF, PEER));
-    clocks.onReading(PEER, new ClockReading(clock.wallMillis(), 7, 0, 0));
+    clocks.onReading(PEER, new ClockReading(clock.wallMillis(), 7, 0, 0, null));
     long sentNanos = clocks.readingFor(PEER).sentNanos();
     sinceMillis += 200;
     clocks.onReading(
-        PEER, new ClockReading(clock.wallMillis() + 20_000, 8, sentNanos, 204 * MILLI));
+        PEER, new ClockReading(clock.wallMillis() + 20_000, 8, sentNanos, 204 * MILLI, null));
     assertEquals(20_000, clocks.aheadMillis(PEER), 5);
   }
 
@@ -88,8 +88,8 @@ class MemberClocksTest {
     NodeName other = new NodeName("other");
     clocks.onRing(Set.of(SELF, PEER, other));
 
-    clocks.onReading(PEER, new ClockReading(clock.wallMillis(), 7, 0, 0));
-    clocks.onReading(other, new ClockReading(clock.wallMillis(), 7, 0, 0));
+    clocks.onReading(PEER, new ClockReading(clock.wallMillis(), 7, 0, 0, null));
+    clocks.onReading(other, new ClockReading(clock.wallMillis(), 7, 0, 0, null));
 
     assertEquals(clock.wallMillis(), expiry.nowMillis());
   }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.format.NodeVersions;
+import io.cartwheel.cluster.kit.PlainPeers;
 import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
@@ -11,7 +12,6 @@ import io.cartwheel.cluster.transport.frame.Frames;
 import io.cartwheel.cluster.transport.handshake.ClusterFacts;
 import io.cartwheel.cluster.transport.handshake.Handshake;
 import io.cartwheel.cluster.transport.handshake.Handshake.Role;
-import io.cartwheel.cluster.transport.handshake.PeerSecurity;
 import io.cartwheel.cluster.version.ByteReader;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -172,7 +172,7 @@ class BadWeatherTest {
       Handshake handshake =
           new Handshake(
               new ClusterFacts("test", 16),
-              PeerSecurity.of("s"),
+              PlainPeers.security("s"),
               member,
               () -> ClusterIdentity.NONE,
               () -> NodeVersions.FRESH,

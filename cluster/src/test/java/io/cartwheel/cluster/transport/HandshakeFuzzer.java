@@ -4,6 +4,7 @@ import static io.cartwheel.cluster.transport.FuzzedConnection.frame;
 import static io.cartwheel.cluster.transport.tls.TestAuthority.OURS;
 
 import io.cartwheel.cluster.format.NodeVersions;
+import io.cartwheel.cluster.kit.PlainPeers;
 import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.transport.frame.Frames;
 import io.cartwheel.cluster.transport.frame.PeerChannel;
@@ -51,7 +52,7 @@ public final class HandshakeFuzzer {
   }
 
   public static void fuzzerInitialize(String[] corpus) throws IOException {
-    byte[] hello = handshake("b", PeerSecurity.of("guess")).hello(1, 0, 1);
+    byte[] hello = handshake("b", PlainPeers.security("guess")).hello(1, 0, 1);
     // A welcome is a hello without its first five bytes and the three before the nonce.
     byte[] welcome =
         new ByteWriter()

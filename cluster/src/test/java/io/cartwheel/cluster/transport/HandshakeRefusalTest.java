@@ -8,12 +8,12 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import io.cartwheel.cluster.format.NodeVersions;
+import io.cartwheel.cluster.kit.PlainPeers;
 import io.cartwheel.cluster.message.MessageCodec;
 import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.transport.frame.Frames;
 import io.cartwheel.cluster.transport.handshake.ClusterFacts;
 import io.cartwheel.cluster.transport.handshake.Handshake;
-import io.cartwheel.cluster.transport.handshake.PeerSecurity;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -231,7 +231,7 @@ class HandshakeRefusalTest {
     Handshake stranger =
         new Handshake(
             new ClusterFacts("test", 16),
-            PeerSecurity.of(""),
+            PlainPeers.security(""),
             a.self,
             () -> ClusterIdentity.NONE,
             () -> NodeVersions.FRESH,
@@ -301,7 +301,7 @@ class HandshakeRefusalTest {
     Handshake genuine =
         new Handshake(
             new ClusterFacts("test", 16),
-            PeerSecurity.of(""),
+            PlainPeers.security(""),
             peer.self,
             () -> ClusterIdentity.NONE,
             () -> NodeVersions.FRESH,

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.message.Control;
+import io.cartwheel.cluster.message.EncodedMessages;
 import io.cartwheel.cluster.message.ForwardMessages;
 import io.cartwheel.cluster.message.MergeMessages.Merge;
 import io.cartwheel.cluster.message.Message;
@@ -418,7 +419,7 @@ class OutboxTest {
 
   private static Refusal refusal(Message message) {
     ByteWriter out = new ByteWriter();
-    MessageCodec.write(out, message);
+    MessageCodec.write(out, message, EncodedMessages.NEWEST);
     return Refusal.of(new ByteReader(out.toByteArray()));
   }
 }

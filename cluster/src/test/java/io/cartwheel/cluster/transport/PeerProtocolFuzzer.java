@@ -4,13 +4,13 @@ import static io.cartwheel.cluster.transport.FuzzedConnection.frame;
 
 import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.format.DataFormat;
+import io.cartwheel.cluster.kit.PlainPeers;
 import io.cartwheel.cluster.message.EncodedMessages;
 import io.cartwheel.cluster.message.MessageCodec;
 import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.transport.frame.Frames;
 import io.cartwheel.cluster.transport.frame.PeerChannel;
 import io.cartwheel.cluster.transport.handshake.LinkClock;
-import io.cartwheel.cluster.transport.handshake.PeerSecurity;
 import io.cartwheel.cluster.transport.loop.SystemClock;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
@@ -90,7 +90,7 @@ public final class PeerProtocolFuzzer {
   private static void open(PeerChannel channel, Lane.Budgets budgets) {
     LinkClock clock = LinkClock.betweenSites(new HybridClock(new SystemClock()));
     LaneTls tls =
-        new LaneTls(channel, FuzzedConnection.member("b"), () -> PeerSecurity.of(""), clock, 1);
+        new LaneTls(channel, FuzzedConnection.member("b"), () -> PlainPeers.security(""), clock, 1);
     new Lane(tls, new Receiver(), clock, FuzzedConnection.METRICS, SETTINGS, budgets).open();
   }
 
@@ -103,7 +103,7 @@ public final class PeerProtocolFuzzer {
         throw new AssertionError("no such shard: " + arrival.message());
       }
       ByteWriter again = new ByteWriter();
-      MessageCodec.write(again, arrival.message());
+      MessageCodec.write(again, arrival.message(), EncodedMessages.NEWEST);
       MessageCodec.read(new ByteReader(again.toByteArray()));
       arrival.onTaken();
     }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.kit.PlainPeers;
 import io.cartwheel.cluster.message.ScanMessages.Count;
 import io.cartwheel.cluster.transport.frame.TransportMetrics;
 import io.cartwheel.cluster.transport.handshake.PeerSecurity;
@@ -198,10 +199,10 @@ class PeerTlsTest {
 
     assertTrue(
         a.links
-            .changeSecurity(PeerSecurity.of("new"), GatewayQuery.NONE)
+            .changeSecurity(PlainPeers.security("new"), GatewayQuery.NONE)
             .contains("cluster.secret of b"));
     assertNull(b.links.changeSecurity(both, GatewayQuery.NONE));
-    assertNull(a.links.changeSecurity(PeerSecurity.of("new"), GatewayQuery.NONE));
+    assertNull(a.links.changeSecurity(PlainPeers.security("new"), GatewayQuery.NONE));
 
     SocketNode late = start("c", null, false);
     late.links.dial(a.config.address());

@@ -4,7 +4,8 @@ import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.format.NodeVersions;
-import io.cartwheel.cluster.memory.NodeMemory;
+import io.cartwheel.cluster.kit.Heartbeats;
+import io.cartwheel.cluster.kit.Unbounded;
 import io.cartwheel.cluster.message.Control.ClockReading;
 import io.cartwheel.cluster.message.Control.Heartbeat;
 import io.cartwheel.cluster.message.Message;
@@ -42,7 +43,7 @@ final class SocketNode implements Transport.Listener, Network.Gate, AutoCloseabl
   /** Some heartbeat. */
   static Heartbeat heartbeat(NodeName from, long losses) {
     byte[] nothing = {};
-    return new Heartbeat(
+    return Heartbeats.withoutTable(
         from,
         losses,
         nothing,
@@ -50,7 +51,7 @@ final class SocketNode implements Transport.Listener, Network.Gate, AutoCloseabl
         false,
         false,
         0,
-        new ClockReading(0, 0, 0, 0),
+        new ClockReading(0, 0, 0, 0, null),
         Load.NONE,
         nothing);
   }
@@ -248,7 +249,7 @@ final class SocketNode implements Transport.Listener, Network.Gate, AutoCloseabl
                         clock,
                         new SplittableRandom(System.nanoTime()),
                         metrics,
-                        NodeMemory.unlimited()))
+                        Unbounded.memory()))
                 .open(self, hybrid, this, this);
   }
 

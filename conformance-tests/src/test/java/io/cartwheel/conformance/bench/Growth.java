@@ -72,7 +72,8 @@ record Growth(BenchOptions options, Launcher launcher, Consumer<String> progress
         per command, less what the idle cluster does: the medians of %d rounds. Throughput is derived from the \
         members' CPU time, as if each event loop had a core of its own; the first row is its unit.\
         """
-            .formatted(loops, Capacity.CONNECTIONS, Figure.whole(options.keys()), options.rounds()));
+            .formatted(
+                loops, Capacity.CONNECTIONS, Figure.whole(options.keys()), options.rounds()));
     List<Stage> stages = new ArrayList<>();
     try (OperatedCluster cluster = launcher.startGrowing(STEPS, loops, EVENTUAL_PREFIX)) {
       for (int steps = 1; steps <= STEPS; steps++) {
@@ -117,7 +118,12 @@ record Growth(BenchOptions options, Launcher launcher, Consumer<String> progress
         "two-key script",
         key ->
             new String[] {
-              "EVAL", RecommendedSetup.TWO_KEY_SCRIPT, "2", "job:" + key, "log:" + key, values.nextValue()
+              "EVAL",
+              RecommendedSetup.TWO_KEY_SCRIPT,
+              "2",
+              "job:" + key,
+              "log:" + key,
+              values.nextValue()
             });
     return commands;
   }
@@ -188,7 +194,8 @@ record Growth(BenchOptions options, Launcher launcher, Consumer<String> progress
 
   private ClosedLoop.Result send(Load load, long millis) throws IOException {
     SplittableRandom random = new SplittableRandom();
-    return send(load.shape, load.command, () -> random.nextInt(options.keys()), Until.millis(millis));
+    return send(
+        load.shape, load.command, () -> random.nextInt(options.keys()), Until.millis(millis));
   }
 
   private static ClosedLoop.Result send(Shape shape, Command command, IntSupplier keys, Until until)
@@ -207,7 +214,8 @@ record Growth(BenchOptions options, Launcher launcher, Consumer<String> progress
   private static Table growthTable(String command, List<Stage> stages) {
     Table table =
         new Table(
-            command, List.of("members' CPU us", "packets", "gateways' CPU us", "throughput", "JIT %"));
+            command,
+            List.of("members' CPU us", "packets", "gateways' CPU us", "throughput", "JIT %"));
     double unitMicros = median(stages.get(0).of(command), Cost::memberMicros);
     for (Stage stage : stages) {
       List<Cost> costs = stage.of(command);

@@ -45,12 +45,10 @@ public final class HttpServer implements AutoCloseable {
     this.timeout = timeout;
   }
 
-  /** Begins to accept connections; returns the address with the port that was chosen for 0. */
-  public InetSocketAddress listen(InetSocketAddress address) throws IOException {
-    return listen(address, null);
-  }
-
-  /** The same with TLS, unless that is null. */
+  /**
+   * Begins to accept connections, with TLS unless that is null. Returns the address with the port
+   * that was chosen for 0.
+   */
   public InetSocketAddress listen(InetSocketAddress address, @Nullable TlsAcceptor tls)
       throws IOException {
     ChannelFuture bound =

@@ -22,7 +22,7 @@ class HttpServerTest {
 
   private void start(int maxConnections, Duration timeout) throws IOException {
     server = new HttpServer(this::handle, maxConnections, timeout);
-    address = server.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+    address = server.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null);
   }
 
   private CompletableFuture<Response> handle(Request request) {

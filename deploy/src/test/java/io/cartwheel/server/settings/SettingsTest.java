@@ -21,6 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class SettingsTest {
+  private static final PeerSecurity NO_SECRET = new PeerSecurity(List.of(""), null, false);
+
   @TempDir Path directory;
 
   @Test
@@ -35,8 +37,7 @@ class SettingsTest {
         new Keyspace("", 3, 2, 2, Keyspace.Conflicts.SIBLINGS, 0, Keyspace.Fsync.EVERYSEC),
         keyspace);
     assertEquals(
-        16 << 20,
-        settings.toNodeSettings(1 << 20, PeerSecurity.of("")).limits().maxValueSizeBytes());
+        16 << 20, settings.toNodeSettings(1 << 20, NO_SECRET).limits().maxValueSizeBytes());
   }
 
   @Test
@@ -45,8 +46,7 @@ class SettingsTest {
     assertEquals("127.0.0.1:9", overrides("resp.cluster-port=9").clusterAnnounce());
     Settings announced = overrides("resp.announce=db:1", "resp.port=7001");
     assertEquals("db:8001", announced.clusterAnnounce());
-    assertEquals(
-        "db:8001", announced.toNodeSettings(1 << 20, PeerSecurity.of("")).self().clusterAnnounce());
+    assertEquals("db:8001", announced.toNodeSettings(1 << 20, NO_SECRET).self().clusterAnnounce());
     assertEquals("8001", announced.shown().get("resp.cluster-port"));
     assertEquals("c:2", overrides("resp.cluster-announce=c:2").clusterAnnounce());
     Settings none = overrides("resp.cluster-port=0", "resp.announce=db:1");
@@ -65,7 +65,7 @@ class SettingsTest {
       assertEquals(List.of("127.0.0.1", "::1"), settings.hosts("resp"));
       assertEquals(
           List.of("127.0.0.1", "::1"),
-          settings.toNodeSettings(1 << 20, PeerSecurity.of("")).peering().bindHosts());
+          settings.toNodeSettings(1 << 20, NO_SECRET).peering().bindHosts());
       assertEquals("127.0.0.1:6379", settings.respAnnounce());
     }
   }
@@ -263,8 +263,7 @@ class SettingsTest {
   void versionCache_mustFitIntoHalfOfTheHeap_withTheRowCache() {
     Settings settings = overrides("row-cache-size=100", "version-cache-size=400");
     settings.checkFits(1_000);
-    assertEquals(
-        400, settings.toNodeSettings(1 << 20, PeerSecurity.of("")).limits().versionCacheBytes());
+    assertEquals(400, settings.toNodeSettings(1 << 20, NO_SECRET).limits().versionCacheBytes());
 
     UserError error = assertThrows(UserError.class, () -> settings.checkFits(998));
     assertTrue(

@@ -75,10 +75,6 @@ public final class StoredLibraries {
     return Collections.unmodifiableCollection(libraries.values());
   }
 
-  public @Nullable Library library(String name) {
-    return libraries.get(name);
-  }
-
   public @Nullable Found function(String name) {
     return functions.get(Library.Function.keyOf(name));
   }

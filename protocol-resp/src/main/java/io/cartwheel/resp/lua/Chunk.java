@@ -74,15 +74,9 @@ public final class Chunk {
   /**
    * Compiles a script, whose first line may be a shebang.
    *
+   * @param name what errors call it
    * @throws ScriptError with a string, if it is no Lua
    * @throws Halt beyond a bound
-   */
-  public static Chunk compile(byte[] source) {
-    return compile(source, SCRIPT);
-  }
-
-  /**
-   * @param name what errors call it
    */
   public static Chunk compile(byte[] source, String name) {
     String text = new String(source, ISO_8859_1);

@@ -334,8 +334,8 @@ final class Session implements SessionTurn.Host {
     await();
   }
 
-  @Override
-  public void evict() {
+  /** Closes the connection at once because memory is short. From any thread. */
+  void evict() {
     evict(0);
   }
 

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.kit.SimulatedTime;
+import io.cartwheel.cluster.kit.Unbounded;
 import io.cartwheel.cluster.memory.MemoryUse;
-import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.ring.Consistency;
@@ -309,10 +309,9 @@ public final class Console implements Services {
         config()::keyspaceEvents,
         new Trackers(
             new Trackers.Limits(() -> 0, () -> 0),
-            NodeMemory.unlimited().newAccount(MemoryUse.TRACKING)),
+            Unbounded.memory().newAccount(MemoryUse.TRACKING)),
         id -> null,
-        new MessageBudget(
-            new ClientBudget(config()::clientsMaxMemoryBytes, NodeMemory.unlimited())));
+        new MessageBudget(new ClientBudget(config()::clientsMaxMemoryBytes, Unbounded.memory())));
   }
 
   private final LocalSystemDatabase system = new LocalSystemDatabase();

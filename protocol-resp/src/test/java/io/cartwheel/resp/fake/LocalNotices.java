@@ -52,7 +52,8 @@ public final class LocalNotices implements ClusterBus {
   @Override
   public void track(Key key, long readMillis, Runnable done) {
     if (silent) {
-      CompletableFuture.delayedExecutor(5, TimeUnit.MILLISECONDS).execute(() -> track(key, done));
+      CompletableFuture.delayedExecutor(5, TimeUnit.MILLISECONDS)
+          .execute(() -> track(key, Long.MAX_VALUE, done));
     } else {
       done.run();
     }

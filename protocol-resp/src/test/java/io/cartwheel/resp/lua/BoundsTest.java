@@ -36,7 +36,7 @@ class BoundsTest {
     String name = "a".repeat(5_000);
     byte[] source = ("local " + name + " return " + name + ".x").getBytes(ISO_8859_1);
 
-    assertTrue(Chunk.compile(source).sizeBytes() > 5_000);
+    assertTrue(Chunk.compile(source, Chunk.SCRIPT).sizeBytes() > 5_000);
   }
 
   @ParameterizedTest
@@ -178,7 +178,7 @@ class BoundsTest {
             () -> {
               Meter meter = new Meter(LITTLE_MEMORY);
               try {
-                Chunk chunk = Chunk.compile(script.getBytes(ISO_8859_1));
+                Chunk chunk = Chunk.compile(script.getBytes(ISO_8859_1), Chunk.SCRIPT);
                 Sandbox sandbox = new Sandbox(meter, 0, Libraries.STRING_METATABLE);
                 return Coercion.text(sandbox.run(chunk, Libraries.globals()));
               } catch (Halt halt) {

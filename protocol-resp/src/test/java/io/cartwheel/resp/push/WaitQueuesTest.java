@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.collection.BlockingQueues;
-import io.cartwheel.cluster.memory.NodeMemory;
+import io.cartwheel.cluster.kit.Unbounded;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.version.Sibling;
@@ -28,7 +28,7 @@ class WaitQueuesTest {
           .toList();
   private static final Waiter.Needs POP = new Waiter.Needs(true, false, 1);
 
-  private final ClientBudget memory = new ClientBudget(() -> 1 << 20, NodeMemory.unlimited());
+  private final ClientBudget memory = new ClientBudget(() -> 1 << 20, Unbounded.memory());
   private Instant now = Instant.ofEpochSecond(1_000_000);
   private final WaitQueues queues = new WaitQueues(() -> now.toEpochMilli() * 1_000, memory);
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.codahale.metrics.MetricRegistry;
+import io.cartwheel.cluster.kit.Unbounded;
 import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.cluster.transport.loop.Io;
 import io.cartwheel.cluster.transport.loop.NettyLoops;
@@ -61,7 +62,7 @@ final class TestServer implements AutoCloseable {
   final NettyLoops loops;
   final LocalNotices notices = new LocalNotices();
   final LocalSystemDatabase system = new LocalSystemDatabase();
-  final NodeMemory memory = NodeMemory.unlimited();
+  final NodeMemory memory = Unbounded.memory();
   final RespServer server;
   final InetSocketAddress address;
   private final Queue<Held> held = new ConcurrentLinkedQueue<>();

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.kit.FakeEventLoop;
 import io.cartwheel.cluster.kit.SimulatedTime;
+import io.cartwheel.cluster.kit.Unbounded;
 import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.cluster.threshold.Thresholds;
 import io.cartwheel.resp.command.ServerFacts;
@@ -50,7 +51,7 @@ final class LoneFrontEnd {
   long peakBytes;
 
   private final MetricRegistry metrics = new MetricRegistry();
-  private final NodeMemory memory = NodeMemory.unlimited();
+  private final NodeMemory memory = Unbounded.memory();
   private final FakeEventLoop loop;
   private final FakeEventLoop otherLoop;
   private final FrontEnd frontEnd;

@@ -216,7 +216,7 @@ final class Operator {
     console()
         .admin()
         .keyspaces()
-        .change(all -> all.with(all.at(Database.ALL, "").atLevel(level)), refusal -> {});
+        .change(all -> all.with(all.at(Database.ALL, "").atLevel(level)), false, refusal -> {});
     return false;
   }
 

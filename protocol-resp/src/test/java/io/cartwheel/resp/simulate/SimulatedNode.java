@@ -8,11 +8,12 @@ import io.cartwheel.cluster.environment.ReadLimiter;
 import io.cartwheel.cluster.kit.FakeEventLoop;
 import io.cartwheel.cluster.kit.LastingFault;
 import io.cartwheel.cluster.kit.MachineClock;
+import io.cartwheel.cluster.kit.PlainPeers;
 import io.cartwheel.cluster.kit.SimulatedTime;
+import io.cartwheel.cluster.kit.Unbounded;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.membership.stored.Build;
 import io.cartwheel.cluster.membership.stored.OldCopyException;
-import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.cluster.node.Node;
 import io.cartwheel.cluster.node.NodePorts;
 import io.cartwheel.cluster.node.NodeSettings;
@@ -21,6 +22,7 @@ import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.MachineIdentity;
+import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.site.SitePort;
 import io.cartwheel.cluster.threshold.ClusterThreshold;
@@ -397,7 +399,7 @@ final class SimulatedNode implements LastingFault.Host {
             ReadLimiter.NONE,
             time.newRandom(),
             build,
-            NodeMemory.unlimited(),
+            Unbounded.memory(),
             hasSitePort
                 ? new SitePort(network.forProcess(control, loops), siteName(), siteAddress(), "")
                 : null,
@@ -460,9 +462,16 @@ final class SimulatedNode implements LastingFault.Host {
         "simulated",
         PARTITIONS,
         keyspaces,
-        new NodeSettings.Self(new NodeName(name), rack, 1, address, respAddress, address + "1")
-            .on(MachineIdentity.of(machine)),
-        new NodeSettings.Peering(List.of(), 0, seeds, ""),
+        new NodeSettings.Self(
+            new NodeName(name),
+            rack,
+            1,
+            address,
+            respAddress,
+            address + "1",
+            Member.TlsAddresses.NONE,
+            MachineIdentity.of(machine)),
+        new NodeSettings.Peering(List.of(), 0, seeds, PlainPeers.security("")),
         timeouts,
         nodeLimits,
         repair);

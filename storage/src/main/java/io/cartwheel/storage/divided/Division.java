@@ -24,10 +24,6 @@ public record Division(
     String rule,
     String legacyRule) {
 
-  public Division(Table table, List<Source> engines, ToIntFunction<byte[]> engineOf, String rule) {
-    this(table, engines, engineOf, rule, rule);
-  }
-
   /** An engine, and the settings below {@code storage.<name>.}. */
   public record Source(StorageEngineProvider provider, Map<String, String> settings) {
     String name() {

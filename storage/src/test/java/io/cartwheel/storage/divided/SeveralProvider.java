@@ -50,6 +50,7 @@ public final class SeveralProvider implements StorageEngineProvider {
         ROWS,
         sources,
         key -> Math.floorMod(Arrays.hashCode(key), engines.size()),
+        "by hash: " + engines,
         "by hash: " + engines);
   }
 }

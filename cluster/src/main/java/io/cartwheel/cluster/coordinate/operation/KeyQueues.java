@@ -91,11 +91,6 @@ public final class KeyQueues<W> {
   private final Consumer<Group<W>> runner;
   private boolean isBeginning;
 
-  /** For requests whose groups are never widened. */
-  public KeyQueues(int limitPerKey, BiPredicate<W, W> joins, Consumer<Group<W>> runner) {
-    this(limitPerKey, joins, (next, first) -> false, runner);
-  }
-
   /**
    * @param joins whether a request may be in the group of an earlier one
    * @param widens the same if that has several keys, which need not be its own

@@ -115,12 +115,10 @@ final class ReadResolver {
         && (!rows[i].isEmpty() || merged.liveCount(nowMillis) > 0);
   }
 
-  /** The first live sibling whose value was omitted, or null. */
-  @Nullable Sibling missing(long nowMillis) {
-    return missing(nowMillis, omitted -> false);
-  }
-
-  /** The same among those of which the reader has not got the slices that it wants. */
+  /**
+   * The first live sibling whose value was omitted, and of which the reader lacks the slices that
+   * it wants; or null.
+   */
   @Nullable Sibling missing(long nowMillis, Predicate<Sibling> isSliced) {
     for (int i = 0; i < merged.count(); i++) {
       Sibling sibling = merged.sibling(i);

@@ -44,12 +44,6 @@ public final class ReadTracker {
   /** Null if any answer counts, so that fallbacks also replace owners that are only slow. */
   private final @Nullable FallbackRule rule;
 
-  /** All candidates are owners. */
-  public ReadTracker(
-      List<NodeName> candidates, Quorum quorum, Predicate<NodeName> believedCurrent) {
-    this(candidates, candidates.size(), quorum, believedCurrent, null);
-  }
-
   /**
    * @param candidates in the order in which to ask them, without duplicates
    * @param owners how many of the candidates are owners; these come first

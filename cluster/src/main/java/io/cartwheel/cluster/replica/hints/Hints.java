@@ -50,7 +50,6 @@ public final class Hints implements RowListener {
   public OutgoingMove depart(int partition, NodeName taker) {
     OutgoingMove move =
         new OutgoingMove(
-            partition,
             taker,
             shard.loop(),
             new OutgoingMove.Pending() {

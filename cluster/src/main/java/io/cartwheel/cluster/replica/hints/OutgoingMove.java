@@ -40,7 +40,6 @@ public final class OutgoingMove {
   private record Waiting(long addition, Runnable task) {}
 
   private final Pending pending;
-  private final int partition;
   private final NodeName taker;
   private final EventLoop loop;
   private boolean closing;
@@ -52,15 +51,10 @@ public final class OutgoingMove {
 
   private final Map<EntryId, List<Waiting>> waiting = new LinkedHashMap<>();
 
-  OutgoingMove(int partition, NodeName taker, EventLoop loop, Pending pending) {
+  OutgoingMove(NodeName taker, EventLoop loop, Pending pending) {
     this.pending = pending;
-    this.partition = partition;
     this.taker = taker;
     this.loop = loop;
-  }
-
-  public int partition() {
-    return partition;
   }
 
   public NodeName taker() {

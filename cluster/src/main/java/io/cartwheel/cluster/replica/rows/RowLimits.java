@@ -3,7 +3,6 @@ package io.cartwheel.cluster.replica.rows;
 import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.memory.CacheMemory;
-import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.cluster.replica.rows.cache.LargeRowCache;
 import io.cartwheel.cluster.replica.rows.cache.RowCache;
 import io.cartwheel.cluster.version.BlockLayout;
@@ -42,26 +41,6 @@ public record RowLimits(
 
   /** Conflicts are counted even where the cache is turned off. */
   private static final int MIN_CONFLICT_BYTES = 256 << 10;
-
-  /** Without a bound on elements. */
-  public RowLimits(int waiting, long cacheBytes, ByteBudget merges, ByteBudget loaded) {
-    this(
-        waiting,
-        cacheBytes,
-        0,
-        0,
-        merges,
-        loaded,
-        ByteBudget.unlimited(),
-        Pack.Limits.DEFAULTS,
-        BlockLayout.DEFAULT,
-        NodeMemory.unlimited().caches());
-  }
-
-  /** Without a bound on bytes. */
-  public RowLimits(int waiting, long cacheBytes) {
-    this(waiting, cacheBytes, ByteBudget.unlimited(), ByteBudget.unlimited());
-  }
 
   /** How many bytes the indexes of collections may keep besides. */
   public long indexBytes() {

@@ -52,12 +52,6 @@ public final class RowStore {
   private final RowLookup lookup;
   private final RowStager stager;
 
-  /** For a node's only shard. */
-  public RowStore(
-      EventLoop loop, Disk disk, Keyspaces keyspaces, VectorPruner vectorLimit, RowLimits limits) {
-    this(loop, disk, keyspaces, vectorLimit, limits, limits.newLargeRowCache(1));
-  }
-
   /**
    * @param vectorLimit cuts a context that has grown too long; applied to every row that is stored
    * @param limits of what it keeps in memory

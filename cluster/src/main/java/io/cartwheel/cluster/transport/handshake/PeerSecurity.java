@@ -22,11 +22,6 @@ public record PeerSecurity(List<String> secrets, @Nullable TlsContext tls, boole
     }
   }
 
-  /** One secret, perhaps empty, and no TLS. */
-  public static PeerSecurity of(String secret) {
-    return new PeerSecurity(List.of(secret), null, false);
-  }
-
   /** Why a node without a certificate cannot talk to one that requires TLS. */
   static String lacksCertificate(Object node) {
     return "tls-cluster is yes on the other side, but "

@@ -31,12 +31,6 @@ public final class NettyLoops implements AutoCloseable {
    * @param count of shards, 1 or more
    * @param onBroken told on a loop of the exception that broke it, once for each loop: the process
    *     must stop
-   */
-  public NettyLoops(int count, Consumer<Throwable> onBroken) {
-    this(count, Io.best(), onBroken);
-  }
-
-  /**
    * @throws Io.UnavailableException if {@code io} does not work here
    */
   public NettyLoops(int count, Io io, Consumer<Throwable> onBroken) {

@@ -22,7 +22,8 @@ class KeyQueuesTest {
   private static final Key C = new Key("c".getBytes(UTF_8));
 
   private final List<Group<Integer>> begun = new ArrayList<>();
-  private final KeyQueues<Integer> queues = new KeyQueues<>(100, (next, first) -> true, begun::add);
+  private final KeyQueues<Integer> queues =
+      new KeyQueues<>(100, (next, first) -> true, (next, first) -> false, begun::add);
 
   private List<List<Integer>> begun() {
     queues.beginReady();
@@ -62,7 +63,8 @@ class KeyQueuesTest {
 
   @Test
   void fullQueue_refusesTheWholeWrite() {
-    KeyQueues<Integer> small = new KeyQueues<>(1, (next, first) -> true, begun::add);
+    KeyQueues<Integer> small =
+        new KeyQueues<>(1, (next, first) -> true, (next, first) -> false, begun::add);
     assertTrue(small.offer(List.of(A), 1));
     assertFalse(small.offer(List.of(B, A), 2));
     assertFalse(small.offer(List.of(A), 3));
@@ -91,6 +93,7 @@ class KeyQueuesTest {
           new KeyQueues<>(
               1_000,
               (next, first) -> true,
+              (next, first) -> false,
               group -> {
                 for (Group<Integer> other : running) {
                   assertTrue(other.keys().stream().noneMatch(group.keys()::contains), name);
@@ -132,6 +135,7 @@ class KeyQueuesTest {
         new KeyQueues<>(
             10,
             (later, first) -> true,
+            (next, first) -> false,
             group -> {
               running.add(group);
               order.addAll(group.requests());

@@ -47,11 +47,12 @@ class ReadResolverTest {
 
   /** Whether enough have answered and every live value is at hand. */
   private boolean isComplete(ReadResolver quorum) {
-    return tracker.isEnough(n -> true) && quorum.missing(clock.nowMillis()) == null;
+    return tracker.isEnough(n -> true)
+        && quorum.missing(clock.nowMillis(), omitted -> false) == null;
   }
 
   private ReadResolver quorum(int needed) {
-    tracker = new ReadTracker(NODES, new Quorum(needed), n -> true);
+    tracker = new ReadTracker(NODES, NODES.size(), new Quorum(needed), n -> true, null);
     for (NodeName node = tracker.next(n -> true); node != null; node = tracker.next(n -> true)) {
       tracker.onAsked(node, 0);
     }
@@ -66,7 +67,7 @@ class ReadResolverTest {
     assertFalse(isComplete(quorum));
     quorum.add(NODES.get(1), row.versionsOnly(), true);
     assertFalse(isComplete(quorum));
-    Sibling missing = quorum.missing(clock.nowMillis());
+    Sibling missing = quorum.missing(clock.nowMillis(), omitted -> false);
     assertEquals(List.of(NODES.get(1)), quorum.holders(missing.dot()));
     quorum.add(NODES.get(1), row, true);
     assertTrue(isComplete(quorum));
@@ -94,9 +95,9 @@ class ReadResolverTest {
     ReadResolver quorum = quorum(2);
     quorum.add(NODES.get(0), Row.EMPTY, false);
     quorum.add(NODES.get(1), old.versionsOnly(), false);
-    assertNotNull(quorum.missing(clock.nowMillis()));
+    assertNotNull(quorum.missing(clock.nowMillis(), omitted -> false));
     quorum.addFetched(NODES.get(1), cut, false);
-    assertNull(quorum.missing(clock.nowMillis()));
+    assertNull(quorum.missing(clock.nowMillis(), omitted -> false));
     assertTrue(quorum.merged().sameDots(fresh));
   }
 
@@ -209,7 +210,9 @@ class ReadResolverTest {
         quorum.add(NODES.get(at), whole ? rows.get(at) : rows.get(at).versionsOnly(), false);
       }
       assertTrue(quorum.merged().sameDots(naive), "seed " + seed);
-      for (Sibling s = quorum.missing(0); s != null; s = quorum.missing(0)) {
+      for (Sibling s = quorum.missing(0, omitted -> false);
+          s != null;
+          s = quorum.missing(0, omitted -> false)) {
         NodeName holder = quorum.holders(s.dot()).get(0);
         quorum.add(holder, rows.get(NODES.indexOf(holder)), false);
       }

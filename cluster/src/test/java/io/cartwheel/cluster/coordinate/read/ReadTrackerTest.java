@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 class ReadTrackerTest {
@@ -19,7 +20,7 @@ class ReadTrackerTest {
 
   @Test
   void next_asksNoMoreCurrentOnesThanNeeded() {
-    ReadTracker tracker = new ReadTracker(NODES, new Quorum(2), n -> true);
+    ReadTracker tracker = ofOwners(NODES, new Quorum(2), n -> true);
     assertEquals(NODES.get(0), ask(tracker, NODES));
     assertEquals(NODES.get(1), ask(tracker, NODES));
     assertNull(tracker.next(NODES::contains));
@@ -32,14 +33,14 @@ class ReadTrackerTest {
   @Test
   void next_triesUnreachableNodesLast() {
     List<NodeName> up = List.of(NODES.get(2));
-    ReadTracker tracker = new ReadTracker(NODES, new Quorum(2), n -> false);
+    ReadTracker tracker = ofOwners(NODES, new Quorum(2), n -> false);
     assertEquals(NODES.get(2), ask(tracker, up));
     assertEquals(NODES.get(0), ask(tracker, up));
   }
 
   @Test
   void silentReplica_countsWhenItAnswersLate() {
-    ReadTracker tracker = new ReadTracker(NODES, new Quorum(2), n -> true);
+    ReadTracker tracker = ofOwners(NODES, new Quorum(2), n -> true);
     ask(tracker, NODES);
     ask(tracker, NODES);
     tracker.onTimeout(Long.MAX_VALUE);
@@ -50,7 +51,7 @@ class ReadTrackerTest {
 
   @Test
   void replicaThatTurnsOutNotCurrent_isReplacedByACurrentOne() {
-    ReadTracker tracker = new ReadTracker(NODES, new Quorum(2), n -> true);
+    ReadTracker tracker = ofOwners(NODES, new Quorum(2), n -> true);
     ask(tracker, NODES);
     ask(tracker, NODES);
     tracker.onAnswered(NODES.get(0), false);
@@ -63,7 +64,7 @@ class ReadTrackerTest {
 
   @Test
   void slowReplica_isReplacedOnlyWhereAnotherCanBeAsked() {
-    ReadTracker tracker = new ReadTracker(NODES, new Quorum(2), n -> true);
+    ReadTracker tracker = ofOwners(NODES, new Quorum(2), n -> true);
     ask(tracker, NODES);
     ask(tracker, NODES);
     assertEquals(NODES.get(0), tracker.replaceSlowest(NODES::contains));
@@ -92,7 +93,7 @@ class ReadTrackerTest {
 
   @Test
   void askAgain_leavesOutWhoHasAnswered() {
-    ReadTracker tracker = new ReadTracker(NODES.subList(0, 2), new Quorum(2), n -> false);
+    ReadTracker tracker = ofOwners(NODES.subList(0, 2), new Quorum(2), n -> false);
     ask(tracker, NODES);
     ask(tracker, NODES);
     tracker.onAnswered(NODES.get(0), false);
@@ -125,8 +126,7 @@ class ReadTrackerTest {
   }
 
   private static void walk(List<NodeName> three, int needed, int believed, int up, int events) {
-    ReadTracker tracker =
-        new ReadTracker(three, new Quorum(needed), n -> bit(believed, three.indexOf(n)));
+    ReadTracker tracker = ofOwners(three, new Quorum(needed), n -> bit(believed, three.indexOf(n)));
     Set<NodeName> reachable = new TreeSet<>();
     for (int i = 0; i < 3; i++) {
       if (bit(up, i)) {
@@ -215,5 +215,10 @@ class ReadTrackerTest {
       tracker.onAsked(next, 0);
     }
     return next;
+  }
+
+  private static ReadTracker ofOwners(
+      List<NodeName> owners, Quorum quorum, Predicate<NodeName> believedCurrent) {
+    return new ReadTracker(owners, owners.size(), quorum, believedCurrent, null);
   }
 }

@@ -76,7 +76,7 @@ class ScansTest {
   private Result<ScanPage> page(int entry, long from, int limit) {
     Later<Result<ScanPage>> later = new Later<>();
     CoordinatorNode node = cluster.node(entry);
-    ScanRequest request = new ScanRequest(0, from, 0, limit, CURSOR_BITS);
+    ScanRequest request = new ScanRequest(0, from, 0, limit, CURSOR_BITS, true, PartitionSet.ALL);
     node.loop.execute(() -> node.coordinator.scan(request, later::set));
     return cluster.await(later);
   }
@@ -267,7 +267,7 @@ class ScansTest {
     // Replicas that are still counting cannot tell that all their rows are dead.
     one.nodes.values().forEach(node -> node.rows.hasCounted = false);
     Later<Result<ScanPage>> later = new Later<>();
-    ScanRequest request = new ScanRequest(0, 0, 0, 10, CURSOR_BITS);
+    ScanRequest request = new ScanRequest(0, 0, 0, 10, CURSOR_BITS, true, PartitionSet.ALL);
     one.node(1).loop.execute(() -> one.node(1).coordinator.scan(request, later::set));
     Result<ScanPage> page = one.await(later);
     assertEquals(List.of(), page.value().keys());
@@ -296,7 +296,7 @@ class ScansTest {
   void emptyRing_isCrossedInShortPages() {
     CoordinatorCluster wide = cluster(256);
     Later<Result<ScanPage>> later = new Later<>();
-    ScanRequest request = new ScanRequest(0, 0, 0, 10, CURSOR_BITS);
+    ScanRequest request = new ScanRequest(0, 0, 0, 10, CURSOR_BITS, true, PartitionSet.ALL);
     wide.node(1).loop.execute(() -> wide.node(1).coordinator.scan(request, later::set));
     Result<ScanPage> page = wide.await(later);
     assertEquals(List.of(), page.value().keys());
@@ -309,7 +309,7 @@ class ScansTest {
     long from = 3L << 60;
     long to = 0xAL << 60;
     Later<Result<ScanPage>> later = new Later<>();
-    ScanRequest request = new ScanRequest(0, from, to, 1_000, CURSOR_BITS);
+    ScanRequest request = new ScanRequest(0, from, to, 1_000, CURSOR_BITS, true, PartitionSet.ALL);
     cluster.node(1).loop.execute(() -> cluster.node(1).coordinator.scan(request, later::set));
     Result<ScanPage> page = cluster.await(later);
     assertEquals(0, page.value().next());

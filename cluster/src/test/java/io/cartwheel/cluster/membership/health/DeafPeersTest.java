@@ -64,12 +64,12 @@ class DeafPeersTest {
     peers.onRound(400);
     for (long round = 600; round <= 2_000; round += 200) {
       peers.onRound(round);
-      peers.onHeartbeat(PEER, new ClockReading(0, round, round - 200, 10), round + 150);
+      peers.onHeartbeat(PEER, new ClockReading(0, round, round - 200, 10, null), round + 150);
       assertFalse(peers.isDeaf(PEER));
     }
   }
 
   private void heartbeat(long now, long echo) {
-    peers.onHeartbeat(PEER, new ClockReading(0, now, echo, now - echo), now);
+    peers.onHeartbeat(PEER, new ClockReading(0, now, echo, now - echo, null), now);
   }
 }

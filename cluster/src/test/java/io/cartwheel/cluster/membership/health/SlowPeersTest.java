@@ -56,7 +56,7 @@ class SlowPeersTest {
       for (int i = 0; i < NAMES.size(); i++) {
         peers.onHeartbeat(
             NAMES.get(i),
-            new ClockReading(0, 0, nowNanos, 0),
+            new ClockReading(0, 0, nowNanos, 0, null),
             nowNanos + roundTripMillis.applyAsInt(i) * MILLI);
       }
       peers.judge(new NodeNames(NAMES));

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.OneShard;
+import io.cartwheel.cluster.kit.Unbounded;
 import io.cartwheel.cluster.replica.rows.cache.RowCache;
 import io.cartwheel.cluster.version.DotAllocator;
 import io.cartwheel.cluster.version.Reading;
@@ -21,7 +22,7 @@ class CachedWorkingSetTest {
   /** The default of {@code row-cache-size} with a heap of 512 MB. */
   private static final long CACHE_BYTES = (512L << 20) * 18 / 100;
 
-  private static final RowLimits LIMITS = new RowLimits(1, CACHE_BYTES);
+  private static final RowLimits LIMITS = Unbounded.rowLimits(1, CACHE_BYTES);
 
   @Test
   void versionsOfHundredThousandCountersAndAsManyStrings_areAllCached() {

@@ -7,8 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.OneShard;
+import io.cartwheel.cluster.kit.Unbounded;
 import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.replica.rows.cache.RowCache;
+import io.cartwheel.cluster.replica.rows.cache.RowCaches;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.RowCodec;
@@ -25,7 +27,7 @@ class ColdVersionsTest {
   private static final Key KEY = key("k");
 
   /** With room for versions, and none for a row as long as this one. */
-  private final OneShard shard = new OneShard(1, new RowLimits(4, 60_000));
+  private final OneShard shard = new OneShard(1, Unbounded.rowLimits(4, 60_000));
 
   private final RowStore rows = shard.rows;
   private final List<String> log = new ArrayList<>();
@@ -80,7 +82,7 @@ class ColdVersionsTest {
 
   @Test
   void roomForVersionsAlone_isEnough() {
-    RowCache cache = new RowCache(0, 10_000);
+    RowCache cache = RowCaches.ofOnlyShard(0, 10_000);
     StoredRow row = shard.onDisk(KEY);
     byte[] bytes = RowCodec.encode(row);
     cache.put(KEY, 1, bytes, 0, bytes.length);

@@ -8,7 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.environment.EventLoop.Phase;
 import io.cartwheel.cluster.kit.OneShard;
+import io.cartwheel.cluster.kit.Unbounded;
 import io.cartwheel.cluster.replica.rows.cache.RowCache;
+import io.cartwheel.cluster.replica.rows.cache.RowCaches;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.RowCodec;
 import io.cartwheel.cluster.version.StoredRow;
@@ -29,7 +31,7 @@ class LocalReadTest {
   /** Longer than the disk takes. */
   private static final int SYNC_MILLIS = 10;
 
-  private final OneShard shard = new OneShard(1, new RowLimits(4, CACHE_BYTES));
+  private final OneShard shard = new OneShard(1, Unbounded.rowLimits(4, CACHE_BYTES));
   private final List<String> seen = new ArrayList<>();
 
   @Test
@@ -90,7 +92,7 @@ class LocalReadTest {
   void rowsThatChange_areSeenWhole() throws Exception {
     int keys = 50;
     int changes = 300_000;
-    RowCache cache = new RowCache(40_000, 0);
+    RowCache cache = RowCaches.ofOnlyShard(40_000, 0);
     List<byte[][]> versions = new ArrayList<>();
     for (int k = 0; k < keys; k++) {
       byte[][] ofKey = new byte[64][];
@@ -152,7 +154,7 @@ class LocalReadTest {
 
   @Test
   void rowThatIsNotThere_isNotSeen() {
-    assertNull(new RowCache(0, 0).tryLocalRead(key("k"), Long.MAX_VALUE));
-    assertNull(new RowCache(CACHE_BYTES, 0).tryLocalRead(key("k"), Long.MAX_VALUE));
+    assertNull(RowCaches.ofOnlyShard(0, 0).tryLocalRead(key("k"), Long.MAX_VALUE));
+    assertNull(RowCaches.ofOnlyShard(CACHE_BYTES, 0).tryLocalRead(key("k"), Long.MAX_VALUE));
   }
 }

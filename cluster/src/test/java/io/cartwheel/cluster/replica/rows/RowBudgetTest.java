@@ -8,6 +8,7 @@ import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.kit.FakeFreshness;
 import io.cartwheel.cluster.kit.FakeRing;
 import io.cartwheel.cluster.kit.OneShard;
+import io.cartwheel.cluster.kit.Unbounded;
 import io.cartwheel.cluster.message.MergeMessages.Merge;
 import io.cartwheel.cluster.message.MergeMessages.Merged;
 import io.cartwheel.cluster.message.Message;
@@ -41,7 +42,7 @@ class RowBudgetTest {
 
   private final ByteBudget merges = new ByteBudget(ROOM);
   private final ByteBudget loaded = new ByteBudget(ROOM);
-  private final OneShard shard = new OneShard(5, new RowLimits(100, 0, merges, loaded));
+  private final OneShard shard = new OneShard(5, Unbounded.rowLimits(100, 0, merges, loaded));
   private final FakeRing ring = new FakeRing(SELF, TABLE, OneShard.KEYSPACES);
   private final FakeFreshness freshness = new FakeFreshness();
   private final List<Message> replies = new ArrayList<>();

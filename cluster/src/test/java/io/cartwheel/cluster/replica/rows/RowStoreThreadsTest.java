@@ -6,12 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.environment.ReadLimiter;
 import io.cartwheel.cluster.kit.OneShard;
+import io.cartwheel.cluster.kit.Unbounded;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.replica.rows.disk.RecordDecoder;
 import io.cartwheel.cluster.replica.rows.disk.StorageMetrics;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.StorageKey;
+import io.cartwheel.cluster.transport.loop.Io;
 import io.cartwheel.cluster.transport.loop.NettyLoops;
 import io.cartwheel.cluster.transport.loop.SystemClock;
 import io.cartwheel.cluster.version.DotAllocator;
@@ -47,7 +49,7 @@ class RowStoreThreadsTest {
 
   @TempDir private Path directory;
   private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
-  private final NettyLoops loops = new NettyLoops(SHARDS, failures::add);
+  private final NettyLoops loops = new NettyLoops(SHARDS, Io.best(), failures::add);
 
   @AfterEach
   void stop() {
@@ -97,13 +99,15 @@ class RowStoreThreadsTest {
       List<RowStore> rows = new ArrayList<>();
       List<DotAllocator> minters = new ArrayList<>();
       for (int i = 0; i < SHARDS; i++) {
+        RowLimits limits = Unbounded.rowLimits(1, 0);
         rows.add(
             new RowStore(
                 loops.loop(i),
                 disk,
                 OneShard.KEYSPACES,
                 (keyspace, before, row) -> row,
-                new RowLimits(1, 0)));
+                limits,
+                limits.newLargeRowCache(1)));
         minters.add(new DotAllocator(new SplittableRandom(round * SHARDS + i), round));
       }
       HybridClock hybrid = new HybridClock(clock);

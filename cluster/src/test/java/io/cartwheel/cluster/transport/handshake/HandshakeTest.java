@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.format.NodeVersions;
+import io.cartwheel.cluster.kit.PlainPeers;
 import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
@@ -30,7 +31,7 @@ class HandshakeTest {
             new NodeName(name), name.hashCode(), name + ":1", name + ":2", name + ":3", "r", 3);
     return new Handshake(
         facts,
-        PeerSecurity.of("secret"),
+        PlainPeers.security("secret"),
         member,
         () -> ClusterIdentity.NONE,
         () -> NodeVersions.FRESH,
@@ -87,7 +88,7 @@ class HandshakeTest {
 
   @Test
   void mac_needsTheSecret() {
-    Handshake other = b.with(PeerSecurity.of("guess"));
+    Handshake other = b.with(PlainPeers.security("guess"));
     byte[] hello = a.hello(1, 0, 1);
     byte[] welcome = other.welcome();
     byte[] mac = other.mac(Role.ACCEPTOR, hello, welcome);
@@ -147,6 +148,6 @@ class HandshakeTest {
 
   @Test
   void secret_isNotPrinted() {
-    assertFalse(PeerSecurity.of("hunter2").toString().contains("hunter2"));
+    assertFalse(PlainPeers.security("hunter2").toString().contains("hunter2"));
   }
 }

@@ -21,7 +21,7 @@ class LoopCountsTest {
           }
           left.countDown();
         };
-    try (NettyLoops loops = new NettyLoops(2, broken -> {})) {
+    try (NettyLoops loops = new NettyLoops(2, Io.best(), broken -> {})) {
       loops.all().forEach(loop -> loop.execute(adding));
       loops.control().execute(adding);
       adding.run();

@@ -394,7 +394,7 @@ class NettyEventLoopTest {
 
   @Test
   void loops_areFoundByTheirNettyLoop() {
-    loops = new NettyLoops(3, e -> {});
+    loops = new NettyLoops(3, Io.best(), e -> {});
     for (NettyEventLoop loop : loops.all()) {
       assertSame(loop, loops.of(loop.netty()));
       assertSame(loop, loops.loop(loop.index()));

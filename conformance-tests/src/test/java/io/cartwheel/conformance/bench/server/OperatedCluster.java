@@ -37,7 +37,8 @@ public final class OperatedCluster implements AutoCloseable {
   static OperatedCluster start(
       Path command, Startup startup, int gateways, Consumer<InitCluster> configure)
       throws IOException {
-    InitCluster cluster = new InitCluster(command, startup, null, InitCluster.MIN_MEMBERS, gateways);
+    InitCluster cluster =
+        new InitCluster(command, startup, null, InitCluster.MIN_MEMBERS, gateways);
     configure.accept(cluster);
     cluster.start();
     return new OperatedCluster(command, startup.sandbox(), cluster);

@@ -56,7 +56,10 @@ public final class Servers implements AutoCloseable {
   /** Those behind some of the ports. Closing them ends nothing. */
   public Servers only(List<Integer> some) {
     return new Servers(
-        some, some.stream().map(port -> processes.get(ports.indexOf(port))).toList(), directory, () -> {});
+        some,
+        some.stream().map(port -> processes.get(ports.indexOf(port))).toList(),
+        directory,
+        () -> {});
   }
 
   /**

@@ -64,9 +64,6 @@ public interface Connection {
   /** Closes the connection at once, and logs why. From any thread. */
   void breakOff(String reason);
 
-  /** Closes the connection at once because memory is short. From any thread. */
-  void evict();
-
   /** The same, because it cannot keep a reply of this length. */
   void evict(long replyBytes);
 

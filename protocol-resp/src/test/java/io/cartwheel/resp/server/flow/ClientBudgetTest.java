@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.environment.Footprint;
 import io.cartwheel.cluster.memory.MemoryUse;
 import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.resp.server.flow.ClientBudget.Taker;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class ClientBudgetTest {
   private static final int MAX = 800_000;
 
-  private final NodeMemory total = new NodeMemory(100L * MAX, 0);
+  private final NodeMemory total = new NodeMemory(100L * MAX, 0, Footprint.NO_WASTE);
   private final ClientBudget budget = new ClientBudget(() -> MAX, total);
   private final List<String> told = new ArrayList<>();
 

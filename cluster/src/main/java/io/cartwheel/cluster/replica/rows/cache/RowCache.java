@@ -4,7 +4,6 @@ import io.cartwheel.cluster.collection.PackBase;
 import io.cartwheel.cluster.collection.PackCodec;
 import io.cartwheel.cluster.collection.PackRecord;
 import io.cartwheel.cluster.memory.CacheStats;
-import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
@@ -40,21 +39,10 @@ public final class RowCache {
   private long latestTurn;
 
   /**
-   * For a node's only shard.
-   *
    * @param maxBytes that it may take; 0 to keep nothing
    * @param moreVersionBytes that it may take besides, for versions alone
+   * @param moreRecordBytes that it may take besides, for whole rows
    */
-  public RowCache(long maxBytes, long moreVersionBytes) {
-    this(
-        maxBytes,
-        moreVersionBytes,
-        0,
-        new LargeRowCache(
-            BlockLayout.DEFAULT, wholeRowBytes(maxBytes), NodeMemory.unlimited().caches()));
-  }
-
-  /** For any shard, with so many bytes more for whole rows. */
   public RowCache(long maxBytes, long moreVersionBytes, long moreRecordBytes, LargeRowCache large) {
     this.versions = new VersionTable(maxBytes / VERSIONS_SHARE + moreVersionBytes);
     this.records = new RecordCache(wholeRowBytes(maxBytes) + moreRecordBytes, this::keepVersions);

@@ -74,11 +74,6 @@ public final class RowTable {
       return id;
     }
 
-    /** The row as it is now. */
-    StoredRow row() {
-      return row;
-    }
-
     private long sizeBytes() {
       // BlockWrites counts what is written of a split value.
       return ENTRY_BYTES

@@ -9,6 +9,7 @@ import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.collection.PackRecord;
 import io.cartwheel.cluster.kit.OneShard;
+import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
@@ -78,7 +79,8 @@ class VersionTableTest {
   void anItemOfAList_isNeitherKept_norTakenForItsKey() {
     StoredRow ofKey = shard.overwritten(StoredRow.ABSENT, "key");
     StoredRow ofElement = shard.overwritten(StoredRow.ABSENT, "element");
-    ElementId element = new ElementId(new byte[] {'k'}, ElementKind.ITEM.stored(new byte[] {'e'}));
+    ElementId element =
+        TestUpdates.element(new byte[] {'k'}, ElementKind.ITEM.stored(new byte[] {'e'}));
     put(table, OneShard.key("k"), ofKey);
     put(table, element, ofElement);
     assertEquals(

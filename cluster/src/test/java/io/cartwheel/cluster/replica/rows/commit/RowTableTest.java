@@ -7,7 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.OneShard;
-import io.cartwheel.cluster.replica.rows.cache.RowCache;
+import io.cartwheel.cluster.kit.TestUpdates;
+import io.cartwheel.cluster.replica.rows.cache.RowCaches;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.WriteBatch;
@@ -22,7 +23,7 @@ class RowTableTest {
 
   @Test
   void rowThatIsReadStays_othersGo() {
-    RowTable table = new RowTable(new WriteBatch(), new RowCache(MAX_BYTES, 0));
+    RowTable table = new RowTable(new WriteBatch(), RowCaches.ofOnlyShard(MAX_BYTES, 0));
     for (int i = 1; i <= 5_000; i++) {
       table.keep(OneShard.key("k" + i), StoredRow.ABSENT);
       assertEquals(StoredRow.ABSENT, table.find(OneShard.key("k1")), "after " + i);
@@ -33,7 +34,7 @@ class RowTableTest {
 
   @Test
   void absenceOfAnElement_isNotKept_sinceAPackCouldGainIt() {
-    RowTable table = new RowTable(new WriteBatch(), new RowCache(MAX_BYTES, 0));
+    RowTable table = new RowTable(new WriteBatch(), RowCaches.ofOnlyShard(MAX_BYTES, 0));
     ElementId element = ElementId.of(OneShard.key("k"), new byte[] {1});
     table.keep(element, StoredRow.ABSENT);
     assertNull(table.find(element));
@@ -41,7 +42,7 @@ class RowTableTest {
 
   @Test
   void rowTooLarge_isHereUntilItIsCommitted() {
-    RowTable table = new RowTable(new WriteBatch(), new RowCache(MAX_BYTES, 0));
+    RowTable table = new RowTable(new WriteBatch(), RowCaches.ofOnlyShard(MAX_BYTES, 0));
     table.keep(OneShard.key("k"), StoredRow.ABSENT);
     StoredRow large = shard.overwritten(StoredRow.ABSENT, "x".repeat(2_000));
     table.stage(OneShard.key("k"), large);
@@ -53,7 +54,7 @@ class RowTableTest {
 
   @Test
   void stagedRowsStay_howeverMuchElseIsRead() {
-    RowTable table = new RowTable(new WriteBatch(), new RowCache(MAX_BYTES, 0));
+    RowTable table = new RowTable(new WriteBatch(), RowCaches.ofOnlyShard(MAX_BYTES, 0));
     for (int i = 0; i < 200; i++) {
       table.stage(OneShard.key("s" + i), StoredRow.ABSENT);
     }
@@ -71,10 +72,10 @@ class RowTableTest {
 
   @Test
   void keyAndElement_areTwoRows() {
-    RowTable table = new RowTable(new WriteBatch(), new RowCache(MAX_BYTES, 0));
+    RowTable table = new RowTable(new WriteBatch(), RowCaches.ofOnlyShard(MAX_BYTES, 0));
     StoredRow ofKey = shard.overwritten(StoredRow.ABSENT, "key");
     StoredRow ofElement = shard.overwritten(StoredRow.ABSENT, "element");
-    ElementId element = new ElementId(new byte[] {'k'}, new byte[] {'e'});
+    ElementId element = TestUpdates.element(new byte[] {'k'}, new byte[] {'e'});
     table.keep(OneShard.key("k"), ofKey);
     table.keep(element, ofElement);
     assertEquals(ofKey, table.find(OneShard.key("k")));
@@ -86,7 +87,7 @@ class RowTableTest {
   void whatIsThere_isWhatCameLast() {
     SplittableRandom random = new SplittableRandom(5);
     for (long maxBytes : new long[] {0, 300, MAX_BYTES, 400_000}) {
-      RowTable table = new RowTable(new WriteBatch(), new RowCache(maxBytes, 0));
+      RowTable table = new RowTable(new WriteBatch(), RowCaches.ofOnlyShard(maxBytes, 0));
       Map<String, StoredRow> last = new HashMap<>();
       int found = 0;
       int known = 0;
