@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 @Tag("packaging")
 class DebianPackageTest {
-  private static final String UNIT = "/lib/systemd/system/cartwheel.service";
+  private static final String UNIT = "/usr/lib/systemd/system/cartwheel.service";
   private static final String SETTINGS = "/etc/cartwheel/cartwheel.conf";
   private static final String APT =
       "DEBIAN_FRONTEND=noninteractive apt-get -qy --no-install-recommends ";
@@ -51,6 +51,12 @@ class DebianPackageTest {
   @Test
   void nativeLibraries_areOnlyThoseOfLinux() throws Exception {
     Distribution.assertOnlyLinuxLibraries(debian.file("/usr/share/cartwheel/lib"));
+  }
+
+  @Test
+  void files_areBelowUsrAndEtc() throws Exception {
+    assertEquals(
+        "etc\nusr", debian.shell("dpkg -L cartwheel | cut -d / -f 2 | grep -vxF . | sort -u"));
   }
 
   @Test
@@ -104,6 +110,7 @@ class DebianPackageTest {
             "cartwheel-gateway.service",
             "cartwheel-gateway.socket",
             "cartwheel-backup.service",
+            "cartwheel-backup-daily.service",
             "cartwheel-backup.timer"));
     // Exposure from 0 to 100; a unit without any hardening has 96.
     Job.run(
