@@ -1,5 +1,6 @@
 package io.cartwheel.server;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -17,6 +18,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import java.util.concurrent.Callable;
+import io.cartwheel.server.backup.RingPart;
 
 @Tag("long")
 @Tag("backup")
@@ -48,6 +53,35 @@ class OverwritingRestoreTest extends BackupFixture {
     assertEquals("[old]", ask(node, "LRANGE a:list 0 -1"));
     assertEquals(Set.of("x", "y"), siblings(node, "a:twins"));
     assertTrue(notes.toString().contains("counters and fencing tokens"), notes::toString);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"cart:1", "cart:*", ""})
+  void keyName_selectsOnlyThatKey_inEveryMode(String name) throws Exception {
+    RedisConnection node = node();
+    node.call("MSET", name, "old", name + "0", "old");
+    create(node);
+    node.call("MSET", name, "new", name + "0", "new", name + "1", "new");
+    Callable<String> values =
+        () ->
+            Replies.strings(node.call("MGET", name, name + "0", name + "1")).stream()
+                .map(value -> new String(value, UTF_8))
+                .collect(Collectors.joining(" "));
+
+    assertThrows(IOException.class, () -> restore(node, oneKey(Mode.EMPTY, name)));
+    assertEquals(1, restore(node, oneKey(Mode.MERGE, name)).kept());
+    for (Mode mode : List.of(Mode.OVERWRITE, Mode.REPLACE, Mode.EMPTY)) {
+      node.call(mode == Mode.EMPTY ? new Object[] {"DEL", name} : new Object[] {"SET", name, "new"});
+
+      assertEquals(1, restore(node, oneKey(mode, name)).written(), mode.name());
+
+      assertEquals("old new new", values.call(), mode.name());
+    }
+  }
+
+  private static RestoreOptions oneKey(Mode mode, String name) {
+    return new RestoreOptions(
+        mode, bytes(name), only(), Set.of(), false, RingPart.WHOLE, false, true);
   }
 
   @Test

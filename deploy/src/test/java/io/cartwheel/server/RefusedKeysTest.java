@@ -266,7 +266,7 @@ class RefusedKeysTest extends BackupFixture {
   }
 
   private static RestoreOptions skippingUnfit(Mode mode) {
-    return new RestoreOptions(mode, bytes(""), only(), Set.of(), false, RingPart.WHOLE, true);
+    return new RestoreOptions(mode, bytes(""), only(), Set.of(), false, RingPart.WHOLE, true, false);
   }
 
   private int dryRun(RedisConnection node, Mode mode) throws IOException {

@@ -40,6 +40,7 @@ record BackupSelection(SegmentReader segments, RestoreOptions options) {
             + " "
             + options.databases()
             + Arrays.toString(options.prefix())
+            + (options.isOneKey() ? " key" : "")
             + (options.part().isWhole() ? "" : " parts=" + options.part().count());
     return manifest().id() + "/" + Chunk.sha256(what.getBytes(StandardCharsets.UTF_8));
   }

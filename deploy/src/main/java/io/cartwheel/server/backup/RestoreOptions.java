@@ -13,6 +13,7 @@ import java.util.SortedSet;
  * @param resumes whether it continues an interrupted restore
  * @param part of the ring, if several processes share the restore
  * @param skipsUnfit whether it deletes or overwrites keys although some of the backup do not fit
+ * @param isOneKey whether the prefix is the whole name of the only key to restore
  */
 public record RestoreOptions(
     Mode mode,
@@ -21,7 +22,8 @@ public record RestoreOptions(
     Set<Kind> skipped,
     boolean resumes,
     RingPart part,
-    boolean skipsUnfit) {
+    boolean skipsUnfit,
+    boolean isOneKey) {
   /** What becomes of the keys that the target has, as far as they are selected. */
   public enum Mode {
     /** There must be none. */
@@ -60,11 +62,11 @@ public record RestoreOptions(
       Set<Kind> skipped,
       boolean resumes,
       RingPart part) {
-    this(mode, prefix, databases, skipped, resumes, part, false);
+    this(mode, prefix, databases, skipped, resumes, part, false, false);
   }
 
   public RestoreOptions forPart(RingPart other) {
-    return new RestoreOptions(mode, prefix, databases, skipped, resumes, other, skipsUnfit);
+    return new RestoreOptions(mode, prefix, databases, skipped, resumes, other, skipsUnfit, isOneKey);
   }
 
   /**
@@ -77,7 +79,7 @@ public record RestoreOptions(
 
   /** Whether all parts together select every key. */
   boolean selectsAll() {
-    return prefix.length == 0 && databases.isEmpty();
+    return !isOneKey && prefix.length == 0 && databases.isEmpty();
   }
 
   boolean selects(int database) {
@@ -86,7 +88,7 @@ public record RestoreOptions(
 
   boolean selects(int database, byte[] key) {
     return selects(database)
-        && key.length >= prefix.length
+        && (isOneKey ? key.length == prefix.length : key.length >= prefix.length)
         && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length)
         && part.includes(key);
   }

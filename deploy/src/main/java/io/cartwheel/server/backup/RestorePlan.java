@@ -39,7 +39,8 @@ final class RestorePlan {
   Start make() throws IOException {
     if (!options.selectsAll() && selection.first(any -> true) == null) {
       listener.note(
-          "warning: the selection by --prefix and --db matches no key of "
+          "warning: the selection by "
+ + (options.isOneKey() ? "--key-name" : "--prefix") + " and --db matches no key of "
               + (options.part().isWhole() ? "the backup" : "this part"));
     }
     requireFit(selection.manifest());

@@ -77,7 +77,7 @@ record RestorePosition(
     String mismatch() {
       return "the target's unfinished restore is of another backup, or has other options: it is of "
           + job.substring(0, Math.max(0, job.indexOf('/')))
-          + "; compare --prefix, --db, the number of parts, and --merge, --replace or --overwrite";
+          + "; compare --prefix, --key-name, --db, the number of parts, and --merge, --replace or --overwrite";
     }
   }
 

@@ -126,6 +126,12 @@ final class TargetKeys {
     RingPart part = options.part();
     for (int database : databases()) {
       target.select(database);
+      if (options.isOneKey()) {
+        if (!visitor.visit(database, namedKey())) {
+          return false;
+        }
+        continue;
+      }
       long cursor = (long) part.firstSlot() << CURSOR_SHIFT;
       do {
         List<Reply> page =
@@ -139,6 +145,14 @@ final class TargetKeys {
       } while (cursor != 0 && cursor >>> CURSOR_SHIFT < part.endSlot());
     }
     return true;
+  }
+
+  /** The one selected key, if the present database has it. A scan would read all other keys too. */
+  private List<byte[]> namedKey() throws IOException {
+    byte[] key = options.prefix();
+    boolean exists =
+        options.part().includes(key) && Replies.number(Retries.call(target, "EXISTS", key)) > 0;
+    return exists ? List.of(key) : List.of();
   }
 
   /** Not from INFO keyspace, which shows none when the keys cannot be counted. */

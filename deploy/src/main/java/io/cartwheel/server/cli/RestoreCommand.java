@@ -75,6 +75,13 @@ final class RestoreCommand implements Callable<Integer> {
       description = "Only the keys that begin with this, and nothing but keys.")
   private String prefix = "";
 
+  // --key is the private key of a client certificate, as in redis-cli.
+  @Option(
+      names = "--key-name",
+      paramLabel = "NAME",
+      description = "Only the key with exactly this name, in each selected database.")
+  private List<String> keyNames = new ArrayList<>();
+
   @Option(
       names = "--db",
       paramLabel = "N",
@@ -170,21 +177,28 @@ final class RestoreCommand implements Callable<Integer> {
       throw UserError.usage("restore: a backup's ID and --cluster exclude each other");
     } else if (id != null && before != null) {
       throw UserError.usage("restore: a backup's ID and --before exclude each other");
+    } else if (!keyNames.isEmpty() && !prefix.isEmpty()) {
+      throw UserError.usage("restore: --key-name and --prefix exclude each other");
+    } else if (keyNames.size() > 1) {
+      throw UserError.usage("restore: --key-name selects one key; run a restore for each");
     }
     BackupChoice choice =
         before == null
             ? null
             : new BackupChoice(before, ZonedDateTime.now(NeutralLocale.machineZone()));
-    UserError.requireDecoded("option --prefix", prefix);
+    boolean isOneKey = !keyNames.isEmpty();
+    String selection = isOneKey ? keyNames.get(0) : prefix;
+    UserError.requireDecoded(isOneKey ? "option --key-name" : "option --prefix", selection);
     RestoreOptions options =
         new RestoreOptions(
             mode(),
-            prefix.getBytes(UTF_8),
+            selection.getBytes(UTF_8),
             new TreeSet<>(databases),
             Set.copyOf(skipped),
             resumes,
             part,
-            skipsUnfit);
+            skipsUnfit,
+ isOneKey);
     BackupOutput output = new BackupOutput();
     if (prefix.endsWith("*")) {
       output.note("warning: --prefix is no pattern, so its * matches only a *");
