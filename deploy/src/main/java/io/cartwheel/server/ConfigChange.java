@@ -1,6 +1,7 @@
 package io.cartwheel.server;
 
 import io.cartwheel.resp.command.ServerConfig.Refusal;
+import io.cartwheel.server.settings.LiveSettings;
 import io.cartwheel.server.settings.ConfigValues;
 import io.cartwheel.server.settings.Setting;
 import java.nio.charset.StandardCharsets;
@@ -32,7 +33,7 @@ final class ConfigChange {
         }
         continue;
       }
-      if (ConfigNames.CHANGEABLE.contains(name) || ConfigNames.isSlowToSet(name)) {
+      if (LiveSettings.ALL.contains(name) || ConfigNames.isSlowToSet(name)) {
         Setting setting = ConfigNames.setting(name);
         value = ConfigValues.ownSpelling(setting, value);
         String wrong = ConfigValues.wrong(setting, value);

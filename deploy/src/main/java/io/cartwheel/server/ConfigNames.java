@@ -1,6 +1,7 @@
 package io.cartwheel.server;
 
 import io.cartwheel.resp.command.EncodingLimits;
+import io.cartwheel.server.settings.LiveSettings;
 import io.cartwheel.server.settings.ConfigValues;
 import io.cartwheel.server.settings.SecuritySettings;
 import io.cartwheel.server.settings.Setting;
@@ -16,31 +17,7 @@ import java.util.stream.Stream;
 final class ConfigNames {
   private static final String IMMUTABLE = "can't set immutable config";
 
-  /** Settings of ours that CONFIG SET takes. */
-  static final List<String> CHANGEABLE =
-      withEncodingLimits(
-          "acl-pubsub-default",
-          "acllog-max-len",
-          "busy-reply-threshold",
-          "client-output-buffer-limit",
-          "client-query-buffer-limit",
-          "clients.max-memory",
-          "clients.stall-timeout",
-          "latency-monitor-threshold",
-          "maxclients",
-          "notify-keyspace-events",
-          "proto-max-bulk-len",
-          "protected-mode",
-          "requirepass",
-          "resp.redis-version",
-          "slowlog-log-slower-than",
-          "slowlog-max-len",
-          "tcp-keepalive",
-          "timeout",
-          "tracking-table-max-keys",
-          "transfer.max-rate");
-
-  /** Those of them that are numbers, and concern nothing here. */
+  /** The live settings that are numbers, and concern nothing here. */
   static final List<String> NUMBERS =
       withEncodingLimits(
           "acllog-max-len",
@@ -124,7 +101,7 @@ final class ConfigNames {
 
   /** Whether CONFIG SET can give the setting another value. */
   static boolean isMutable(String name) {
-    return CHANGEABLE.contains(ownName(name)) || isSlowToSet(name) || KEPT.contains(name);
+    return LiveSettings.ALL.contains(ownName(name)) || isSlowToSet(name) || KEPT.contains(name);
   }
 
   /** Whether a value that CONFIG SET is given means the same as one that CONFIG GET shows. */

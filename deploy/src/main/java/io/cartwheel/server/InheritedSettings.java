@@ -3,6 +3,7 @@ package io.cartwheel.server;
 import io.cartwheel.cluster.ring.ClusterLimits;
 import io.cartwheel.resp.command.EncodingLimits;
 import io.cartwheel.resp.push.EventFilter;
+import io.cartwheel.server.settings.LiveSettings;
 import io.cartwheel.server.settings.ConfigValues;
 import io.cartwheel.server.settings.Setting;
 import io.cartwheel.server.settings.SettingTable;
@@ -23,25 +24,13 @@ import org.slf4j.LoggerFactory;
 final class InheritedSettings {
   static final String EVENTS = "notify-keyspace-events";
 
-  /** The live settings that change replies. A gateway also inherits the cluster-wide ones. */
-  static final List<String> LIVE =
-      Stream.concat(
-              Stream.of(
-                  EVENTS,
-                  "acl-pubsub-default",
-                  "busy-reply-threshold",
-                  "proto-max-bulk-len",
-                  "resp.redis-version"),
-              EncodingLimits.NAMES.stream())
-          .toList();
-
   /** A gateway needs the first two to connect, and has no site port. */
   private static final Set<String> NEVER =
       Set.of("cluster.name", "cluster.partitions", "site.name");
 
   static final List<String> NAMES =
       Stream.concat(
-              LIVE.stream(),
+              LiveSettings.INHERITED.stream(),
               SettingTable.ALL.stream().filter(Setting::clusterWide).map(Setting::name))
           .filter(name -> !NEVER.contains(name))
           .toList();

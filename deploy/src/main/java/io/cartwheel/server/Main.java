@@ -46,7 +46,7 @@ public final class Main {
     }
     SettingSources sources = new SettingSources();
     settings.forEach((name, value) -> sources.addOverride(name + "=" + value));
-    Settings checked = new Settings(sources.texts());
+    Settings checked = sources.toSettings();
     prepareExit(checked);
     return Server.start(checked, "")::close;
   }
@@ -67,7 +67,7 @@ public final class Main {
 
   private static List<String> checkNode(String file, List<String> overrides, boolean isStopped) {
     SettingSources sources = readSources(file, overrides);
-    Settings settings = new Settings(sources.texts());
+    Settings settings = sources.toSettings();
     UnpackDirectory.chooseOutsideData();
     DryRun.check(settings);
     if (isStopped) {
@@ -88,11 +88,11 @@ public final class Main {
         new SettingsWatch(sources.texts(), () -> readSources(file, overrides).texts());
     Supervisor supervisor =
         new Supervisor(
-            () -> new Settings(readSources(file, overrides).texts()),
+            () -> readSources(file, overrides).toSettings(),
             file,
             () -> readSources(file, overrides).texts().getOrDefault(SecuritySettings.SECRET, ""),
             watch);
-    Settings settings = new Settings(sources.texts());
+    Settings settings = sources.toSettings();
     prepareExit(settings);
     Runtime.getRuntime().addShutdownHook(new Thread(supervisor::onShutdown, "stop"));
     try {
@@ -112,7 +112,7 @@ public final class Main {
 
   private static Salvager.Result salvage(
       String file, List<String> overrides, Salvage.Mode mode, boolean isDryRun) {
-    Settings settings = new Settings(readSources(file, overrides).texts());
+    Settings settings = readSources(file, overrides).toSettings();
     NodeSalvage salvage = new NodeSalvage(settings);
     prepareExit(settings);
     Thread onSignal = new Thread(() -> ProcessExit.halt(ProcessExit.TERMINATED), "stop");

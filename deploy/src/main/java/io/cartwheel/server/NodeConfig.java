@@ -11,6 +11,7 @@ import io.cartwheel.resp.command.EncodingLimits;
 import io.cartwheel.resp.command.OutputLimits;
 import io.cartwheel.resp.command.ServerConfig;
 import io.cartwheel.resp.push.EventFilter;
+import io.cartwheel.server.settings.LiveSettings;
 import io.cartwheel.server.settings.ConfigFile;
 import io.cartwheel.server.settings.Settings;
 import java.io.IOException;
@@ -180,7 +181,7 @@ final class NodeConfig implements ServerConfig {
   @Override
   public SortedMap<String, String> inheritable() {
     SortedMap<String, String> values = new TreeMap<>(all());
-    values.keySet().retainAll(InheritedSettings.LIVE);
+    values.keySet().retainAll(LiveSettings.INHERITED);
     return values;
   }
 
@@ -362,7 +363,7 @@ final class NodeConfig implements ServerConfig {
       return "The server is running without a config file";
     }
     Map<String, String> kept = new TreeMap<>(changed);
-    kept.keySet().retainAll(ConfigNames.CHANGEABLE);
+    kept.keySet().retainAll(LiveSettings.ALL);
     kept.putAll(security.settings().changes());
     kept.computeIfPresent("client-output-buffer-limit", (name, value) -> outputLimits.toString());
     if (passwordChanged) {
@@ -387,6 +388,11 @@ final class NodeConfig implements ServerConfig {
     String atNextStart =
         Objects.requireNonNullElse(savedEvents, inherited.text(InheritedSettings.EVENTS));
     return !new EventFilter(atNextStart).covers(keyspaceEvents);
+  }
+
+  @Override
+  public List<String> overridden() {
+    return settings.overridden().stream().filter(ConfigNames::isMutable).sorted().toList();
   }
 
   @Override

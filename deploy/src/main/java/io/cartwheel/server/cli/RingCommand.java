@@ -118,6 +118,7 @@ final class RingCommand implements Callable<Integer> {
     }
     System.out.println(RingWords.onlyRead(words) ? answer(client) : answerToChange(client));
     KeyspaceNotes.afterChange(node, words);
+    NewcomerNotes.afterChange(node, client, words);
     // Only the member that has taken a change is sure to know of it, so no other is asked.
     if (waits) {
       if (words.get(0).equalsIgnoreCase("keyspace")) {

@@ -7,6 +7,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.HashSet;
 import java.util.TreeMap;
 
 /**
@@ -18,11 +20,17 @@ public final class SettingSources {
   public static final String TOOL_VARIABLE_PREFIX = EnvironmentSettings.TOOL_PREFIX;
 
   private final Map<String, String> texts = new TreeMap<>();
+  private final Set<String> overridden = new HashSet<>();
   private final List<String> warnings = new ArrayList<>();
 
   /** Texts by path below {@code cartwheel.}, quoted as in HOCON; in order of paths. */
   public Map<String, String> texts() {
     return texts;
+  }
+
+  /** Checks the texts, as {@link Settings#Settings(Map)} does. */
+  public Settings toSettings() {
+    return new Settings(texts, overridden);
   }
 
   /** What was ignored, or is probably a mistake; a line each. */
@@ -37,7 +45,7 @@ public final class SettingSources {
 
   /** Takes environment variables, as {@link EnvironmentSettings#read} does. */
   public void addEnvironment(Map<String, String> environment) {
-    texts.putAll(EnvironmentSettings.read(environment, warnings::add));
+    EnvironmentSettings.read(environment, warnings::add).forEach(this::override);
   }
 
   /**
@@ -61,6 +69,11 @@ public final class SettingSources {
     if (path.get(0).equals(FileSettings.ROOT) && path.size() > 1) {
       path.remove(0);
     }
-    texts.put(ConfigUtil.joinPath(path), assignment.substring(equals + 1));
+    override(ConfigUtil.joinPath(path), assignment.substring(equals + 1));
+  }
+
+  private void override(String path, String text) {
+    texts.put(path, text);
+    overridden.add(path);
   }
 }

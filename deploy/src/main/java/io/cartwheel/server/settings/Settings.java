@@ -11,6 +11,7 @@ import io.cartwheel.server.support.UserError;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class Settings {
   private final Map<String, Object> values = new HashMap<>();
   private final Map<String, String> texts;
+  private final Set<String> overridden;
   private final EngineChoice engines;
   private final Keyspaces keyspaces;
 
@@ -28,6 +30,11 @@ public final class Settings {
    *     allowed
    */
   public Settings(Map<String, String> given) {
+    this(given, Set.of());
+  }
+
+  Settings(Map<String, String> given, Set<String> overridden) {
+    this.overridden = Set.copyOf(overridden);
     this.texts = GatewaySettings.adapt(given);
     for (Setting setting : SettingTable.ALL) {
       values.put(setting.name(), setting.parse(setting.defaultText()));
@@ -67,7 +74,12 @@ public final class Settings {
   public Settings with(String name, String text) {
     Map<String, String> changed = new TreeMap<>(texts);
     changed.put(name, text);
-    return new Settings(changed);
+    return new Settings(changed, overridden);
+  }
+
+  /** The paths that a variable or an option has given, which win over the file. */
+  public Set<String> overridden() {
+    return overridden;
   }
 
   public String text(String name) {

@@ -141,6 +141,9 @@ public interface ServerConfig {
   /** Whether a restart would turn off keyspace events that CONFIG SET has turned on. */
   boolean hasUnsavedEvents();
 
+  /** The live settings that the next start takes from elsewhere than the rewritten file. */
+  List<String> overridden();
+
   /** Whether a restart would undo a change of {@code cluster.secret}. */
   boolean hasUnsavedSecret();
 

@@ -102,6 +102,11 @@ public class FakeConfig implements ServerConfig {
   }
 
   @Override
+  public List<String> overridden() {
+    return List.of();
+  }
+
+  @Override
   public boolean hasUnsavedEvents() {
     return false;
   }
