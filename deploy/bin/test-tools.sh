@@ -8,8 +8,8 @@ redis_version=7.4.7
 kvrocks_version=2.14.0
 etcd_version=3.4.16
 
-# The release whose Debian package SystemdClusterTest upgrades: 1.5.0.
-previous_release=6ad1c3c3bb9255bac82f9f13fc6a26654c7e999b
+# The release whose Debian package SystemdClusterTest upgrades: 1.6.0.
+previous_release=404f66e5c3c379ad8196eba9c948077b3111e704
 
 find_jdk() { # major
   local candidate

@@ -1,8 +1,8 @@
 package io.cartwheel.server;
 
 import io.cartwheel.resp.command.ServerConfig.Refusal;
-import io.cartwheel.server.settings.LiveSettings;
 import io.cartwheel.server.settings.ConfigValues;
+import io.cartwheel.server.settings.LiveSettings;
 import io.cartwheel.server.settings.Setting;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;

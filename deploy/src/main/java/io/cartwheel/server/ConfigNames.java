@@ -1,8 +1,8 @@
 package io.cartwheel.server;
 
 import io.cartwheel.resp.command.EncodingLimits;
-import io.cartwheel.server.settings.LiveSettings;
 import io.cartwheel.server.settings.ConfigValues;
+import io.cartwheel.server.settings.LiveSettings;
 import io.cartwheel.server.settings.SecuritySettings;
 import io.cartwheel.server.settings.Setting;
 import io.cartwheel.server.settings.SettingTable;

@@ -1,10 +1,9 @@
 package io.cartwheel.server;
 
 import io.cartwheel.cluster.ring.ClusterLimits;
-import io.cartwheel.resp.command.EncodingLimits;
 import io.cartwheel.resp.push.EventFilter;
-import io.cartwheel.server.settings.LiveSettings;
 import io.cartwheel.server.settings.ConfigValues;
+import io.cartwheel.server.settings.LiveSettings;
 import io.cartwheel.server.settings.Setting;
 import io.cartwheel.server.settings.SettingTable;
 import io.cartwheel.server.settings.Settings;

@@ -8,20 +8,20 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.server.backup.Counts;
 import io.cartwheel.server.backup.RestoreOptions;
 import io.cartwheel.server.backup.RestoreOptions.Mode;
+import io.cartwheel.server.backup.RingPart;
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.Replies;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import java.util.concurrent.Callable;
-import io.cartwheel.server.backup.RingPart;
 
 @Tag("long")
 @Tag("backup")
@@ -71,7 +71,8 @@ class OverwritingRestoreTest extends BackupFixture {
     assertThrows(IOException.class, () -> restore(node, oneKey(Mode.EMPTY, name)));
     assertEquals(1, restore(node, oneKey(Mode.MERGE, name)).kept());
     for (Mode mode : List.of(Mode.OVERWRITE, Mode.REPLACE, Mode.EMPTY)) {
-      node.call(mode == Mode.EMPTY ? new Object[] {"DEL", name} : new Object[] {"SET", name, "new"});
+      node.call(
+          mode == Mode.EMPTY ? new Object[] {"DEL", name} : new Object[] {"SET", name, "new"});
 
       assertEquals(1, restore(node, oneKey(mode, name)).written(), mode.name());
 

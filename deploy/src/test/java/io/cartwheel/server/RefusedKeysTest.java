@@ -266,7 +266,8 @@ class RefusedKeysTest extends BackupFixture {
   }
 
   private static RestoreOptions skippingUnfit(Mode mode) {
-    return new RestoreOptions(mode, bytes(""), only(), Set.of(), false, RingPart.WHOLE, true, false);
+    return new RestoreOptions(
+        mode, bytes(""), only(), Set.of(), false, RingPart.WHOLE, true, false);
   }
 
   private int dryRun(RedisConnection node, Mode mode) throws IOException {

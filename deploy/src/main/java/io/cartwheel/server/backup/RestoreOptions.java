@@ -66,7 +66,8 @@ public record RestoreOptions(
   }
 
   public RestoreOptions forPart(RingPart other) {
-    return new RestoreOptions(mode, prefix, databases, skipped, resumes, other, skipsUnfit, isOneKey);
+    return new RestoreOptions(
+        mode, prefix, databases, skipped, resumes, other, skipsUnfit, isOneKey);
   }
 
   /**

@@ -40,7 +40,8 @@ final class RestorePlan {
     if (!options.selectsAll() && selection.first(any -> true) == null) {
       listener.note(
           "warning: the selection by "
- + (options.isOneKey() ? "--key-name" : "--prefix") + " and --db matches no key of "
+              + (options.isOneKey() ? "--key-name" : "--prefix")
+              + " and --db matches no key of "
               + (options.part().isWhole() ? "the backup" : "this part"));
     }
     requireFit(selection.manifest());

@@ -139,7 +139,8 @@ public final class Cli {
    * script with an unset variable must not take the help for success.
    */
   private static boolean isShortHelp(Callable<Integer> subcommand, List<String> args) {
-    int actions = subcommand instanceof BackupCommand || subcommand instanceof ConfigCommand ? 1 : 0;
+    int actions =
+        subcommand instanceof BackupCommand || subcommand instanceof ConfigCommand ? 1 : 0;
     return !args.isEmpty() && args.size() <= actions + 1 && args.get(args.size() - 1).equals("-h");
   }
 

@@ -68,7 +68,9 @@ final class ConfigCommand implements Callable<Integer> {
     survey
         .silentMembers()
         .forEach((name, reason) -> System.err.println(name + ": not reached (" + reason + ")"));
-    survey.silentGateways().forEach(name -> System.err.println("gateway " + name + ": not reached"));
+    survey
+        .silentGateways()
+        .forEach(name -> System.err.println("gateway " + name + ": not reached"));
     return survey.silentMembers().isEmpty();
   }
 

@@ -39,7 +39,9 @@ final class ConfigListing {
       nodes()
           .flatMap(node -> Stream.ofNullable(node.values().get(name)))
           .distinct()
-          .map(value -> new Row(name, value, with(members, name, value), with(gateways, name, value)))
+          .map(
+              value ->
+                  new Row(name, value, with(members, name, value), with(gateways, name, value)))
           .forEach(rows::add);
     }
   }
@@ -55,7 +57,8 @@ final class ConfigListing {
             .filter(new GlobPattern(pattern.getBytes(UTF_8), true)::matches)
             .toList();
     if (names.isEmpty()) {
-      throw UserError.usage("no setting matches '" + pattern + "'; cartwheel config get '*' lists all");
+      throw UserError.usage(
+          "no setting matches '" + pattern + "'; cartwheel config get '*' lists all");
     }
     return names;
   }

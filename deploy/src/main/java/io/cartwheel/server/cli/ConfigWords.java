@@ -26,7 +26,8 @@ final class ConfigWords {
 
   static List<String> patterns(List<String> words) {
     if (words.isEmpty()) {
-      throw UserError.usage("config get: no setting given; allowed: names, or patterns such as '*'");
+      throw UserError.usage(
+          "config get: no setting given; allowed: names, or patterns such as '*'");
     }
     List<String> patterns = words.stream().map(word -> word.toLowerCase(Locale.ROOT)).toList();
     for (String name : patterns) {

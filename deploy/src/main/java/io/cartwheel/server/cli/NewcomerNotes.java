@@ -32,8 +32,7 @@ final class NewcomerNotes {
     try {
       for (Map<String, String> line : Replies.pairs(member.text("RING", "NODES"))) {
         Address address = Address.parse(line.getOrDefault("resp", ""));
-        if (address != null
-            && "waiting".equals(line.get("status"))) {
+        if (address != null && "waiting".equals(line.get("status"))) {
           try (NodeClient newcomer = node.connect(address)) {
             compare(String.valueOf(line.get("name")), liveSettings(newcomer), liveSettings(member));
           }

@@ -198,7 +198,7 @@ final class RestoreCommand implements Callable<Integer> {
             resumes,
             part,
             skipsUnfit,
- isOneKey);
+            isOneKey);
     BackupOutput output = new BackupOutput();
     if (prefix.endsWith("*")) {
       output.note("warning: --prefix is no pattern, so its * matches only a *");

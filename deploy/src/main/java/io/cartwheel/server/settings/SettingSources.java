@@ -5,10 +5,10 @@ import com.typesafe.config.ConfigUtil;
 import io.cartwheel.server.support.UserError;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.HashSet;
 import java.util.TreeMap;
 
 /**
