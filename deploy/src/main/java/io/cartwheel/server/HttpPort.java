@@ -15,6 +15,7 @@ import io.cartwheel.server.http.Router;
 import io.cartwheel.server.monitoring.Health;
 import io.cartwheel.server.monitoring.MetricsEndpoint;
 import io.cartwheel.server.settings.BindAddress;
+import io.cartwheel.server.settings.SettingTable;
 import io.cartwheel.server.settings.Settings;
 import io.cartwheel.server.support.Address;
 import java.io.IOException;
@@ -73,7 +74,7 @@ final class HttpPort implements AutoCloseable {
         new Router(new AccessPolicy(new HttpUsers(services.acl(), commands), hostNames(settings)));
     Health.addProbes(router, node.ring().state());
     new MetricsEndpoint(services).addTo(router);
-    new Console(resp, node.inspector()).addTo(router);
+    new Console(resp, node.inspector(), SettingTable.clusterWideNames()).addTo(router);
     HttpServer server = new HttpServer(router, files.httpConnections(), CLIENT_TIMEOUT);
     for (String host : settings.hosts("http")) {
       listen(server, new Address(host, settings.httpPort()), settings.yes("http.tls") ? tls : null);

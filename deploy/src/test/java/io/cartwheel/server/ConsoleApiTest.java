@@ -289,6 +289,7 @@ class ConsoleApiTest {
             "replicas?key=teamless",
             "key?db=1&key=team:a",
             "cluster",
+            "doctor",
             "ring",
             "slowlog")) {
       assertEquals(403, HttpCall.get(port, "/api/" + path, reader).status(), path);
@@ -300,6 +301,24 @@ class ConsoleApiTest {
         401, HttpCall.get(port, "/", "Authorization: Basic " + base64("reader:x")).status());
     assertTrue(get("/metrics").body().matches("(?s).*acl_denied\\S*auth\\S* 1.*"));
     assertEquals(":2", client.line("DEL team:a teamless"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "-info, 403",
+    "-config|get, 403",
+    "-ring|nodes, 403",
+    "-ring|gateways, 403",
+    "on, 200"
+  })
+  void findings_needEachOfTheDoctorsRights(String rule, int status) throws IOException {
+    String rights = "+info +config|get +ring|nodes +ring|gateways ";
+    assertEquals("+OK", client.line("ACL SETUSER nurse reset on >pw " + rights + rule));
+    String nurse = "Authorization: Basic " + base64("nurse:pw");
+
+    assertEquals(status, HttpCall.get(node.httpPort(), "/api/doctor", nurse).status());
+    JsonObject session = HttpCall.get(node.httpPort(), "/api/session", nurse).json();
+    assertEquals(status == 200, session.get("seesFindings").getAsBoolean());
   }
 
   @Test

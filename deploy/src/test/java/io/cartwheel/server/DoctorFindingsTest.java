@@ -3,10 +3,13 @@ package io.cartwheel.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import com.google.gson.JsonElement;
 import io.netty.pkitesting.X509Bundle;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -51,6 +54,38 @@ class DoctorFindingsTest extends GatewayFixture {
     start(settings);
 
     await(() -> doctor(member), "a gateway or other node at 127.0.0.1 is locked out");
+  }
+
+  @Test
+  void consoleOfEveryNode_hasTheFindingsOfTheCommand() throws Exception {
+    OneNode member = member();
+    OneNode plain = gateway(member, "node.name=plain");
+    OneNode odd = gateway(member, "max-value-size=1MB");
+    configure(odd, certificate(authority("ca"), "127.0.0.1", 1));
+    start(List.of("node.name=new", seedsOf(member)));
+    await(() -> ask(member, "RING NODES"), "status=waiting");
+    assertEquals("OK", ask(member, "SNAPSHOT COMPLETED 1"));
+    await(() -> doctor(member), "(?s)certificate of shop.*max-value-size");
+
+    for (OneNode asked : List.of(member, plain, odd)) {
+      for (String check : List.of("members", "backup", "gateways", "settings")) {
+        await(
+            () -> "expected:" + doctor(asked, check) + "\nshown:" + console(asked, check),
+            "(?s)^expected:(.*)\nshown:\\1$");
+      }
+    }
+  }
+
+  private static String console(OneNode node, String check) throws IOException {
+    JsonElement checkup = HttpCall.get(node.httpPort(), "/api/doctor").json().get("checkup");
+    if (checkup.isJsonNull()) {
+      return "no result yet";
+    }
+    return checkup.getAsJsonObject().getAsJsonArray("findings").asList().stream()
+        .map(JsonElement::getAsJsonObject)
+        .filter(finding -> finding.get("check").getAsString().equals(check))
+        .map(finding -> finding.get("problem").getAsString())
+        .collect(Collectors.joining("\n"));
   }
 
   private String[] peerTls(String authority) throws Exception {

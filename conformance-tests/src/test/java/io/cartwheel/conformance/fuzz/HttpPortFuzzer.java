@@ -65,6 +65,7 @@ public final class HttpPortFuzzer {
         get("/"),
         get("/assets/main.js"),
         get("/api/cluster"),
+        get("/api/doctor"),
         get("/api/ring"),
         get("/api/hotkeys"),
         get("/api/slowlog"),

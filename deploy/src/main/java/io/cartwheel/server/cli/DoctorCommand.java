@@ -7,7 +7,6 @@ import io.cartwheel.server.doctor.Doctor;
 import io.cartwheel.server.doctor.Finding;
 import io.cartwheel.server.doctor.Finding.Severity;
 import io.cartwheel.server.doctor.PrefixCheck;
-import io.cartwheel.server.doctor.SiblingCheck;
 import io.cartwheel.server.doctor.Survey;
 import io.cartwheel.server.support.UserError;
 import java.io.IOException;
@@ -28,7 +27,7 @@ import picocli.CommandLine.Option;
     name = "doctor",
     description = {
       "Check a node and its cluster, and say what to do.",
-      "Asks every member about clocks, descriptors, disk, heap, settings, hints, racks and certificates, and"
+      "Asks every member about clocks, descriptors, disk, heap, settings, hints, racks, certificates and backups, and"
           + " changes nothing. The members relay the reports of their gateways. The exit code is 1 if a check fails; warnings leave it 0.",
       NodeOptions.PASSWORD_HELP
     })
@@ -74,9 +73,8 @@ final class DoctorCommand implements Callable<Integer> {
 
   /** A scan can time out in a cluster with faults, whose other findings matter more. */
   private List<Finding> checkKeyspaces(Survey survey) {
-    List<Finding> findings = new ArrayList<>();
+    List<Finding> findings = new ArrayList<>(Doctor.examineKeyspaces(survey));
     try (NodeClient client = node.connect()) {
-      findings.addAll(SiblingCheck.of(client).observedIn(survey));
       findings.addAll(PrefixCheck.run(client));
     } catch (IOException e) {
       findings.add(

@@ -26,7 +26,13 @@ public final class ReportedKeyspaces {
   private ReportedKeyspaces() {}
 
   public static Keyspaces read(NodeClient node) throws IOException {
-    List<String> items = node.items("CONFIG", "GET", "keyspaces.*");
+    return of(node.items("CONFIG", "GET", "keyspaces.*"));
+  }
+
+  /**
+   * @param items names and values of settings in turn
+   */
+  public static Keyspaces of(List<String> items) throws IOException {
     List<Keyspace> all = new ArrayList<>();
     try {
       for (int i = 0; i + 1 < items.size(); i += 2) {

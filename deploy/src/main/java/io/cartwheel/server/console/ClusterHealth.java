@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Whether the cluster is healthy.
@@ -24,6 +25,9 @@ record ClusterHealth(Level level, String summary, List<String> findings) {
   enum Level {
     @SerializedName("ok")
     OK,
+    /** The nodes report no problem, but the doctor has no result yet. */
+    @SerializedName("neutral")
+    UNKNOWN,
     /** Somebody should act. */
     @SerializedName("warning")
     WARNING,
@@ -46,6 +50,30 @@ record ClusterHealth(Level level, String summary, List<String> findings) {
         own.severity() == Severity.UNAVAILABLE ? Level.CRITICAL : Level.WARNING,
         problems.get(0),
         problems.subList(1, problems.size()));
+  }
+
+  /**
+   * The same with the doctor's verdict. It quotes no finding, because those need further rights.
+   *
+   * @param checkup null while there is none
+   */
+  ClusterHealth judgedBy(@Nullable Checkup checkup) {
+    if (checkup == null) {
+      return level == Level.OK
+          ? new ClusterHealth(
+              Level.UNKNOWN, "All nodes are up; the doctor is checking them.", findings)
+          : this;
+    } else if (checkup.failures() == 0) {
+      return this;
+    }
+    String failures = checkup.failures() + (checkup.failures() == 1 ? " failure." : " failures.");
+    if (level == Level.OK) {
+      return new ClusterHealth(
+          Level.WARNING, "All nodes are up, but the doctor finds " + failures, findings);
+    }
+    List<String> all = new ArrayList<>(findings);
+    all.add("The doctor finds " + failures);
+    return new ClusterHealth(level, summary, all);
   }
 
   /** The same with a finding on each linked site. */

@@ -30,6 +30,7 @@ final class ClusterStatus {
 
   private final Services node;
   private final Reports reports;
+  private final LatestCheckup checkup;
   private final TrafficHistory history = new TrafficHistory();
   private Map<String, HintBacklog> backlogs = Map.of();
   private @Nullable Cluster latest;
@@ -84,7 +85,8 @@ final class ClusterStatus {
     }
   }
 
-  ClusterStatus(Services node, Reports reports) {
+  ClusterStatus(Services node, Reports reports, LatestCheckup checkup) {
+    this.checkup = checkup;
     this.node = node;
     this.reports = reports;
   }
@@ -124,6 +126,7 @@ final class ClusterStatus {
         node.config().databases(),
         keys,
         ClusterHealth.of(nodes, ring.state().snapshot())
+            .judgedBy(checkup.get())
             .with(sites == null ? List.of() : sites.status().links()),
         nodes,
         gateways.stream().map(Gateway::of).toList(),

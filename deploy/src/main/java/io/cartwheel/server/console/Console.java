@@ -9,19 +9,31 @@ import io.cartwheel.server.http.Access;
 import io.cartwheel.server.http.Handler;
 import io.cartwheel.server.http.Request;
 import io.cartwheel.server.http.Router;
+import io.cartwheel.server.http.Visitor;
 import io.cartwheel.server.http.Workers;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The console's routes. */
 public final class Console {
   /** Each holds at most one connection to the node, and one reply. */
   private static final int KEY_THREADS = 2;
 
+  /** The commands by which {@code cartwheel doctor} learns what its findings show. */
+  private static final List<List<String>> DOCTORS_COMMANDS =
+      List.of(
+          List.of("INFO"),
+          List.of("CONFIG", "GET", "*"),
+          List.of("RING", "NODES"),
+          List.of("RING", "GATEWAYS"));
+
   private final Services node;
   private final Inspector inspector;
   private final RespPort port;
+  private final LatestCheckup checkup;
 
   /**
    * Slow commands on keys must delay neither the status nor the page, so each has its own threads.
@@ -31,15 +43,23 @@ public final class Console {
   private final Workers keyWorkers = new Workers("cartwheel-console-keys", KEY_THREADS);
   private final Workers fileWorkers = new Workers("cartwheel-console-files", 1);
 
-  public Console(RespServer resp, Inspector inspector) {
+  /**
+   * @param clusterWide the settings that must be the same on all nodes
+   */
+  public Console(RespServer resp, Inspector inspector, Set<String> clusterWide) {
     this.node = resp.services();
     this.inspector = inspector;
     this.port = new RespPort(resp);
+    this.checkup =
+        new LatestCheckup(
+            () -> Checkup.run(resp.services(), inspector, clusterWide),
+            new Workers("cartwheel-console-doctor", 1),
+            System::nanoTime);
   }
 
   public void addTo(Router router) {
     Reports reports = new Reports(inspector);
-    ClusterStatus status = new ClusterStatus(node, reports);
+    ClusterStatus status = new ClusterStatus(node, reports, checkup);
     KeySearch search = new KeySearch(inspector, port);
     KeyContents contents = new KeyContents(port);
     Replicas replicas = new Replicas(node, inspector);
@@ -49,6 +69,7 @@ public final class Console {
     router.get("/assets/*", Access.DATA, fileWorkers.running(Assets::serve));
     router.get("/api/session", Access.DATA, json(fileWorkers, this::session));
     router.get("/api/cluster", Access.DATA, json(statusWorkers, needing(status::current, "INFO")));
+    router.get("/api/doctor", Access.DATA, json(fileWorkers, this::doctor));
     router.get(
         "/api/ring",
         Access.DATA,
@@ -67,11 +88,24 @@ public final class Console {
   }
 
   /** What the frame around the pages needs to know, and any user may. */
-  record Session(int databases, boolean seesCluster, List<String> types) {}
+  record Session(int databases, boolean seesCluster, boolean seesFindings, List<String> types) {}
 
   private Session session(Request request) {
     List<String> types = DataTypes.ALL.stream().map(DataType::name).toList();
-    return new Session(node.config().databases(), request.visitor().may("INFO"), types);
+    Visitor visitor = request.visitor();
+    boolean seesFindings =
+        DOCTORS_COMMANDS.stream().allMatch(words -> visitor.may(words.toArray()));
+    return new Session(node.config().databases(), visitor.may("INFO"), seesFindings, types);
+  }
+
+  /**
+   * @param checkup null until a run has ended
+   */
+  record DoctorReply(@Nullable Checkup checkup) {}
+
+  private DoctorReply doctor(Request request) {
+    DOCTORS_COMMANDS.forEach(words -> request.visitor().require(words.toArray()));
+    return new DoctorReply(checkup.get());
   }
 
   /** For a page that runs no command: its user must have the right to one that shows the same. */

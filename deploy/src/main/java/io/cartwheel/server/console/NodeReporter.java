@@ -10,13 +10,13 @@ import io.cartwheel.cluster.state.Condition;
 import io.cartwheel.cluster.state.NodeState;
 import io.cartwheel.cluster.transport.frame.TransportMetrics;
 import io.cartwheel.resp.command.CommandTable;
-import io.cartwheel.resp.command.PeerProbe.GatewayReport;
 import io.cartwheel.resp.command.Services;
 import io.cartwheel.resp.command.server.InfoSections;
 import io.cartwheel.resp.metrics.SlowLog;
 import io.cartwheel.server.console.Reports.NodeStatus;
 import io.cartwheel.server.console.Reports.SlowCommand;
 import io.cartwheel.server.console.Reports.StatusReport;
+import io.cartwheel.server.doctor.PeerSurvey;
 import io.cartwheel.server.http.Workers;
 import io.cartwheel.server.migration.report.Status;
 import java.io.File;
@@ -59,18 +59,54 @@ public final class NodeReporter implements Inspector.Reporter {
       inspector.hintCounts(hints -> replyOnWorker(() -> statusReport(hints), reply));
     } else if (name.equals(Reports.SLOW_LOG)) {
       replyOnWorker(this::slowCommands, reply);
-    } else if (name.equals(Reports.GATEWAY)) {
-      replyOnWorker(this::gatewayReport, reply);
+    } else if (name.equals(Reports.DETAILS) && node.ring().isGateway()) {
+      replyOnWorker(() -> details(Map.of()), reply);
+    } else if (name.equals(Reports.DETAILS)) {
+      inspector.hintCounts(hints -> replyOnWorker(() -> details(hints), reply));
+    } else if (name.startsWith(Reports.DETAILS_OF)) {
+      relayDetails(name.substring(Reports.DETAILS_OF.length()), reply);
     } else if (name.equals(Reports.GATEWAY_STATUSES)) {
       relayGatewayStatuses(reply);
     }
   }
 
-  private GatewayReport gatewayReport() {
-    return new GatewayReport(
-        node.ring().self().value(),
+  /** RING GATEWAYS reads this as a {@code GatewayReport}, which has its first three fields. */
+  private PeerSurvey.Report details(Map<NodeName, Long> hintCounts) {
+    RingView ring = node.ring();
+    String paused = yesOrNo(ring.hints().isPaused());
+    List<Map<String, String>> hints = new ArrayList<>();
+    hintCounts.forEach(
+        (target, count) ->
+            hints.add(
+                Map.of("target", target.value(), "count", count.toString(), "paused", paused)));
+    return new PeerSurvey.Report(
+        ring.self().value(),
         InfoSections.fieldsOf(node, "server", "clients", "memory", "ring"),
-        node.config().all());
+        node.config().all(),
+        hints,
+        ring.gateways().stream().map(NodeReporter::line).toList());
+  }
+
+  private static Map<String, String> line(RingView.Gateway gateway) {
+    return Map.of(
+        "name", gateway.member().name().value(),
+        "reachable", yesOrNo(gateway.reachable()),
+        "newest-version", Integer.toString(gateway.newestVersion()));
+  }
+
+  private static String yesOrNo(boolean value) {
+    return value ? "yes" : "no";
+  }
+
+  /** Answers with no bytes if the gateway is unknown or silent. */
+  private void relayDetails(String gateway, Consumer<byte[]> reply) {
+    inspector.reports(
+        Reports.DETAILS,
+        node.ring().gateways().stream()
+            .map(known -> known.member().name())
+            .filter(name -> name.value().equals(gateway))
+            .toList(),
+        answers -> reply.accept(answers.values().stream().findAny().orElse(new byte[0])));
   }
 
   private void relayGatewayStatuses(Consumer<byte[]> reply) {

@@ -33,7 +33,7 @@ public record ReportProbe(Inspector inspector, RingView ring) implements PeerPro
                 .filter(gateway -> gateway.supports(Feature.GATEWAY_REPORTS))
                 .map(gateway -> gateway.member().name())
                 .toList();
-    ask(Reports.GATEWAY, gateways, GatewayReport.class, done);
+    ask(Reports.DETAILS, gateways, GatewayReport.class, done);
   }
 
   private <T> void ask(String report, List<NodeName> nodes, Class<T> type, Consumer<List<T>> done) {

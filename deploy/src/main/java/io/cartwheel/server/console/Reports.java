@@ -21,7 +21,12 @@ import org.jspecify.annotations.Nullable;
 final class Reports {
   static final String STATUS = "status";
   static final String SLOW_LOG = "slowlog";
-  static final String GATEWAY = "gateway";
+
+  /** A node's INFO and settings. Only gateways were asked for these when it got its name. */
+  static final String DETAILS = "gateway";
+
+  /** Followed by a gateway's name: a member relays that gateway's {@link #DETAILS}. */
+  static final String DETAILS_OF = "details-of:";
 
   /** A member collects these for a gateway, which has no link to the other gateways. */
   static final String GATEWAY_STATUSES = "gateway-statuses";

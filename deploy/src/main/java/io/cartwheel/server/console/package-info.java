@@ -6,7 +6,7 @@
  * its user. What no command tells, it gets from all nodes through the cluster's {@code Inspector}.
  * It works only while a page is open, on threads of its own.
  *
- * <p>May import {@code http}, {@code monitoring} and {@code migration.report}. Start with {@link
- * io.cartwheel.server.console.Console}.
+ * <p>May import {@code doctor}, {@code http}, {@code monitoring} and {@code migration.report}.
+ * Start with {@link io.cartwheel.server.console.Console}.
  */
 package io.cartwheel.server.console;

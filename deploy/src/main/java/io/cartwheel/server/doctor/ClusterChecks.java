@@ -9,6 +9,7 @@ import static java.util.stream.Collectors.summingLong;
 import static java.util.stream.Collectors.toList;
 
 import io.cartwheel.cluster.state.Condition;
+import io.cartwheel.server.support.Shell;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -74,14 +75,16 @@ final class ClusterChecks {
       return List.of(
           warning(
               name + " waits to join the ring",
-              "Run cartwheel ring join " + name + " and cartwheel ring commit, or stop the node."));
+              "Run cartwheel ring join "
+                  + Shell.quote(name)
+                  + " and cartwheel ring commit, or stop the node."));
     }
     String silence = survey.silent().get(name);
     if (silence != null) {
       return List.of(
           warning(
               name + " is up, but could not be checked (" + silence + ")",
-              "Run the doctor where clients run, and check the node's resp.announce and password."));
+              "Look at its log. Run cartwheel doctor where clients run, and check the node's resp.announce and password."));
     }
     // Members that are down have their own finding; any others that a node misses are link faults.
     return survey.nodes().stream()

@@ -1,5 +1,7 @@
 package io.cartwheel.server.doctor;
 
+import io.cartwheel.server.client.ReportedKeyspaces;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -44,6 +46,24 @@ public final class Doctor {
     }
     StateFindings.addTo(checks, survey);
     return checks;
+  }
+
+  /** The checks of keyspaces that read no key; {@link PrefixCheck} has the others. */
+  public static List<Finding> examineKeyspaces(Survey survey) {
+    NodeReport node = survey.nodes().get(0);
+    List<String> settings = node.settingItems();
+    List<Finding> findings = new ArrayList<>();
+    try {
+      boolean isSite = !node.settings().text("site.name").isEmpty();
+      findings.addAll(new SiblingCheck(ReportedKeyspaces.of(settings), isSite).observedIn(survey));
+    } catch (IOException e) {
+      findings.add(
+          Finding.warning(
+              "the keyspaces were not checked for siblings: " + e.getMessage(),
+              "Use the doctor of the newest release that the nodes run."));
+    }
+    findings.addAll(new FlushCheck(settings).findings());
+    return findings;
   }
 
   private static List<Finding> onEachNode(

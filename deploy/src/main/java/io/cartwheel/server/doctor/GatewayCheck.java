@@ -38,7 +38,7 @@ final class GatewayCheck {
                 findings.add(
                     Finding.warning(
                         "gateway %s could not be checked (%s)".formatted(name, reason),
-                        "The doctor needs the right to RING GATEWAYS, and members of its own release. Or run it at that gateway.")));
+                        "Look at its log. The doctor needs the right to RING GATEWAYS, and members of its own release. Or run it at that gateway.")));
     return findings;
   }
 
@@ -84,7 +84,8 @@ final class GatewayCheck {
     for (String gateway : survey.gatewayNames()) {
       List<String> missing =
           survey.nodes().stream()
-              .filter(node -> members.contains(node.name()) && !reaches(node, gateway))
+              .filter(node -> members.contains(node.name()) && node.listsGateways())
+              .filter(node -> !reaches(node, gateway))
               .map(NodeReport::name)
               .toList();
       if (!missing.isEmpty()) {

@@ -1,6 +1,5 @@
 package io.cartwheel.server.doctor;
 
-import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.server.client.NodeClient;
 import io.cartwheel.server.client.Replies;
@@ -32,11 +31,7 @@ record GatewaySurvey(List<NodeReport> reports, Map<String, String> unchecked) {
     nodes.stream().filter(NodeReport::isGateway).forEach(own -> reports.put(own.name(), own));
     for (NodeReport member : nodes) {
       List<String> wanted =
-          member.gateways().stream()
-              .filter(line -> line.text("reachable").equals("yes"))
-              .filter(
-                  line -> Feature.GATEWAY_REPORTS.isActiveAt((int) line.number("newest-version")))
-              .map(line -> line.text("name"))
+          member.reportingGateways().stream()
               .filter(name -> !reports.containsKey(name) && !unchecked.containsKey(name))
               .toList();
       if (wanted.isEmpty()) {

@@ -109,9 +109,10 @@ final class NodeChecks {
     for (Fields held : node.hints()) {
       String target = held.text("target");
       String problem =
-          "%s holds %d hints for %s, the oldest for %d s"
-              .formatted(
-                  node.name(), held.number("count"), target, held.number("oldest-ms") / 1000);
+          "%s holds %d hints for %s".formatted(node.name(), held.number("count"), target);
+      if (!held.text("oldest-ms").isEmpty()) {
+        problem += ", the oldest for " + held.number("oldest-ms") / 1000 + " s";
+      }
       boolean isDown =
           survey.members().stream()
               .anyMatch(m -> m.text("name").equals(target) && m.text("reachable").equals("no"));

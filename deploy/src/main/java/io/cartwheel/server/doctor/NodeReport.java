@@ -1,5 +1,6 @@
 package io.cartwheel.server.doctor;
 
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.state.NodeState;
 import io.cartwheel.server.client.NodeClient;
 import io.cartwheel.server.client.Replies;
@@ -8,14 +9,25 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * What one node says about itself.
  *
  * @param hints the lines of {@code RING HINTS}
  * @param gateways those of {@code INFO gateways}
+ * @param listsGateways false if the node was not asked for them
  */
-record NodeReport(Fields info, Fields settings, List<Fields> hints, List<Fields> gateways) {
+record NodeReport(
+    Fields info,
+    Fields settings,
+    List<Fields> hints,
+    List<Fields> gateways,
+    boolean listsGateways) {
+  NodeReport(Fields info, Fields settings, List<Fields> hints, List<Fields> gateways) {
+    this(info, settings, hints, gateways, true);
+  }
+
   static NodeReport read(NodeClient node) throws IOException {
     Map<String, String> info =
         Replies.infoFields(node.text("INFO", "server", "clients", "memory", "ring"));
@@ -51,6 +63,21 @@ record NodeReport(Fields info, Fields settings, List<Fields> hints, List<Fields>
 
   String name() {
     return info.text("node_name");
+  }
+
+  /** Names and values in turn, as CONFIG GET answers. */
+  List<String> settingItems() {
+    return new TreeMap<>(settings.values())
+        .entrySet().stream().flatMap(one -> Stream.of(one.getKey(), one.getValue())).toList();
+  }
+
+  /** The gateways whose reports this node can relay. */
+  List<String> reportingGateways() {
+    return gateways.stream()
+        .filter(line -> line.text("reachable").equals("yes"))
+        .filter(line -> Feature.GATEWAY_REPORTS.isActiveAt((int) line.number("newest-version")))
+        .map(line -> line.text("name"))
+        .toList();
   }
 
   boolean isGateway() {

@@ -25,12 +25,12 @@ public final class PrefixCheck {
   private PrefixCheck() {}
 
   /**
-   * Checks the keyspaces of a cluster, also with the {@link FlushCheck}. The search for keys is
-   * left out if the node refuses it, as for a user without SCAN.
+   * Checks the keyspaces of a cluster. The search for keys is left out if the node refuses it, as
+   * for a user without SCAN.
    */
   public static List<Finding> run(NodeClient node) throws IOException {
     List<String> settings = node.items("CONFIG", "GET", "keyspaces.*");
-    List<Finding> findings = new ArrayList<>(new FlushCheck(settings).findings());
+    List<Finding> findings = new ArrayList<>();
     for (String item : settings) {
       Matcher setting = SETTING.matcher(item);
       if (setting.matches()) {

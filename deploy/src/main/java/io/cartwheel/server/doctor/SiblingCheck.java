@@ -40,7 +40,7 @@ public final class SiblingCheck {
   }
 
   /** A finding for each keyspace that has answered a plain GET with siblings, and still could. */
-  public List<Finding> observedIn(Survey survey) {
+  List<Finding> observedIn(Survey survey) {
     List<Finding> findings = new ArrayList<>();
     for (Keyspace keyspace : withSiblings()) {
       long replies =

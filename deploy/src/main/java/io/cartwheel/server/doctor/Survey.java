@@ -79,6 +79,18 @@ public record Survey(
             ? GatewaySurvey.NONE
             : GatewaySurvey.take(
                 nodes, node -> connector.connect(addresses.getOrDefault(node.name(), first)));
+    return of(ring, nodes, silent, gateways);
+  }
+
+  /**
+   * @param answers of the members, and of the node that was asked first
+   */
+  static Survey of(
+      List<Fields> ring,
+      List<NodeReport> answers,
+      Map<String, String> silent,
+      GatewaySurvey gateways) {
+    List<NodeReport> nodes = new ArrayList<>(answers);
     // A gateway has no disk or hints to examine. Alone, it can still say why it reaches nobody.
     if (nodes.size() > 1) {
       nodes.removeIf(NodeReport::isGateway);

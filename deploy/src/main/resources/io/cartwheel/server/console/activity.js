@@ -2,6 +2,7 @@
 
 import { h } from "./dom.js";
 import { count, duration, plural, size, sum } from "./format.js";
+import { inOrder, isRefilling, nodeLink } from "./nodes.js";
 import { badge, bar, card, muted } from "./widgets.js";
 
 /** @import {Cluster, ClusterNode, HintBacklog} from "./api.js" */
@@ -44,6 +45,26 @@ export function activityCard(cluster) {
   );
 }
 
+/**
+ * The nodes that do not have their data yet; null if there are none.
+ * @param {Cluster} cluster
+ */
+export function arrivalsCard(cluster) {
+  const rows = inOrder(cluster.nodes)
+    .filter((node) => node.role === "waiting" || isRefilling(node))
+    .map((node) =>
+      h(
+        "a",
+        { href: nodeLink(node.name), "data-arrival": node.name },
+        h("strong", {}, node.name),
+        node.role === "waiting"
+          ? [muted("owns no data until it is joined"), badge("Waiting")]
+          : [muted(repairTasks(node)[0]?.detail ?? "fetching its data"), badge("Refilling", "warning")],
+      ),
+    );
+  return rows.length === 0 ? null : card("Waiting nodes and refills", null, h("div", { class: "node-list" }, rows));
+}
+
 /** @type {(title: string, tasks: Task[], whenIdle: string) => HTMLElement} */
 function activity(title, tasks, whenIdle) {
   const isActive = tasks.some((task) => !task.tone || task.tone === "warning");
@@ -73,14 +94,14 @@ function hintTask({ target, pending, peak, paused }, nodes) {
 }
 
 /** @type {(node: ClusterNode) => Task[]} */
-function repairTasks({ name, partitions, status }) {
+function repairTasks(node) {
+  const { name, partitions, status } = node;
+  const text = isRefilling(node) ? `Refill of ${name}` : name;
   if (!status?.partitionsNotCurrent) {
     return [];
   }
   const done = Math.max(0, partitions - status.partitionsNotCurrent);
-  return [
-    { text: name, detail: `${count(done)} of ${plural(partitions, "partition")} current`, done, total: partitions },
-  ];
+  return [{ text, detail: `${count(done)} of ${plural(partitions, "partition")} current`, done, total: partitions }];
 }
 
 /** @type {(cluster: Cluster) => Task[]} */

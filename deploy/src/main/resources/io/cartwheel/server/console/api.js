@@ -1,8 +1,10 @@
 // The node's JSON interface. The types mirror the records of the Java package `console`.
 
 /** @typedef {{base64: string, length: number}} Bytes A prefix of a key or value, and the whole length. */
-/** @typedef {"ok" | "warning" | "critical"} Level */
+/** @typedef {"ok" | "neutral" | "warning" | "critical"} Level */
 /** @typedef {{level: Level, summary: string, findings: string[]}} Health */
+/** @typedef {{check: string, isFailure: boolean, problem: string, advice: string}} Finding */
+/** @typedef {{failures: number, warnings: number, findings: Finding[]}} Checkup What the doctor has found. */
 
 /**
  * @typedef {object} NodeStatus What a node says of itself.
@@ -15,6 +17,7 @@
  * @property {number} partitionsNotCurrent
  * @property {number} rowsRepaired
  * @property {Record<string, string> | null} importStatus
+ * @property {Record<string, string> | null} reasons By the code of each condition that holds.
  * @property {{ageMillis: number, percent: number, findings: number} | null} scrub
  */
 
@@ -66,7 +69,14 @@
  * @property {Sample[]} samples
  */
 
-/** @typedef {{databases: number, seesCluster: boolean, types: string[]}} Session What any user may know. */
+/**
+ * @typedef {object} Session What any user may know.
+ * @property {number} databases
+ * @property {boolean} seesCluster
+ * @property {boolean} seesFindings
+ * @property {string[]} types
+ */
+
 /** @typedef {{nodes: string[], owners: number[][], moving: number[]}} Ring Owners by partition, as indexes. */
 /** @typedef {{database: number, key: Bytes, type: string | null}} ListedKey */
 /** @typedef {{keys: ListedKey[], cursor: string}} KeyPage */
@@ -156,6 +166,9 @@ export const getSession = () => call("session", { signal: AbortSignal.timeout(ST
 
 /** @returns {Promise<Cluster>} */
 export const getCluster = () => call("cluster", { signal: AbortSignal.timeout(STATUS_TIMEOUT_MILLIS) });
+
+/** @returns {Promise<{checkup: Checkup | null}>} Null until the doctor has a result. */
+export const getCheckup = () => call("doctor", { signal: AbortSignal.timeout(STATUS_TIMEOUT_MILLIS) });
 
 /** @returns {Promise<Ring>} */
 export const getRing = () => call("ring");

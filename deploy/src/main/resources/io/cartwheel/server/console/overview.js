@@ -1,6 +1,8 @@
 // Overview: the cluster's health, its main figures, and its traffic.
 
+import { arrivalsCard } from "./activity.js";
 import { chart } from "./chart.js";
+import { doctorCard } from "./doctor.js";
 import { h, patch } from "./dom.js";
 import { count, latency, plural, shortCount, size, sum } from "./format.js";
 import { conflictCount, gatewayLoad, members, nodeLink, stateOf } from "./nodes.js";
@@ -14,6 +16,8 @@ const MAX_NAMED_NODES = 8;
 /** @returns {import("./route.js").Page} */
 export function overviewPage() {
   const health = h("div", { id: "health", role: "status" });
+  const doctor = doctorCard();
+  const arrivals = h("div", { id: "arrivals", hidden: true });
   const figures = h("div", { class: "figures" });
   const nodes = h("div");
   const gateways = h("div", { id: "gateways" });
@@ -43,14 +47,20 @@ export function overviewPage() {
       pageHeading("Overview", "Health and traffic of the whole cluster."),
       health,
       figures,
+      doctor.element,
+      arrivals,
       h("div", { class: "two-columns" }, ...charts.map(({ element }) => element), nodes),
       gateways,
       site,
       caches,
     ),
+    onSession: doctor.refresh,
     onCluster(cluster) {
       patch(health, healthBanner(cluster.health));
       patch(figures, mainFigures(cluster));
+      const arriving = arrivalsCard(cluster);
+      arrivals.hidden = arriving === null;
+      patch(arrivals, arriving);
       patch(nodes, nodesCard(cluster));
       gateways.hidden = cluster.gateways.length === 0;
       patch(gateways, gateways.hidden ? [] : gatewaysCard(cluster));

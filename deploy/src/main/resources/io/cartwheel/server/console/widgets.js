@@ -13,6 +13,7 @@ const ICONS = {
   slowlog: "M12 5a8 8 0 1 0 0 16 8 8 0 0 0 0-16zm0 4v4l2.5 2M9.5 2h5",
   theme: "M12 3a9 9 0 1 0 9 9 7 7 0 0 1-9-9z",
   ok: "M5 12.5 10 17l9-10",
+  neutral: "M6 12h.1M12 12h.1M18 12h.1",
   warning: "M12 6v8m0 4v.1",
   critical: "M7 7l10 10M17 7 7 17",
 };

@@ -44,6 +44,23 @@ class ClusterHealthTest {
   }
 
   @Test
+  void cluster_isHealthyOnlyOnceTheDoctorHasFoundNoFailure() {
+    ClusterHealth up = ClusterHealth.of(nodes(3, 0), NodeState.OK);
+    ClusterHealth oneDown = ClusterHealth.of(nodes(3, 1), NodeState.OK);
+
+    assertEquals(Level.UNKNOWN, up.judgedBy(null).level());
+    assertEquals(up, up.judgedBy(new Checkup(0, 3, List.of())));
+    assertEquals(
+        new ClusterHealth(
+            Level.WARNING, "All nodes are up, but the doctor finds 2 failures.", List.of()),
+        up.judgedBy(new Checkup(2, 0, List.of())));
+    assertEquals(oneDown, oneDown.judgedBy(null));
+    assertEquals(
+        new ClusterHealth(Level.WARNING, oneDown.summary(), List.of("The doctor finds 1 failure.")),
+        oneDown.judgedBy(new Checkup(1, 0, List.of())));
+  }
+
+  @Test
   void siteThatLags_isAWarning() {
     Site west = new Site(1, "west", 1, 0, Site.State.ACTIVE, List.of());
     ClusterHealth health =

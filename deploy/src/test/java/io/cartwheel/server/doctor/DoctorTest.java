@@ -69,7 +69,7 @@ class DoctorTest {
           settings | reap.floor=5000ms             | settings FAILURE reap.floor differs: '5000ms' on b; '60000ms' on a, c
           settings | timeout=30                    | settings WARNING timeout differs
           settings | keyspaces."import:"=n=3       | settings WARNING keyspaces."import:" differs
-          hints    | target=c count=7 paused=yes   | hints WARNING b holds 7 hints for c, the oldest for 0 s, and delivery is paused
+          hints    | target=c count=7 paused=yes oldest-ms=0 | hints WARNING b holds 7 hints for c, the oldest for 0 s, and delivery is paused
           hints    | target=c oldest-ms=90000      | hints WARNING b holds 0 hints for c, the oldest for 90 s, although
           info     | hints_dropped=5 ring_partitions_not_current=1 | hints WARNING b has dropped 5 hints
           info     | transaction_blocked_keys=2 | linearizable FAILURE b has 2 blocked keys

@@ -15,6 +15,7 @@ import io.cartwheel.cluster.ring.QuorumPolicy;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.Help;
+import io.cartwheel.resp.command.Services;
 import io.cartwheel.resp.command.migration.ImportCommand;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
@@ -276,11 +277,16 @@ public final class RingCommands {
   }
 
   private static Reply nodes(Call call) {
-    RingView ring = call.services().ring();
+    return new Reply.Verbatim(nodeLines(call.services()));
+  }
+
+  /** The reply to RING NODES. */
+  public static String nodeLines(Services node) {
+    RingView ring = node.ring();
     Ownership ownership = ring.ownership();
     StringBuilder text = new StringBuilder();
     for (RingView.Peer peer : ring.members()) {
-      Member member = call.services().facts().told(peer.member());
+      Member member = node.facts().told(peer.member());
       NodeName name = member.name();
       Line line =
           new Line(text)
@@ -312,7 +318,7 @@ public final class RingCommands {
     }
     for (MemberState state : ring.admin().seats()) {
       if (state.status() == MemberState.Status.WAITING) {
-        Member member = call.services().facts().told(state.member());
+        Member member = node.facts().told(state.member());
         new Line(text)
             .pair("name", state.name())
             .pair("resp", member.respAddress())
@@ -324,7 +330,7 @@ public final class RingCommands {
             .end();
       }
     }
-    return new Reply.Verbatim(text.toString());
+    return text.toString();
   }
 
   /** How many partitions a node is to own by its weight. */
