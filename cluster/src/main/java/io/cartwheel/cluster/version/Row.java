@@ -152,86 +152,7 @@ public final class Row {
    * {@code other} brings nothing new, so callers may detect a change by identity.
    */
   public Row merge(Row other) {
-    return mergeVersions(other).knowing(elements).knowing(other.elements);
-  }
-
-  private Row mergeVersions(Row other) {
-    if (other.isEmpty()) {
-      return this;
-    }
-    if (isEmpty() || isOvertakenBy(other)) {
-      return other;
-    }
-    Sibling[] kept = new Sibling[count() + other.count()];
-    int count = 0;
-    boolean isMine = true;
-    boolean isTheirs = true;
-    int mine = 0;
-    int theirs = 0;
-    while (mine < count() || theirs < other.count()) {
-      int order = order(mine, other, theirs);
-      if (order == 0) {
-        Sibling a = sibling(mine++);
-        Sibling b = other.sibling(theirs++);
-        int byForm = a.form().compareTo(b.form());
-        kept[count++] = byForm >= 0 ? a : b;
-        isMine &= byForm >= 0;
-        isTheirs &= byForm <= 0;
-      } else if (order < 0) {
-        Sibling a = sibling(mine++);
-        if (other.context.covers(a)) {
-          isMine = false;
-        } else {
-          kept[count++] = a;
-          isTheirs = false;
-        }
-      } else {
-        Sibling b = other.sibling(theirs++);
-        if (context.covers(b)) {
-          isTheirs = false;
-        } else {
-          kept[count++] = b;
-          isMine = false;
-        }
-      }
-    }
-    return merged(context.join(other.context), other, isMine, isTheirs, kept, count);
-  }
-
-  /**
-   * Whether the other row has one sibling that is news here, and knows everything that is known
-   * here: so it is with most merges.
-   */
-  // Identity is meant: join returns its own vector if the other brings nothing.
-  @SuppressWarnings("ReferenceEquality")
-  private boolean isOvertakenBy(Row other) {
-    return other.count() == 1
-        && !context.covers(other.sibling(0))
-        && other.context.join(context) == other.context;
-  }
-
-  /** One of the two rows if it equals the result, else a new one. */
-  // Identity is meant: join returns one of the two vectors if it equals the result.
-  @SuppressWarnings("ReferenceEquality")
-  private Row merged(
-      VersionVector joined,
-      Row other,
-      boolean isMine,
-      boolean isTheirs,
-      Sibling[] kept,
-      int count) {
-    if (isMine && joined == context) {
-      return this;
-    }
-    return isTheirs && joined == other.context ? other : of(joined, kept, count);
-  }
-
-  /** Compares the dots at two indexes; the end of a row comes after every dot. */
-  private int order(int mine, Row other, int theirs) {
-    if (mine == count()) {
-      return 1;
-    }
-    return theirs == other.count() ? -1 : sibling(mine).compareDots(other.sibling(theirs));
+    return RowMerge.versions(this, other).knowing(elements).knowing(other.elements);
   }
 
   /** The row without the siblings that {@code past} covers, and with {@code past} known. */
@@ -260,11 +181,7 @@ public final class Row {
    * concurrent write has all deleted. Such a head has only changed the expiry, or removed elements.
    */
   public Row withoutEmptiedHeads() {
-    return count() > 1
-            && !elements.written().isEmpty()
-            && elements.floor().covers(elements.written())
-        ? without(Sibling::isCollection)
-        : this;
+    return ElementSieve.withoutEmptiedHeads(this);
   }
 
   /**
@@ -284,30 +201,7 @@ public final class Row {
    * that the floor does not.
    */
   public Row siftedBy(ElementContext head) {
-    Frontier floor = head.floor();
-    Row standing = withoutVoid(floor);
-    if (floor.isEmpty() || isEmpty()) {
-      return standing;
-    }
-    return context.isCoveredBy(floor)
-        ? EMPTY
-        : standing.without(one -> one.isCoveredBy(floor) && !one.voidsMoreThan(floor));
-  }
-
-  /** This very object if no renewal is void. */
-  private Row withoutVoid(Frontier floor) {
-    Frontier removed = floor;
-    boolean hasRenewal = false;
-    for (int i = 0; i < count(); i++) {
-      Frontier source = sibling(i).source();
-      if (source != null && sibling(i).hasValue()) {
-        hasRenewal = true;
-      } else if (source != null) {
-        removed = removed.join(source);
-      }
-    }
-    Frontier all = removed;
-    return hasRenewal ? without(one -> one.isVoidedBy(all)) : this;
+    return ElementSieve.sift(this, head);
   }
 
   /** The row with one more sibling, whose dot nobody has seen. */
@@ -334,12 +228,7 @@ public final class Row {
    * more, and must not have stripped a sibling that the other may hold with its value.
    */
   public boolean supersedes(Row other) {
-    for (int i = 0; i < count(); i++) {
-      if (sibling(i).form() == Sibling.Form.STRIPPED && other.context.covers(sibling(i))) {
-        return false;
-      }
-    }
-    return context.covers(other.context) && !other.context.covers(context);
+    return RowMerge.supersedes(this, other);
   }
 
   /** Whether no value has been omitted, so that the row may be stored. */
@@ -401,22 +290,7 @@ public final class Row {
    * what it covers.
    */
   public boolean includes(Row other) {
-    int mine = 0;
-    int theirs = 0;
-    while (mine < count() || theirs < other.count()) {
-      int order = order(mine, other, theirs);
-      boolean stays =
-          order == 0
-              || (order < 0
-                  ? !other.context.covers(sibling(mine))
-                  : context.covers(other.sibling(theirs)));
-      if (!stays) {
-        return false;
-      }
-      mine += order <= 0 ? 1 : 0;
-      theirs += order >= 0 ? 1 : 0;
-    }
-    return elements.covers(other.elements);
+    return RowMerge.includes(this, other);
   }
 
   /** The same, if {@code other} also brings back no live value that is stripped here. */
@@ -426,14 +300,7 @@ public final class Row {
 
   /** Whether {@code other} has a live value that is stripped here. */
   public boolean lacksValueOf(Row other, long nowMillis) {
-    for (int i = 0; i < count(); i++) {
-      for (int k = 0; sibling(i).form() == Sibling.Form.STRIPPED && k < other.count(); k++) {
-        if (other.sibling(k).compareDots(sibling(i)) == 0 && other.sibling(k).isLive(nowMillis)) {
-          return true;
-        }
-      }
-    }
-    return false;
+    return RowMerge.lacksValueOf(this, other, nowMillis);
   }
 
   /**
