@@ -6,9 +6,7 @@ public interface Clock {
   long wallMillis();
 
   /** The same in microseconds, as precisely as the machine knows it. */
-  default long wallMicros() {
-    return wallMillis() * 1_000;
-  }
+  long wallMicros();
 
   /**
    * Nanoseconds since some moment; never goes back within a process. For durations and deadlines of
@@ -17,7 +15,5 @@ public interface Clock {
   long monotonicNanos();
 
   /** How many threads run or wait to run right now, per core of the machine; 0 if unknown. */
-  default double runnableThreadsPerCore() {
-    return 0;
-  }
+  double runnableThreadsPerCore();
 }

@@ -47,9 +47,7 @@ public interface EventLoop {
    * Like {@link #execute}, for what one loop hands to another with every request: the other need
    * not be woken for each. Such tasks keep their order among themselves only.
    */
-  default void handOver(Runnable task) {
-    execute(task);
-  }
+  void handOver(Runnable task);
 
   /** Runs {@code task} on the loop after the delay; from any thread. */
   Timer schedule(long delayMillis, Runnable task);

@@ -17,11 +17,11 @@ public interface MembershipListener {
   void onHadUsDown(NodeName peer);
 
   /** A gateway has become reachable under a lease, or has ceased to be. */
-  default void onGateway(NodeName gateway, boolean reachable) {}
+  void onGateway(NodeName gateway, boolean reachable);
 
   /** A gateway has been gone for long. */
-  default void onForgotten(NodeName gateway) {}
+  void onForgotten(NodeName gateway);
 
   /** A round of heartbeats has been sent, and the silent peers have been judged. */
-  default void onTick() {}
+  void onTick();
 }

@@ -13,9 +13,7 @@ public interface DrainAdmin {
   String WARMING_UP = "drained: warming up after a start, for at most a minute";
 
   /** Why this node is drained, if it is: {@link #DRAINED} or {@link #WARMING_UP}. */
-  default String reason() {
-    return DRAINED;
-  }
+  String reason();
 
   /**
    * Has other nodes coordinate all writes, and makes this one not ready. It stays a replica.

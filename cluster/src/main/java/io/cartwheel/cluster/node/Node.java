@@ -1,15 +1,9 @@
 package io.cartwheel.cluster.node;
 
 import com.codahale.metrics.MetricRegistry;
-import io.cartwheel.cluster.antientropy.ReplicaSyncState;
-import io.cartwheel.cluster.coordinate.CoordinatorShard;
 import io.cartwheel.cluster.environment.Clock;
-import io.cartwheel.cluster.handoff.Handoff;
 import io.cartwheel.cluster.inspect.Inspector;
 import io.cartwheel.cluster.membership.MembershipListener;
-import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.replica.hashtree.HashRoots;
-import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.request.ClusterBus;
 import io.cartwheel.cluster.request.Coordinator;
@@ -18,11 +12,9 @@ import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.ClusterLimits;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.Promise;
-import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shards;
 import io.cartwheel.cluster.state.NodeState;
 import io.cartwheel.cluster.transport.Network;
-import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.storage.StorageException;
 import io.cartwheel.storage.Table;
 import java.util.ArrayList;
@@ -50,12 +42,14 @@ public final class Node {
    */
   private static final int FAREWELL_MILLIS = 100;
 
+  // Visible to the package, in which the tests' probe looks into them.
+  final ControlPlane control;
+  final Outbox outbox;
+  final LocalData data;
+  final NodeServices services;
+
   private final NodeSettings settings;
   private final NodePorts ports;
-  private final ControlPlane control;
-  private final Outbox outbox;
-  private final LocalData data;
-  private final NodeServices services;
   private final DiskServices disk;
   private final AdminServices admin;
   private final Shards shards;
@@ -138,11 +132,6 @@ public final class Node {
     data.scrub.start();
   }
 
-  /** For tests that inject a message. */
-  boolean send(int shard, NodeName to, Message message) {
-    return outbox.send(shard, to, message);
-  }
-
   /** Runs {@code action} on the control loop once this node serves; from any thread. */
   public void whenReady(Runnable action) {
     ports
@@ -216,41 +205,6 @@ public final class Node {
     return control.clock.expiry();
   }
 
-  /** For tests that tell the time by it. */
-  HybridClock clock() {
-    return control.clock;
-  }
-
-  /** The cluster as its shards see it, for tests. */
-  Ring shardRing() {
-    return control.ring;
-  }
-
-  /** The roots of all hash trees; for tests that replicas are equal. */
-  HashRoots roots() {
-    return data.replica.roots();
-  }
-
-  /** For tests, on the shard's loop. */
-  RowStore rows(int shard) {
-    return data.replica.rows(shard);
-  }
-
-  /** The services in which tests look for what a request has left behind. */
-  RequestServices requests() {
-    return services.requests;
-  }
-
-  /** Which of its replicas are current; for tests, on the loop of the partition's shard. */
-  ReplicaSyncState freshness() {
-    return data.freshness;
-  }
-
-  /** What this node keeps for others; for tests. */
-  Handoff handoff() {
-    return services.maintenance.handoff;
-  }
-
   /** The ring as this node sees it. */
   public RingView ring() {
     return admin.ring;
@@ -281,11 +235,6 @@ public final class Node {
     services.coordinator.close(
         settings.timeouts().request(),
         () -> data.replica.whenAnswered(() -> ports.io().execute(() -> closeLinks(stopped))));
-  }
-
-  /** What the coordinators have under way; for tests that nothing is left behind. */
-  int inFlight() {
-    return services.requests.coordinators.stream().mapToInt(CoordinatorShard::inFlight).sum();
   }
 
   /**

@@ -32,7 +32,7 @@ public interface Coordinator {
    * These keys are about to be read, one after the other. A hint without any effect but on speed:
    * the processor can fetch their rows from memory all at once.
    */
-  default void expect(List<Key> keys) {}
+  void expect(List<Key> keys);
 
   /**
    * Writes keys atomically: those of one slot in one step at their coordinator, others as a

@@ -23,15 +23,13 @@ public interface RequestEvents {
   @Nullable Receipt newReceipt();
 
   /** As {@link ClusterBus.Listener#isBacklogFull}. */
-  default boolean isBacklogFull() {
-    return false;
-  }
+  boolean isBacklogFull();
 
   /**
    * A write of this shard is about to change a key that it has found expired, in a row that lacks
    * no acknowledged write. Called before {@link #onStamped}, and only if events {@link #areWanted}.
    */
-  default void onFoundExpired(EntryId key, long expiryMillis) {}
+  void onFoundExpired(EntryId key, long expiryMillis);
 
   /** A write has changed these keys, as one step at this shard. */
   Publication onStamped(Publication.Content content, List<? extends EntryId> changed);
@@ -42,18 +40,14 @@ public interface RequestEvents {
   Publication onRun(Publication.Content content, Supplier<List<Publication.ChangedKey>> changed);
 
   /** Whether anything is still to be published, or a client's node has yet to hear that it was. */
-  default boolean isPublishing() {
-    return false;
-  }
+  boolean isPublishing();
 
   /**
    * A read is about to be answered by fallbacks alone: owners may know better, and will never see a
    * change for it.
    */
-  default void onReadWithoutOwners(EntryId entry) {}
+  void onReadWithoutOwners(EntryId entry);
 
   /** Who waits for the keys of this shard. */
-  default BlockingQueues lines() {
-    return BlockingQueues.NONE;
-  }
+  BlockingQueues lines();
 }

@@ -41,9 +41,7 @@ public interface TransactionRun<R> {
    * cheaper. Such a draft knows only the versions that it began with, so the update must neither
    * show nor compare versions, nor use {@link WorkingSet#original}, nor abandon its execution.
    */
-  default <T> @Nullable Result<T> tryExecuteShared(List<Key> keys, Update<T> update) {
-    return tryExecute(keys, update);
-  }
+  <T> @Nullable Result<T> tryExecuteShared(List<Key> keys, Update<T> update);
 
   /**
    * Gets what the last command missed. The run must not be used meanwhile.

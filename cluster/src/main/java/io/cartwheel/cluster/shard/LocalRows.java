@@ -44,7 +44,7 @@ public interface LocalRows {
   int expect(List<? extends EntryId> ids, int from);
 
   /** The same for a few rows that are about to be read; from any thread. */
-  default void expectReads(List<? extends EntryId> ids) {}
+  void expectReads(List<? extends EntryId> ids);
 
   /**
    * The row as it is now, with what this turn has staged, but perhaps without its values; null if

@@ -60,9 +60,7 @@ public interface PeerHealth {
   boolean isCold(NodeName member);
 
   /** Whether a {@linkplain #isCold cold} member has come with another data directory. */
-  default boolean hasReturnedWithoutData(NodeName member) {
-    return false;
-  }
+  boolean hasReturnedWithoutData(NodeName member);
 
   /** Whether a reachable member, other than this owner, holds hints of the partition. */
   boolean isHintedBesides(NodeName owner, int partition);
@@ -82,9 +80,7 @@ public interface PeerHealth {
    * Whether a peer is sure to count this node as reachable now, and has done so for long enough to
    * repeat what it could not send before.
    */
-  default boolean isInMutualContact(NodeName peer) {
-    return false;
-  }
+  boolean isInMutualContact(NodeName peer);
 
   /**
    * Whether a member has been silent too briefly to rule out a stall of {@link
@@ -147,25 +143,19 @@ public interface PeerHealth {
   boolean isDiskLow(NodeName node);
 
   /** The free space of a node with a low disk that no compaction needs, as it last said. */
-  default long spareBytes(NodeName node) {
-    return 0;
-  }
+  long spareBytes(NodeName node);
 
   /** Whether a node last said that its storage engine has made no progress for seconds. */
   boolean isStalled(NodeName node);
 
   /** Whether a node last said that it has no room for rows that it would keep only for others. */
-  default boolean hasFullHints(NodeName node) {
-    return false;
-  }
+  boolean hasFullHints(NodeName node);
 
   /**
    * Whether an owner last said that it has the partition's rows, apart from writes that it may have
    * missed. False during a refill, and for an owner that has said nothing since it became one.
    */
-  default boolean hasFetched(NodeName owner, int partition) {
-    return true;
-  }
+  boolean hasFetched(NodeName owner, int partition);
 
   /** Whether a node misses writes although it may be reachable, because of its disk. */
   default boolean isImpaired(NodeName node) {

@@ -94,14 +94,10 @@ public interface Ring {
   @Nullable Ownership ownership();
 
   /** The names of all members, also of those that are leaving. */
-  default List<NodeName> members() {
-    return List.of();
-  }
+  List<NodeName> members();
 
   /** Whether a node, perhaps this one, is among the {@link #members}. */
-  default boolean isMember(NodeName node) {
-    return members().contains(node);
-  }
+  boolean isMember(NodeName node);
 
   /** Whether this node has the table, but is no member: it is a gateway, or has left. */
   boolean isOutside();

@@ -38,9 +38,7 @@ public final class PageStream {
   /** Who has asked for a stream. */
   public interface Caller {
     /** If not, the stream ends at its next step. */
-    default boolean isWaiting() {
-      return true;
-    }
+    boolean isWaiting();
 
     /** So many rows have been stored. */
     default void onStored(int rows, long bytes) {}

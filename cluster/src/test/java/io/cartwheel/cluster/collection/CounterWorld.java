@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.cluster.collection.tree.CountedTree;
 import io.cartwheel.cluster.collection.tree.Page;
 import io.cartwheel.cluster.collection.tree.Pages;
-import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.format.DataFormat;
+import io.cartwheel.cluster.kit.MillisClock;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
@@ -31,7 +31,7 @@ import java.util.stream.Stream;
  * exchange their rows as bytes. Increment k adds 4^k, and the nth value that is set is n times a
  * greater power: so a number's digits tell what it was set to, and how often it has each increment.
  */
-final class CounterWorld implements Clock {
+final class CounterWorld implements MillisClock {
   private static final Key KEY = new Key(new byte[] {'k'});
   private static final byte[] NAME = {'f'};
   private static final Keyspace KEYSPACE =

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.collection.ModelReplica.Tagged;
-import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.format.DataFormat;
+import io.cartwheel.cluster.kit.MillisClock;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  * alone, late, twice or never. Every step returns whether it has changed anything. At most 63
  * writes.
  */
-final class ModelWorld implements Clock {
+final class ModelWorld implements MillisClock {
   private static final long NEVER = Long.MAX_VALUE;
   private static final int NO_FIELD = -1;
 

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.kit;
 
 import com.codahale.metrics.MetricRegistry;
+import io.cartwheel.cluster.collection.BlockingQueues;
 import io.cartwheel.cluster.collection.PackRecord;
 import io.cartwheel.cluster.coordinate.CoordinatorShard;
 import io.cartwheel.cluster.coordinate.ShardedCoordinator;
@@ -99,7 +100,7 @@ public final class CoordinatorNode extends FakeRing {
   }
 
   private Clock clock() {
-    return new Clock() {
+    return new MillisClock() {
       @Override
       public long wallMillis() {
         return cluster.time.wallMillis() + stoodStillMillis + wallAheadMillis;
@@ -225,6 +226,27 @@ public final class CoordinatorNode extends FakeRing {
         Publication.Content content, Supplier<List<Publication.ChangedKey>> changed) {
       throw new AssertionError("nobody wants " + content);
     }
+
+    @Override
+    public boolean isBacklogFull() {
+      return false;
+    }
+
+    @Override
+    public boolean isPublishing() {
+      return false;
+    }
+
+    @Override
+    public BlockingQueues lines() {
+      return BlockingQueues.NONE;
+    }
+
+    @Override
+    public void onFoundExpired(EntryId key, long expiryMillis) {}
+
+    @Override
+    public void onReadWithoutOwners(EntryId entry) {}
   }
 
   private static final class NoElements implements LocalElements {

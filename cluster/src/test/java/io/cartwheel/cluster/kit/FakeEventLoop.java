@@ -95,6 +95,11 @@ public final class FakeEventLoop implements ChannelLoop {
     }
   }
 
+  @Override
+  public void handOver(Runnable task) {
+    execute(task);
+  }
+
   /** The machine is gone: nothing more runs on this loop. */
   public void stop() {
     stopped = true;

@@ -323,4 +323,39 @@ public class FakeRing implements Ring, PeerHealth, LeaseStatus {
   public boolean hasHungUp(NodeName peer) {
     return false;
   }
+
+  @Override
+  public boolean hasFetched(NodeName owner, int partition) {
+    return true;
+  }
+
+  @Override
+  public boolean hasFullHints(NodeName node) {
+    return false;
+  }
+
+  @Override
+  public boolean hasReturnedWithoutData(NodeName member) {
+    return false;
+  }
+
+  @Override
+  public boolean isInMutualContact(NodeName peer) {
+    return false;
+  }
+
+  @Override
+  public long spareBytes(NodeName node) {
+    return 0;
+  }
+
+  @Override
+  public List<NodeName> members() {
+    return List.of();
+  }
+
+  @Override
+  public boolean isMember(NodeName node) {
+    return members().contains(node);
+  }
 }

@@ -168,6 +168,9 @@ public final class FakeRows implements LocalRows {
     return hasSpaceForOthers;
   }
 
+  @Override
+  public void expectReads(List<? extends EntryId> ids) {}
+
   private void stage(EntryId key, StoredRow row) {
     if (!row.row().isWhole()) {
       throw new AssertionError("a row without its values is to be stored: " + row);

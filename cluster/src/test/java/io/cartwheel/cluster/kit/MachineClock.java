@@ -1,9 +1,7 @@
 package io.cartwheel.cluster.kit;
 
-import io.cartwheel.cluster.environment.Clock;
-
 /** The clock of one machine: wrong by an offset, running at a rate of its own, and jumping. */
-public final class MachineClock implements Clock {
+public final class MachineClock implements MillisClock {
   private static final long NANOS_PER_MILLI = 1_000_000;
 
   private final SimulatedTime time;

@@ -1,6 +1,5 @@
 package io.cartwheel.cluster.kit;
 
-import io.cartwheel.cluster.environment.Clock;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
 import java.util.concurrent.Executor;
@@ -11,7 +10,7 @@ import java.util.function.BooleanSupplier;
  * in the order in which it was asked for; what a real machine leaves open (how long an executor
  * takes, whether a task still makes it into the present turn) is drawn from the seed.
  */
-public final class SimulatedTime implements Clock {
+public final class SimulatedTime implements MillisClock {
   private static final long NANOS_PER_MILLI = 1_000_000;
 
   /** Many more events than any test has: past it something schedules itself for ever. */

@@ -252,5 +252,10 @@ class GossipTest {
     public void atTurnEnd(Phase phase, Runnable task) {
       tasks.add(task);
     }
+
+    @Override
+    public void handOver(Runnable task) {
+      execute(task);
+    }
   }
 }

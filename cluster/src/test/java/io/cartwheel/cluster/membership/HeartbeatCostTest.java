@@ -26,6 +26,7 @@ import io.cartwheel.cluster.version.HybridClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -174,5 +175,19 @@ class HeartbeatCostTest {
 
     @Override
     public void onHadUsDown(NodeName peer) {}
+
+    @Override
+    public void onForgotten(NodeName gateway) {}
+
+    @Override
+    public void onGateway(NodeName gateway, boolean reachable) {}
+
+    @Override
+    public void onTick() {}
+
+    @Override
+    public @Nullable NodeName soleTarget() {
+      return null;
+    }
   }
 }

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** One node reduced to its membership, in virtual time, with a memory that survives its process. */
 public final class SimulatedMember {
@@ -197,6 +198,11 @@ public final class SimulatedMember {
         public byte[] handingOn() {
           return new byte[0];
         }
+
+        @Override
+        public @Nullable NodeName soleTarget() {
+          return null;
+        }
       };
 
   private MembershipListener listener() {
@@ -215,6 +221,15 @@ public final class SimulatedMember {
       public void onHadUsDown(NodeName peer) {
         events.add(peer + " had us down");
       }
+
+      @Override
+      public void onForgotten(NodeName gateway) {}
+
+      @Override
+      public void onGateway(NodeName gateway, boolean reachable) {}
+
+      @Override
+      public void onTick() {}
     };
   }
 

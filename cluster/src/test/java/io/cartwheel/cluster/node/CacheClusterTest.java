@@ -345,7 +345,7 @@ class CacheClusterTest {
     node.start();
     cluster.time.advanceMillis(1_000);
 
-    node.node.send(0, node.name(), new CacheMessage.Evict(1, victims));
+    NodeProbe.send(node.node, 0, node.name(), new CacheMessage.Evict(1, victims));
     cluster.time.advanceMillis(100);
 
     assertEquals(List.of(2L, 0L), List.of(live(0, 2), live(2, 3)));

@@ -87,7 +87,7 @@ class CatchUpCostTest {
     List<Node> nodes = machines.stream().map(one -> one.node).toList();
     for (long waited = 0;
         NodeProbe.treeDifference(nodes) != null
-            || !nodes.stream().allMatch(node -> node.freshness().areAllCurrent());
+            || !nodes.stream().allMatch(node -> NodeProbe.freshness(node).areAllCurrent());
         waited += 500) {
       assertTrue(waited < limitMillis, "the node has not caught up");
       cluster.time.runUntil(this::noteWalks, 500);

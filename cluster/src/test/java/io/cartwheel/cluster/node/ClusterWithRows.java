@@ -91,7 +91,7 @@ abstract class ClusterWithRows {
 
   void awaitSync() {
     cluster.await(cluster::allSeeEachOther, "connections");
-    cluster.awaitLasting(() -> first.node.freshness().areAllCurrent(), "sync");
+    cluster.awaitLasting(() -> NodeProbe.freshness(first.node).areAllCurrent(), "sync");
   }
 
   static long gauge(Machine at, String name) {

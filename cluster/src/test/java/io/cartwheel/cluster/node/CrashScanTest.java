@@ -28,7 +28,8 @@ class CrashScanTest extends ClusterWithRows {
   }
 
   private boolean areOthersInSync() {
-    return Stream.of(1, 2).allMatch(at -> cluster.machine(at).node.freshness().areAllCurrent());
+    return Stream.of(1, 2)
+        .allMatch(at -> NodeProbe.freshness(cluster.machine(at).node).areAllCurrent());
   }
 
   private void restartIntoALongScan() {
@@ -77,7 +78,7 @@ class CrashScanTest extends ClusterWithRows {
 
     cluster.time.advanceMillis(3_000);
     first.disk.refusesWalks = false;
-    while (!first.node.freshness().areAllCurrent()) {
+    while (!NodeProbe.freshness(first.node).areAllCurrent()) {
       assertTrue(areOthersInSync());
       cluster.time.advanceMillis(10);
     }

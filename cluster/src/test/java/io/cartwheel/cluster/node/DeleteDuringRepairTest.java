@@ -81,7 +81,7 @@ class DeleteDuringRepairTest extends OneCollection {
                 TestUpdates.set("retried"),
                 VersionVector.EMPTY,
                 0)
-            .asRetryOf(first.clock().now());
+            .asRetryOf(NodeProbe.clock(first).now());
     cluster.time.advanceMillis(50);
     cluster.set(nodes.get(2).index, KEY, "later");
     cluster.network.heal();

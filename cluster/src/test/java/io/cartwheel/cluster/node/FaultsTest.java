@@ -368,7 +368,7 @@ class FaultsTest {
       }
       cluster.time.advanceMillis(3_000);
       for (int at = 0; at < cluster.size(); at++) {
-        assertEquals(0, cluster.machine(at).node.inFlight(), "left at " + at);
+        assertEquals(0, NodeProbe.inFlight(cluster.machine(at).node), "left at " + at);
       }
     }
 

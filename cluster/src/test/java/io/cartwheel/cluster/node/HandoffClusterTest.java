@@ -259,13 +259,13 @@ class HandoffClusterTest {
             }
           };
       for (int i = 0; i < 2; i++) {
-        cluster.machine(i).node.handoff().pause();
+        NodeProbe.handoff(cluster.machine(i).node).pause();
       }
       restart(cluster, 2);
       // Nothing that the target says arrives.
       for (int i = 0; i < 2; i++) {
         cluster.network.mute(cluster.machine(2).address(), cluster.machine(i).address());
-        cluster.machine(i).node.handoff().resume();
+        NodeProbe.handoff(cluster.machine(i).node).resume();
       }
       cluster.time.advanceMillis(800);
       assertEquals(KEYS, hints(cluster).size());
@@ -352,17 +352,17 @@ class HandoffClusterTest {
       cluster.startAll();
       kill(cluster, 2);
       write(cluster, 0, KEYS, "v");
-      cluster.machine(0).node.handoff().pause();
-      cluster.machine(1).node.handoff().pause();
+      NodeProbe.handoff(cluster.machine(0).node).pause();
+      NodeProbe.handoff(cluster.machine(1).node).pause();
       restart(cluster, 2);
       cluster.time.advanceMillis(10_000);
       assertEquals(KEYS, hints(cluster).size());
       SortedMap<NodeName, Held> held =
-          cluster.call(cluster.machine(0).node.handoff()::held, "hints");
+          cluster.call(NodeProbe.handoff(cluster.machine(0).node)::held, "hints");
       assertEquals(List.of(new NodeName("n2")), List.copyOf(held.keySet()));
       assertEquals(cluster.machine(0).storedHints().size(), held.get(new NodeName("n2")).count());
-      cluster.machine(0).node.handoff().resume();
-      cluster.machine(1).node.handoff().resume();
+      NodeProbe.handoff(cluster.machine(0).node).resume();
+      NodeProbe.handoff(cluster.machine(1).node).resume();
       awaitNoHints(cluster);
       checkPlaces(cluster, KEYS);
     }
@@ -381,7 +381,8 @@ class HandoffClusterTest {
       for (int m = 0; m < cluster.size(); m++) {
         if (cluster.machine(m).isRunning()) {
           Node node = cluster.machine(m).node;
-          dropped += cluster.<Long>call(done -> node.handoff().drop(gone, done::accept), "drop");
+          dropped +=
+              cluster.<Long>call(done -> NodeProbe.handoff(node).drop(gone, done::accept), "drop");
         }
       }
       assertEquals(1, dropped);
@@ -398,19 +399,20 @@ class HandoffClusterTest {
     try (SimulatedCluster cluster = cluster(3)) {
       cluster.startAll();
       cluster.time.advanceMillis(2_000);
-      assertEquals(0, cluster.machine(0).node.handoff().handingOn().length);
+      assertEquals(0, NodeProbe.handoff(cluster.machine(0).node).handingOn().length);
       kill(cluster, 2);
       String key = key(0);
       assertNull(cluster.set(owners(cluster, key).get(0), key, "v").failure());
       int partition = TestUpdates.key(key).partition(SimulatedCluster.PARTITIONS);
       int told = 0;
       for (int i = 0; i < 2; i++) {
-        byte[] hints = cluster.machine(i).node.handoff().hintsFor(new NodeName("n2"));
+        byte[] hints = NodeProbe.handoff(cluster.machine(i).node).hintsFor(new NodeName("n2"));
         told +=
             partition >> 3 < hints.length && (hints[partition >> 3] & 1 << (partition & 7)) != 0
                 ? 1
                 : 0;
-        assertEquals(0, cluster.machine(i).node.handoff().hintsFor(new NodeName("n0")).length);
+        assertEquals(
+            0, NodeProbe.handoff(cluster.machine(i).node).hintsFor(new NodeName("n0")).length);
       }
       assertEquals(1, told);
     }

@@ -157,7 +157,7 @@ class LostLockTest extends TransactionCluster {
 
     valueOf(holder);
     assertEquals(List.of(""), valueOf(rival));
-    cluster.awaitLasting(() -> returning.node.freshness().areAllCurrent(), "sync");
-    assertFalse(returning.node.freshness().hasLostLocks());
+    cluster.awaitLasting(() -> NodeProbe.freshness(returning.node).areAllCurrent(), "sync");
+    assertFalse(NodeProbe.freshness(returning.node).hasLostLocks());
   }
 }

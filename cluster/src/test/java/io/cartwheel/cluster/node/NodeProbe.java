@@ -1,7 +1,12 @@
 package io.cartwheel.cluster.node;
 
+import io.cartwheel.cluster.antientropy.ReplicaSyncState;
 import io.cartwheel.cluster.collection.ElementKind;
+import io.cartwheel.cluster.coordinate.CoordinatorShard;
+import io.cartwheel.cluster.handoff.Handoff;
 import io.cartwheel.cluster.kit.TestUpdates;
+import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.replica.hashtree.HashRoots;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.replica.rows.cache.RowCache;
 import io.cartwheel.cluster.ring.ElementId;
@@ -11,6 +16,7 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.shard.Ring;
+import io.cartwheel.cluster.version.HybridClock;
 import java.util.List;
 
 /**
@@ -22,13 +28,13 @@ public final class NodeProbe {
 
   /** What is under way, in words; null where nothing is. */
   public static String leftovers(Node node) {
-    int left = node.inFlight();
+    int left = inFlight(node);
     return left == 0 ? null : left + " requests, calls and writes of the coordinators";
   }
 
   /** What the node holds for clients' requests, other than memory, in words; null for nothing. */
   public static String holdings(Node node) {
-    if (!node.requests().transactions.isIdle()) {
+    if (!node.services.requests.transactions.isIdle()) {
       return "locks, or places in the lines for them";
     } else if (hasBlockedClients(node)) {
       return "places of blocked clients";
@@ -38,7 +44,7 @@ public final class NodeProbe {
 
   /** Whether any line of this coordinator has a place. */
   public static boolean hasBlockedClients(Node node) {
-    return node.requests().notices.hasBlockedClients();
+    return node.services.requests.notices.hasBlockedClients();
   }
 
   /** Who owns a key, as the node sees it. */
@@ -48,17 +54,17 @@ public final class NodeProbe {
   }
 
   public static Ring ring(Node node) {
-    return node.shardRing();
+    return node.control.ring;
   }
 
   public static RowStore rows(Node node, int shard) {
-    return node.rows(shard);
+    return node.data.replica.rows(shard);
   }
 
   /** Floods a shard's row cache of at most so many bytes with items of a list that nobody reads. */
   public static void evictRecords(Node node, int shard, long cacheBytes) {
     byte[] filler = new byte[1_500];
-    RowCache cache = node.rows(shard).lookup().cache();
+    RowCache cache = rows(node, shard).lookup().cache();
     ElementId id = TestUpdates.element(new byte[0], ElementKind.ITEM.stored(new byte[1]));
     for (int i = 0; i < 2 * cacheBytes / filler.length; i++) {
 
@@ -69,12 +75,12 @@ public final class NodeProbe {
 
   /** Hybrid time at the node, in milliseconds. */
   public static long hybridMillis(Node node) {
-    return node.clock().nowMillis();
+    return clock(node).nowMillis();
   }
 
   /** Whether the node says that its replica of the partition is current. */
   public static boolean isCurrent(Node node, int partition) {
-    return node.freshness().isCurrent(partition);
+    return freshness(node).isCurrent(partition);
   }
 
   /** Between which nodes the hash trees differ, in words; null where all owners' are equal. */
@@ -87,7 +93,7 @@ public final class NodeProbe {
           int a = owners.indexOf(one.ring().self());
           int b = owners.indexOf(other.ring().self());
           int copies = Math.max(a, b) + 1;
-          if (a >= 0 && b >= 0 && one.roots().root(p, copies) != other.roots().root(p, copies)) {
+          if (a >= 0 && b >= 0 && roots(one).root(p, copies) != roots(other).root(p, copies)) {
             return "the trees of partition "
                 + p
                 + " differ between "
@@ -103,16 +109,43 @@ public final class NodeProbe {
 
   /** The root of the hash tree over all rows of a partition, at its first owner among the nodes. */
   public static long rootAtFirstOwner(List<Node> nodes, int partition) {
-    return nodes.stream()
-        .filter(node -> node.ring().ownership().of(partition).ownPlace() == 0)
-        .findAny()
-        .orElseThrow()
-        .roots()
+    return roots(
+            nodes.stream()
+                .filter(node -> node.ring().ownership().of(partition).ownPlace() == 0)
+                .findAny()
+                .orElseThrow())
         .root(partition, 1);
   }
 
   /** The latest change of the keyspaces that a node knows. */
   public static KeyspaceChange keyspaceChange(Node node) {
     return ((NodeAdmin) node.ring().admin()).membership().view().keyspaceChange();
+  }
+
+  /** How much the coordinators have under way. */
+  static int inFlight(Node node) {
+    return node.services.requests.coordinators.stream().mapToInt(CoordinatorShard::inFlight).sum();
+  }
+
+  static HybridClock clock(Node node) {
+    return node.control.clock;
+  }
+
+  static HashRoots roots(Node node) {
+    return node.data.replica.roots();
+  }
+
+  /** Which of its replicas are current; to be asked on the loop of the partition's shard. */
+  static ReplicaSyncState freshness(Node node) {
+    return node.data.freshness;
+  }
+
+  static Handoff handoff(Node node) {
+    return node.services.maintenance.handoff;
+  }
+
+  /** Injects a message, as if the node had sent it. */
+  static void send(Node node, int shard, NodeName to, Message message) {
+    node.outbox.send(shard, to, message);
   }
 }

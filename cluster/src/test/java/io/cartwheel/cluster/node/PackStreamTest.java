@@ -90,7 +90,9 @@ class PackStreamTest extends OneCollection {
 
   private void assertRefilled(Machine emptied) {
     cluster.awaitLasting(
-        () -> emptied.node.ring().ownership() != null && emptied.node.freshness().areAllCurrent(),
+        () ->
+            emptied.node.ring().ownership() != null
+                && NodeProbe.freshness(emptied.node).areAllCurrent(),
         "the refill");
     assertEquals(rowsOf(cluster.machine(0)), rowsOf(emptied));
     assertNull(NodeProbe.treeDifference(nodes.stream().map(node -> node.node).toList()));
@@ -122,7 +124,7 @@ class PackStreamTest extends OneCollection {
 
     assertRefilled(emptied);
     assertEquals(KEYS, packs + rows);
-    assertEquals(KEYS, emptied.node.rows(0).stagedTotal());
+    assertEquals(KEYS, NodeProbe.rows(emptied.node, 0).stagedTotal());
     assertEquals(rowsOf(emptied).size(), emptied.count("stream.rows"));
   }
 

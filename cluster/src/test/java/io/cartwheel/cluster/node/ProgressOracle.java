@@ -72,7 +72,7 @@ public record ProgressOracle(List<Node> healthy, Node victim) {
   }
 
   private static boolean holdsHints(Node holder, Node target) {
-    return holder.handoff().hintsFor(nameOf(target)).length > 0;
+    return NodeProbe.handoff(holder).hintsFor(nameOf(target)).length > 0;
   }
 
   private Stream<Node> all() {

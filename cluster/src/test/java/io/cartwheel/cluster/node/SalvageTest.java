@@ -141,7 +141,7 @@ class SalvageTest {
   void lostIdentity_startsAsANewDirectory_thatHasItsRows() {
     salvage(node, NodeStore.META, KeyRange.closed(TestUpdates.bytes("r"), TestUpdates.bytes("s")));
 
-    cluster.awaitLasting(() -> node.node.freshness().areAllCurrent(), "the return");
+    cluster.awaitLasting(() -> NodeProbe.freshness(node.node).areAllCurrent(), "the return");
     assertEquals(KEYS, node.storedKeys().size());
   }
 

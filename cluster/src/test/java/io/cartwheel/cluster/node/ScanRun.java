@@ -152,7 +152,8 @@ final class ScanRun implements AutoCloseable {
     }
     runFor(100);
     runUntil(
-        () -> cluster.allSeeEachOther() && victim.node.freshness().areAllCurrent(), "recovery");
+        () -> cluster.allSeeEachOther() && NodeProbe.freshness(victim.node).areAllCurrent(),
+        "recovery");
     faulty = null;
   }
 

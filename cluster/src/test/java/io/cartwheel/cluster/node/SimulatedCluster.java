@@ -10,6 +10,7 @@ import io.cartwheel.cluster.format.VersionRange;
 import io.cartwheel.cluster.kit.FakeEventLoop;
 import io.cartwheel.cluster.kit.LastingFault;
 import io.cartwheel.cluster.kit.MachineClock;
+import io.cartwheel.cluster.kit.MillisClock;
 import io.cartwheel.cluster.kit.PlainPeers;
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.kit.TestUpdate;
@@ -317,7 +318,7 @@ final class SimulatedCluster implements AutoCloseable {
     }
 
     private Clock clock() {
-      return new Clock() {
+      return new MillisClock() {
         @Override
         public long wallMillis() {
           return clock.wallMillis() + aheadMillis;

@@ -283,7 +283,7 @@ final class SitesRun {
                             node ->
                                 node.node.ring().ownership() != null
                                     && node.node.ring().ownership().of(p).ownPlace() >= 0)
-                        .mapToLong(node -> node.node.roots().root(p, 1))
+                        .mapToLong(node -> NodeProbe.roots(node.node).root(p, 1))
                         .distinct()
                         .count()
                     == 1);

@@ -147,7 +147,7 @@ class StreamTest {
                                 .ownership()
                                 .all()
                                 .allMatch(o -> o.committed().equals(o.wanted()))
-                            && at.node.freshness().areAllCurrent()),
+                            && NodeProbe.freshness(at.node).areAllCurrent()),
         "sync");
   }
 

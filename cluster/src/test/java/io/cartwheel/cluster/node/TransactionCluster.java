@@ -284,7 +284,7 @@ abstract class TransactionCluster {
             running().stream()
                 .allMatch(
                     machine ->
-                        machine.node.inFlight() == 0
+                        NodeProbe.inFlight(machine.node) == 0
                             && !hasRecord(machine)
                             && machine.memory.usedBytes()
                                 == machine.memory.usedBytes(MemoryUse.HINTS)),

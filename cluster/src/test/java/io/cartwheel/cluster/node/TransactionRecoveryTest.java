@@ -216,7 +216,7 @@ class TransactionRecoveryTest extends TransactionCluster {
 
     runs.get(0).commit(List.of());
     cluster.time.advanceMillis(1_500);
-    assertTrue(owner("a", 0).node.handoff().isHandingOn(partitionOf("a")));
+    assertTrue(NodeProbe.handoff(owner("a", 0).node).isHandingOn(partitionOf("a")));
     Failure.NoQuorum failure = assertInstanceOf(Failure.NoQuorum.class, await(answer).failure());
     cluster.time.advanceMillis(1);
     assertEquals(List.of(), unlocks);
@@ -328,7 +328,7 @@ class TransactionRecoveryTest extends TransactionCluster {
     valueOf(answer);
     cluster.time.advanceMillis(2_000);
 
-    assertEquals(0, coordinator.node.inFlight());
+    assertEquals(0, NodeProbe.inFlight(coordinator.node));
     assertEquals("t", list(executor.index, "a"));
   }
 

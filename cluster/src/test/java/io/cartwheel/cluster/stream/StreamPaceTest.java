@@ -152,6 +152,11 @@ class StreamPaceTest {
           public void onEnded(PageStream.End end) {
             ends.add(end);
           }
+
+          @Override
+          public boolean isWaiting() {
+            return true;
+          }
         };
     one.loop.execute(
         () -> {

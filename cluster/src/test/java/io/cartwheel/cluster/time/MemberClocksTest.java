@@ -3,6 +3,7 @@ package io.cartwheel.cluster.time;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.cartwheel.cluster.environment.Clock;
+import io.cartwheel.cluster.kit.MillisClock;
 import io.cartwheel.cluster.message.Control.ClockReading;
 import io.cartwheel.cluster.message.Control.TimeReport;
 import io.cartwheel.cluster.ring.NodeName;
@@ -23,7 +24,7 @@ class MemberClocksTest {
   private long leapMillis;
 
   private final Clock clock =
-      new Clock() {
+      new MillisClock() {
         @Override
         public long wallMillis() {
           return WALL_MILLIS + sinceMillis + stepMillis;

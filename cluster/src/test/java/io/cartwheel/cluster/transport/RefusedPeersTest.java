@@ -2,7 +2,7 @@ package io.cartwheel.cluster.transport;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.cartwheel.cluster.environment.Clock;
+import io.cartwheel.cluster.kit.MillisClock;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.RefusedPeer;
 import java.util.List;
@@ -17,7 +17,7 @@ class RefusedPeersTest {
   private long nanos;
   private final RefusedPeers peers =
       new RefusedPeers(
-          new Clock() {
+          new MillisClock() {
             @Override
             public long wallMillis() {
               return 0;

@@ -3,6 +3,7 @@ package io.cartwheel.cluster.transport;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.cartwheel.cluster.environment.Clock;
+import io.cartwheel.cluster.kit.MillisClock;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -13,7 +14,7 @@ class RepeatedWarningsTest {
     List<String> log = new ArrayList<>();
     long[] nanos = new long[1];
     Clock clock =
-        new Clock() {
+        new MillisClock() {
           @Override
           public long wallMillis() {
             throw new AssertionError("the wall clock jumps");

@@ -5,6 +5,7 @@ import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.format.NodeVersions;
 import io.cartwheel.cluster.kit.Heartbeats;
+import io.cartwheel.cluster.kit.MillisClock;
 import io.cartwheel.cluster.kit.Unbounded;
 import io.cartwheel.cluster.message.Control.ClockReading;
 import io.cartwheel.cluster.message.Control.Heartbeat;
@@ -212,7 +213,7 @@ final class SocketNode implements Transport.Listener, Network.Gate, AutoCloseabl
     self = new Member(name, config.dataId, config.announced, "127.0.0.1:1", "127.0.0.1:2", "", 1);
     loops = new NettyLoops(config.loops, config.io, broken::add);
     Clock clock =
-        new Clock() {
+        new MillisClock() {
           @Override
           public long wallMillis() {
             return System.currentTimeMillis() + config.aheadMillis;

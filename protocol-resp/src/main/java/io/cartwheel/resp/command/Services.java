@@ -58,9 +58,7 @@ public interface Services {
   PartitionSet scope();
 
   /** Whether this node is cut off, and gives its slots to the owners that it cannot reach. */
-  default boolean disownsSlots() {
-    return false;
-  }
+  boolean disownsSlots();
 
   SentinelRole sentinelRole();
 
@@ -87,19 +85,13 @@ public interface Services {
   ClusterChannels clusterChannels();
 
   /** The same; null if PUBSUB at this port reports only on this node. */
-  default @Nullable ClusterChannels pubSubScope() {
-    return null;
-  }
+  @Nullable ClusterChannels pubSubScope();
 
   /** The connections of all nodes; null if CLIENT LIST at this port shows only this node's. */
-  default @Nullable ClusterClients clientListScope() {
-    return null;
-  }
+  @Nullable ClusterClients clientListScope();
 
   /** Whether this is the port for clients of Redis Cluster. */
-  default boolean clusterFace() {
-    return false;
-  }
+  boolean clusterFace();
 
   /** The scripts that EVALSHA finds. */
   ScriptCache scripts();
@@ -136,9 +128,7 @@ public interface Services {
   ServerFacts facts();
 
   /** Which kind of Redis this port presents. */
-  default ServerMode mode() {
-    return facts().mode();
-  }
+  ServerMode mode();
 
   /** The connections of this node. */
   interface Clients {

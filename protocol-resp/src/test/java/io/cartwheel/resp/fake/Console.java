@@ -57,6 +57,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntConsumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs commands one by one against an {@link InMemoryCoordinator}, without sockets: what a handler
@@ -284,6 +285,9 @@ public final class Console implements Services {
     public String name() {
       return spec.name();
     }
+
+    @Override
+    public void onLongWait() {}
   }
 
   @Override
@@ -487,5 +491,30 @@ public final class Console implements Services {
         "epoll",
         1,
         mode);
+  }
+
+  @Override
+  public @Nullable ClusterClients clientListScope() {
+    return null;
+  }
+
+  @Override
+  public boolean clusterFace() {
+    return false;
+  }
+
+  @Override
+  public boolean disownsSlots() {
+    return false;
+  }
+
+  @Override
+  public ServerMode mode() {
+    return facts().mode();
+  }
+
+  @Override
+  public @Nullable ClusterChannels pubSubScope() {
+    return null;
   }
 }

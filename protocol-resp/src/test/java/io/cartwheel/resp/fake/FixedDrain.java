@@ -35,4 +35,9 @@ final class FixedDrain implements DrainAdmin {
   public void checkStop(NodeName node, Consumer<List<String>> done) {
     done.accept(obstaclesToStopping(node));
   }
+
+  @Override
+  public String reason() {
+    return DRAINED;
+  }
 }

@@ -7,6 +7,7 @@ import io.cartwheel.cluster.collection.StepTooLarge;
 import io.cartwheel.cluster.collection.tree.CacheMiss;
 import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.format.DataFormat;
+import io.cartwheel.cluster.kit.MillisClock;
 import io.cartwheel.cluster.request.Access;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.ScanPage;
@@ -101,7 +102,7 @@ public final class InMemoryCoordinator implements Coordinator {
             List.of(
                 new Keyspace(
                     "", 3, 2, 2, Keyspace.Conflicts.SIBLINGS, 0, Keyspace.Fsync.EVERYSEC))),
-        new Clock() {
+        new MillisClock() {
           @Override
           public long wallMillis() {
             return System.currentTimeMillis();
@@ -496,6 +497,9 @@ public final class InMemoryCoordinator implements Coordinator {
   public long nowMillis() {
     return clock.nowMillis();
   }
+
+  @Override
+  public void expect(List<Key> keys) {}
 
   private Reading reading(Key key) {
     StoredRow held = rows.getOrDefault(key, StoredRow.ABSENT);

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ForkJoinPool;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A transaction of an {@link InMemoryCoordinator}. A key that it has not declared must be fetched
@@ -121,5 +122,10 @@ final class InMemoryTransaction<R> implements TransactionRun<R> {
   public void rollback(R result) {
     restorers.values().forEach(Runnable::run);
     done.accept(new Result<>(failure == null ? result : null, failure));
+  }
+
+  @Override
+  public <T> @Nullable Result<T> tryExecuteShared(List<Key> keys, Update<T> update) {
+    return tryExecute(keys, update);
   }
 }

@@ -1,10 +1,10 @@
 package io.cartwheel.resp.fake;
 
-import io.cartwheel.cluster.environment.Clock;
+import io.cartwheel.cluster.kit.MillisClock;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** A clock that stands still until it is moved. */
-public final class ManualClock implements Clock {
+public final class ManualClock implements MillisClock {
   private final AtomicLong millis;
 
   public ManualClock(long wallMillis) {

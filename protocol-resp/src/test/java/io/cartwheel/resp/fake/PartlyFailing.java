@@ -165,4 +165,7 @@ public final class PartlyFailing implements Coordinator {
   public long nowMillis() {
     return healthy.nowMillis();
   }
+
+  @Override
+  public void expect(List<Key> keys) {}
 }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.environment.Clock;
+import io.cartwheel.cluster.kit.MillisClock;
 import io.cartwheel.cluster.request.SystemDatabase.Entry;
 import io.cartwheel.resp.command.ScriptCache;
 import io.cartwheel.resp.fake.LocalSystemDatabase;
@@ -24,7 +25,7 @@ class ScriptCacheTest {
   private long nanos;
 
   private final Clock clock =
-      new Clock() {
+      new MillisClock() {
         @Override
         public long wallMillis() {
           return 0;

@@ -19,9 +19,7 @@ public interface HeldForOthers {
   byte[] handingOn();
 
   /** The node that everything in {@link #handingOn} is for; null unless there is just one. */
-  default @Nullable NodeName soleTarget() {
-    return null;
-  }
+  @Nullable NodeName soleTarget();
 
   /** Whether this node holds nothing any more that others own. */
   boolean isAllHandedOn();

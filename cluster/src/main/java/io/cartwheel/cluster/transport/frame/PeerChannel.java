@@ -73,7 +73,7 @@ public final class PeerChannel extends ByteToMessageDecoder {
     default void onEncrypted() {}
 
     /** TLS has failed; the channel is being closed. */
-    default void onTlsFailed(String reason) {}
+    void onTlsFailed(String reason);
   }
 
   private final Function<EventLoop, NettyEventLoop> loopOf;

@@ -167,5 +167,8 @@ class PeerChannelTest {
     public void onClosed() {
       closes.release();
     }
+
+    @Override
+    public void onTlsFailed(String reason) {}
   }
 }

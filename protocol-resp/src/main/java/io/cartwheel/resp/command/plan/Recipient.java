@@ -24,5 +24,5 @@ public interface Recipient extends Consumer<Reply> {
    * The reply may have to wait for a silent gateway, a distant site or many transactions, which
    * must not hold up other clients. From any thread.
    */
-  default void onLongWait() {}
+  void onLongWait();
 }
