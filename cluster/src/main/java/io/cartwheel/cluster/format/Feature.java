@@ -222,8 +222,14 @@ public enum Feature {
   /** A gateway has a member wait for other sites. */
   GATEWAY_SITE_WAIT(8),
 
-  /** A commit record can ask the owners to sync its rows before it is deleted. */
+  /**
+   * A commit record can ask the owners to sync its rows before it is deleted. An owner can merge
+   * from its own copy of a record, and a {@code Sync} covers all partitions.
+   */
   SYNCED_SLICES(8),
+
+  /** A request to merge from a commit record says where each share begins in it. */
+  SHARE_OFFSETS(8),
 
   /** A node whose disk is low stores the values that a removal writes beside its tombstones. */
   REMOVALS_ON_LOW_DISKS(8),

@@ -186,7 +186,10 @@ public final class MergeMessages {
     }
   }
 
-  /** Asks to bring all that the receiver has stored of a partition to its disk. */
+  /**
+   * Asks to bring all that the receiver has stored to its disk; before cluster version 8, only that
+   * of the partition.
+   */
   public record Sync(long id, int partition, long epoch) implements Request {}
 
   /** It is on the disk. */

@@ -31,6 +31,8 @@ import io.cartwheel.cluster.version.RowCodec;
 import io.cartwheel.cluster.version.Sibling;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The binary forms of {@link TransactionMessages}, and of the parts that commit records share with
@@ -116,13 +118,19 @@ public final class TransactionFormats {
               (out, m) -> writeAttempt(out.writeLong(m.id()), m.attempt()).writeBoolean(m.fences()),
               in -> new Inquire(in.readLong(), readAttempt(in), in.readBoolean())),
           new Format<>(
-              148, StoreRecord.class, TransactionFormats::store, in -> readStore(in, false)),
+              148, StoreRecord.class, TransactionFormats::store, in -> readStore(in, any -> null)),
           new Format<>(
                   152,
                   StoreRecord.class,
-                  TransactionFormats::storeAndMerge,
-                  in -> readStore(in, true))
+                  (out, m) -> storeAndMerge(out, m, false),
+                  in -> readStore(in, rest -> readMerge(rest, false)))
               .since(Feature.WITNESS_MERGE),
+          new Format<>(
+                  249,
+                  StoreRecord.class,
+                  (out, m) -> storeAndMerge(out, m, true),
+                  in -> readStore(in, rest -> readMerge(rest, true)))
+              .since(Feature.SHARE_OFFSETS),
           new Format<>(
               149,
               ForgetRecord.class,
@@ -259,7 +267,7 @@ public final class TransactionFormats {
         .writeBoolean(m.toDisk());
   }
 
-  private static void storeAndMerge(ByteWriter out, StoreRecord m) {
+  private static void storeAndMerge(ByteWriter out, StoreRecord m, boolean hasOffsets) {
     store(out, m);
     MergeRequest merge = m.merge();
     out.writeBoolean(merge != null);
@@ -267,11 +275,17 @@ public final class TransactionFormats {
       out.writeLong(merge.id())
           .writeList(
               merge.shares(),
-              (to, share) -> to.writeVarint(share.index()).writeVarint(share.epoch()));
+              (to, share) -> {
+                to.writeVarint(share.index()).writeVarint(share.epoch());
+                if (hasOffsets) {
+                  to.writeVarint(share.offset());
+                }
+              });
     }
   }
 
-  private static StoreRecord readStore(ByteReader in, boolean mayMerge) {
+  private static StoreRecord readStore(
+      ByteReader in, Function<ByteReader, @Nullable MergeRequest> merge) {
     return new StoreRecord(
         in.readLong(),
         readAttempt(in),
@@ -280,12 +294,18 @@ public final class TransactionFormats {
         in.readBytes(),
         in.readLong(),
         in.readBoolean(),
-        mayMerge && in.readBoolean() ? readMerge(in) : null);
+        merge.apply(in));
   }
 
-  private static MergeRequest readMerge(ByteReader in) {
+  private static @Nullable MergeRequest readMerge(ByteReader in, boolean hasOffsets) {
+    if (!in.readBoolean()) {
+      return null;
+    }
     return new MergeRequest(
-        in.readLong(), in.readList(share -> new OwnedShare(count(share), share.readVarint())));
+        in.readLong(),
+        in.readList(
+            share ->
+                new OwnedShare(count(share), share.readVarint(), hasOffsets ? count(share) : 0)));
   }
 
   static void writeGrantedHead(ByteWriter out, Row head) {

@@ -140,6 +140,10 @@ public final class TransactionMessages {
       this(copies, coordinator, rows, swaps, isLast, false, false);
     }
 
+    public Slice syncedIfLast() {
+      return new Slice(copies, coordinator, rows, swaps, isLast, isLast && !isEmpty(), isRemoval);
+    }
+
     /** Whether it only ends locks. */
     public boolean isEmpty() {
       return rows.isEmpty() && swaps.isEmpty();
@@ -266,14 +270,17 @@ public final class TransactionMessages {
    * Asks a witness to merge the shares that it owns, once it has stored their record. It has a
    * reply of its own, so that the commit does not wait for the merge: that to a {@link
    * BulkMessages.ApplyAll} of these shares, or a negative {@link Verdict} if the record is refused.
+   * If it has the ID of its {@link StoreRecord}, that is the only reply.
    */
   public record MergeRequest(long id, List<OwnedShare> shares) {}
 
   /**
    * @param index of the share in its commit record
    * @param epoch of its partition's entry at the executor
+   * @param offset where it begins in the record's chunk, so that other shares need not be decoded;
+   *     0 before cluster version 8
    */
-  public record OwnedShare(int index, long epoch) {}
+  public record OwnedShare(int index, long epoch, int offset) {}
 
   /** Tells a witness that a record has been delivered. There is no answer. */
   public record ForgetRecord(long id, RequestId attemptId) implements AboutAttempt {}

@@ -345,7 +345,7 @@ public final class ReplicaShard implements ShardService, LocalRows {
     merges.onMerge(from, asked, reply);
   }
 
-  /** A client waits for its writes to be on the disk. */
+  /** A client or a commit record waits for writes to be on the disk. */
   private void onSync(NodeName from, MergeMessages.Sync asked) {
     if (refuses(from, asked)) {
       return;
@@ -355,7 +355,7 @@ public final class ReplicaShard implements ShardService, LocalRows {
       return;
     }
     syncs++;
-    rows.whenOnDisk(
+    rows.whenNodeOnDisk(
         () -> {
           syncs--;
           shard.send(from, new MergeMessages.Synced(asked.id()));

@@ -36,6 +36,18 @@ record OldKey(Call fill, Call change, Call read, List<String> before, List<Strin
         kept);
   }
 
+  /** The item may end up in both lists, but not in neither. */
+  static OldKey movedItem() {
+    String both =
+        "return {redis.call('LINDEX', KEYS[1], 0) or redis.call('LINDEX', KEYS[2], 0) or nil}";
+    return new OldKey(
+        new Call("RPUSH", "old:waiting", PADDING),
+        new Call("LMOVE", "old:waiting", "old:taken", "LEFT", "RIGHT"),
+        new Call("EVAL", both, 2, "old:waiting", "old:taken"),
+        List.of(PADDING),
+        List.of(PADDING));
+  }
+
   /** The other changes; each can be drawn once. */
   static List<OldKey> others() {
     return List.of(storedSet(), overwrittenFields(), editedString());

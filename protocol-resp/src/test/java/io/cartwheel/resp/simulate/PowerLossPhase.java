@@ -39,6 +39,7 @@ final class PowerLossPhase {
     boolean mayRewrite = first.isTransactional() && first.sites.size() == 1;
     keys.add(OldKey.trimmedList(mayRewrite ? MANY_ITEMS : FEW_ITEMS));
     keys.add(first.any(OldKey.others()));
+    keys.add(OldKey.movedItem());
   }
 
   static void run(Simulation first) {

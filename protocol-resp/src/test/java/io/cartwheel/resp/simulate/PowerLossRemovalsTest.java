@@ -1,9 +1,11 @@
 package io.cartwheel.resp.simulate;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.VirtualNetwork;
+import io.cartwheel.cluster.message.BulkMessages.ApplyAll;
 import io.cartwheel.cluster.message.MergeMessages.Merge;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.TransactionMessages.Apply;
@@ -18,6 +20,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** All machines lose power during a change that is stored in several steps. */
@@ -165,12 +168,7 @@ class PowerLossRemovalsTest extends RemovalFixture {
   void rename_whoseDestinationsOwnersLoseTheirLogs_keepsTheKey(boolean isList) {
     start(7);
     ask(isList ? "RPUSH" : "SET", "old", "value");
-    String renamed =
-        IntStream.range(0, 1_000)
-            .mapToObj(i -> "new" + i)
-            .filter(key -> Collections.disjoint(ownersOf(key), ownersOf("old")))
-            .findFirst()
-            .orElseThrow();
+    String renamed = keyOfOtherOwners("old");
     List<SimulatedNode> losing = ownersOf(renamed);
     syncAll();
 
@@ -179,6 +177,80 @@ class PowerLossRemovalsTest extends RemovalFixture {
     losePower(node -> losing.contains(node) ? 0 : node.disk().unsyncedBytes().size());
 
     assertEquals(List.of("1"), ask("EXISTS", "old", renamed));
+  }
+
+  /** One owner of the source keeps its whole log, and all other members only what was synced. */
+  @ParameterizedTest
+  @CsvSource({"0, 0", "2, 0", "0, 50", "2, 50", "0, 400", "2, 400"})
+  void smallMove_ofWhichOneDiskHasTheRemoval_keepsItsElement(int owner, int afterMillis) {
+    start(7);
+    String destination = keyOfOtherOwners("jobs");
+    ask("RPUSH", "jobs", "old", "other");
+    SimulatedNode keeping = ownersOf("jobs").get(owner);
+    syncAll();
+
+    assertEquals(List.of("old"), ask("LMOVE", "jobs", destination, "LEFT", "RIGHT"));
+    pass(5 + afterMillis);
+    losePower(node -> node == keeping ? node.disk().unsyncedBytes().size() : 0);
+
+    assertEquals(List.of("other"), ask("LRANGE", "jobs", 0, -1));
+    assertEquals(List.of("old"), ask("LRANGE", destination, 0, -1));
+  }
+
+  @Test
+  void smallMove_isNotSyncedBeforeItsReply_andLeavesNoRecord() {
+    start(7);
+    String destination = keyOfOtherOwners("set");
+    ask("SADD", "set", "old");
+    syncAll();
+
+    assertEquals(List.of("1"), ask("SMOVE", "set", destination, "old"));
+    ownersOf(destination).forEach(node -> assertFalse(node.disk().unsyncedBytes().isEmpty()));
+    pass(400);
+    simulation.nodes.forEach(node -> node.disk().sync());
+    List<Message> redelivered = new ArrayList<>();
+    simulation.observe(
+        (from, to, message, arrives) -> {
+          if (message instanceof Apply || message instanceof ApplyAll) {
+            redelivered.add(message);
+          }
+        });
+    losePower(node -> 0);
+
+    assertEquals(List.of(), redelivered);
+  }
+
+  @Test
+  void smallMove_whoseRecoveryLosesPowerToo_keepsItsElement() {
+    start(7);
+    String destination = keyOfOtherOwners("jobs");
+    ask("RPUSH", "jobs", "old");
+    List<SimulatedNode> sources = ownersOf("jobs");
+    ToIntFunction<SimulatedNode> sourcesLogs =
+        node -> sources.contains(node) ? node.disk().unsyncedBytes().size() : 0;
+    syncAll();
+    ask("LMOVE", "jobs", destination, "LEFT", "RIGHT");
+    pass(5);
+
+    cutPower(sourcesLogs);
+    assertTrue(simulation.time.runUntil(() -> recoveredRecords() == sources.size(), 10_000));
+    ownersOf(destination).forEach(node -> assertEquals(List.of(), node.disk().unsyncedBytes()));
+    pass(5);
+    losePower(sourcesLogs);
+
+    assertEquals(List.of("old"), ask("LRANGE", destination, 0, -1));
+  }
+
+  private long recoveredRecords() {
+    return simulation.nodes.stream().mapToLong(node -> node.count("transaction.recovered")).sum();
+  }
+
+  private String keyOfOtherOwners(String source) {
+    return IntStream.range(0, 1_000)
+        .mapToObj(i -> "new" + i)
+        .filter(key -> Collections.disjoint(ownersOf(key), ownersOf(source)))
+        .findFirst()
+        .orElseThrow();
   }
 
   @Test
@@ -199,10 +271,14 @@ class PowerLossRemovalsTest extends RemovalFixture {
     simulation.nodes.forEach(node -> node.disk().sync());
   }
 
-  private void losePower(ToIntFunction<SimulatedNode> keptBatches) {
+  private void cutPower(ToIntFunction<SimulatedNode> keptBatches) {
     Restarts.killAll(simulation);
     simulation.nodes.forEach(node -> node.disk().losePowerKeeping(keptBatches.applyAsInt(node)));
     simulation.allNodes().forEach(SimulatedNode::start);
+  }
+
+  private void losePower(ToIntFunction<SimulatedNode> keptBatches) {
+    cutPower(keptBatches);
     Restarts.awaitSync(simulation);
     awaitLease(gateway);
     pass(1_000);

@@ -265,6 +265,11 @@ public final class RowStore {
     commit.thenOnDisk(task);
   }
 
+  /** The same, but also for what the node's other shards have committed. */
+  public void whenNodeOnDisk(Runnable task) {
+    commit.thenNodeOnDisk(task);
+  }
+
   /** Whether rows that must be on the disk have been waiting for that for long. */
   public boolean isDiskSlow() {
     return commit.isDiskSlow();

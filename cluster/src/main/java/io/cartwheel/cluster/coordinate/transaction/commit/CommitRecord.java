@@ -138,7 +138,7 @@ public final class CommitRecord {
         return slices.get(slices.size() - 1);
       }
 
-      private List<Slice> build(int copies, boolean isSynced, boolean isRemoval) {
+      private List<Slice> build(int copies, boolean isRemoval) {
         if (slices.isEmpty()) {
           return List.of(new Slice(copies, coordinator, List.of(), List.of(), true));
         }
@@ -152,7 +152,7 @@ public final class CommitRecord {
                   writes.rows,
                   writes.swaps,
                   isLast,
-                  isSynced && isLast,
+                  /* isSynced= */ false,
                   isRemoval));
         }
         return built;
@@ -195,16 +195,17 @@ public final class CommitRecord {
     }
 
     public CommitRecord build() {
-      return build(false, false);
+      return build(false);
     }
 
-    /** The arguments are those of a {@link Slice}. */
-    public CommitRecord build(boolean isSynced, boolean isRemoval) {
+    /**
+     * @param isRemoval as in a {@link Slice}
+     */
+    public CommitRecord build(boolean isRemoval) {
       List<Share> built = new ArrayList<>(shares.size());
       shares.forEach(
           (id, share) ->
-              built.add(
-                  new Share(id.partition, share.w, share.build(id.copies, isSynced, isRemoval))));
+              built.add(new Share(id.partition, share.w, share.build(id.copies, isRemoval))));
       return new CommitRecord(built, thresholds);
     }
   }
@@ -212,6 +213,11 @@ public final class CommitRecord {
   private final List<Share> shares;
   private final List<List<Part>> chunks = new ArrayList<>();
   private int sharesWithRows;
+  private int encodedIndex = -1;
+  private byte[] encoded = {};
+
+  /** Where each part begins in the encoded chunk. */
+  private int[] offsets = {};
 
   private CommitRecord(List<Share> shares, Thresholds<ClusterThreshold> thresholds) {
     this.shares = shares;
@@ -264,10 +270,14 @@ public final class CommitRecord {
     List<BulkMessages.Part> parts = new ArrayList<>(wanted.size());
     ByteReader in = new ByteReader(chunk);
     for (int index = 0; in.remaining() > 0 && parts.size() < wanted.size(); index++) {
+      OwnedShare next = wanted.get(parts.size());
+      if (next.offset() > in.position()) {
+        in.skip(next.offset() - in.position());
+        index = next.index();
+      }
       int partition = in.readVarint(Position.SLOTS - 1);
       in.readVarint(Integer.MAX_VALUE);
       Slice slice = TransactionFormats.readSlice(in);
-      OwnedShare next = wanted.get(parts.size());
       if (index == next.index()) {
         parts.add(new BulkMessages.Part(partition, next.epoch(), slice));
       }
@@ -281,7 +291,7 @@ public final class CommitRecord {
   }
 
   /** Whether a witness can merge all its shares at once: each patch needs its whole string. */
-  boolean isMergedAtOnce() {
+  public boolean isMergedAtOnce() {
     int patched = 0;
     for (Share share : shares) {
       patched += share.slices.get(0).hasPatches() ? 1 : 0;
@@ -291,11 +301,27 @@ public final class CommitRecord {
 
   /** Whether it takes too little of a witness's memory to make another record wait. */
   boolean isTiny() {
+    return isSmall() && sizeBytes() <= TINY_BYTES;
+  }
+
+  long sizeBytes() {
     long bytes = 0;
-    for (Share share : shares) {
-      bytes += share.largestSliceBytes();
+    for (List<Part> chunk : chunks) {
+      for (Part part : chunk) {
+        bytes += part.slice.sizeBytes();
+      }
     }
-    return isSmall() && bytes <= TINY_BYTES;
+    return bytes;
+  }
+
+  /** The same rows, which their owners confirm only once they are on the disk. */
+  public CommitRecord synced(Thresholds<ClusterThreshold> thresholds) {
+    List<Share> synced = new ArrayList<>(shares.size());
+    for (Share share : shares) {
+      List<Slice> slices = share.slices.stream().map(Slice::syncedIfLast).toList();
+      synced.add(new Share(share.partition, share.w, slices));
+    }
+    return new CommitRecord(synced, thresholds);
   }
 
   List<Share> shares() {
@@ -320,14 +346,32 @@ public final class CommitRecord {
     return chunkCount > 1 || chunkBytes > ByteBudget.SMALL_BYTES;
   }
 
+  /** The latest chunk is kept, because its receivers usually want it one after the other. */
   byte[] chunk(int index) {
+    if (index != encodedIndex && hasRows()) {
+      encoded = encode(index);
+      encodedIndex = index;
+    }
+    return encoded;
+  }
+
+  /** Where a share begins in a record that {@link #isSmall}. */
+  int offsetOf(int share) {
+    chunk(0);
+    return offsets[share];
+  }
+
+  private byte[] encode(int index) {
     long bytes = 0;
     for (Part part : chunks.get(index)) {
       bytes += part.slice.sizeBytes();
     }
     ByteWriter out =
         new ByteWriter((int) Math.min(bytes, ClusterThreshold.COMMIT_CHUNK_BYTES.standard()));
-    for (Part part : chunks.get(index)) {
+    offsets = new int[chunks.get(index).size()];
+    for (int i = 0; i < offsets.length; i++) {
+      Part part = chunks.get(index).get(i);
+      offsets[i] = out.size();
       TransactionFormats.writeSlice(
           out.writeVarint(part.share.partition).writeVarint(part.share.w), part.slice);
     }

@@ -32,6 +32,10 @@ final class Confirmations {
   /** The chunk is stored, and the merge that it asks for is about to begin. */
   void onStored(NodeName from, StoreRecord asked) {
     RequestId attempt = asked.attemptId();
+    if (asked.merge() != null && asked.merge().id() == asked.id()) {
+      // An owner's copy of a committed record is confirmed by its merge alone.
+      return;
+    }
     if (asked.merge() == null
         || asked.toDisk()
         || held.containsKey(attempt)

@@ -2,9 +2,9 @@ package io.cartwheel.cluster.coordinate.transaction.commit;
 
 import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
-import io.cartwheel.cluster.message.Attempt;
 import io.cartwheel.cluster.message.TransactionMessages.ForgetRecord;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.version.RequestId;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -30,18 +30,38 @@ public final class DeliveredRecords {
   /** Null while nothing is kept back. */
   private @Nullable Wait wait;
 
+  private @Nullable DestinationSync sync;
+
   public DeliveredRecords(RequestShard shard) {
     this.shard = shard;
   }
 
-  /** All owners have the record's rows, or have been replaced. */
-  public void add(Attempt attempt, CommitRecord record) {
-    for (NodeName witness : attempt.witnesses()) {
-      untold.computeIfAbsent(witness, any -> new ArrayList<>()).add(attempt.id());
+  /**
+   * All owners have the record's rows, or have been replaced.
+   *
+   * @param holders the witnesses, and the other nodes that have a copy of the record
+   * @param move null unless the record must outlast the unsynced rows of its destinations
+   */
+  public void add(
+      RequestId attempt, CommitRecord record, List<NodeName> holders, @Nullable DataMove move) {
+    List<Owners> unsynced = move == null ? List.of() : move.remoteDestinations();
+    if (unsynced.isEmpty()) {
+      forget(attempt, holders, record.isTiny());
+      return;
+    }
+    if (sync == null || !sync.isCollecting()) {
+      sync = new DestinationSync(shard);
+    }
+    sync.add(record, unsynced, () -> forget(attempt, holders, false));
+  }
+
+  private void forget(RequestId attempt, List<NodeName> holders, boolean mayWait) {
+    for (NodeName holder : holders) {
+      untold.computeIfAbsent(holder, any -> new ArrayList<>()).add(attempt);
     }
     // Other records may be waiting for the memory of a large one.
-    if (!shard.ring().isOutside() || shard.isStopped() || !record.isTiny()) {
-      tell(attempt.witnesses());
+    if (!shard.ring().isOutside() || shard.isStopped() || !mayWait) {
+      tell(holders);
     } else if (wait == null) {
       wait = new Wait();
       wait.start();

@@ -50,7 +50,8 @@ public final class RecordSender extends Operation {
 
     void send() {
       int sent = index;
-      byte[] chunk = chunk(sent);
+      byte[] chunk = record.chunk(sent);
+      chunkBytes = chunk.length;
       mayBeComplete |= record.hasRows() && sent == record.chunkCount() - 1;
       long id =
           call(
@@ -114,8 +115,7 @@ public final class RecordSender extends Operation {
   private final Deadline deadline;
   private long progressNanos;
   private boolean mayBeComplete;
-  private int encodedIndex = -1;
-  private byte[] encoded = {};
+  private int chunkBytes;
 
   /**
    * @param toDisk whether the record must be on a witness's disk
@@ -155,18 +155,9 @@ public final class RecordSender extends Operation {
    * one waits for this as for a lock.
    */
   private boolean mayAwaitMemory() {
-    return CommitRecord.isLarge(record.chunkCount(), encoded.length)
+    return CommitRecord.isLarge(record.chunkCount(), chunkBytes)
         && shard.health().isHealthy()
         && shard.time().mayAwaitLock(progressNanos);
-  }
-
-  /** The witnesses usually want the same chunk one after the other. */
-  private byte[] chunk(int index) {
-    if (index != encodedIndex && record.hasRows()) {
-      encoded = record.chunk(index);
-      encodedIndex = index;
-    }
-    return encoded;
   }
 
   @Override

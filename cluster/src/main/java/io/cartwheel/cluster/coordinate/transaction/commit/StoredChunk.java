@@ -26,11 +26,14 @@ record StoredChunk(Attempt attempt, int index, int count, long sentTime, byte[] 
   }
 
   byte[] encode() {
-    return TransactionFormats.writeAttempt(
-            new ByteWriter(bytes.length + Byte.MAX_VALUE).writeByte(FORMAT), attempt)
-        .writeVarint(index)
-        .writeVarint(count)
-        .writeLong(sentTime)
+    ByteWriter header =
+        TransactionFormats.writeAttempt(new ByteWriter().writeByte(FORMAT), attempt)
+            .writeVarint(index)
+            .writeVarint(count)
+            .writeLong(sentTime);
+    // With the exact size, the chunk is copied only once.
+    return new ByteWriter(header.size() + ByteWriter.sizeOfBytes(bytes.length))
+        .writeRaw(header.buffer(), 0, header.size())
         .writeBytes(bytes)
         .finish();
   }

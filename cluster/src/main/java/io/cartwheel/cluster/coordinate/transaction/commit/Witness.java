@@ -77,6 +77,7 @@ public final class Witness {
     Kept kept = new Kept(record, budget.open(record.attempt().id())).start();
     records.put(record.attempt().id(), kept);
     kept.isOverdue = true;
+    kept.isRestored = true;
     kept.isStored = record.isComplete();
     kept.takeOver();
   }
@@ -282,6 +283,10 @@ public final class Witness {
     private boolean isStored;
     private boolean isOverdue;
     private int unanswered;
+
+    /** Whether it was found at the start, when the power may well fail a second time. */
+    private boolean isRestored;
+
     private boolean isTakenOver;
     private @Nullable RecordDelivery delivery;
 
@@ -344,6 +349,9 @@ public final class Witness {
         setTimer(shard.settings().retryPauseNanos());
       } else if (delivery == null && !shard.ring().isSelfRemoved()) {
         CommitRecord decoded = record.decode();
+        if (isRestored && shard.ring().isActive(Feature.SYNCED_SLICES)) {
+          decoded = decoded.synced(shard.thresholds());
+        }
         undelivered.add(record.attempt().id(), decoded);
         delivery = new RecordDelivery(shard, record.attempt().id(), decoded, this);
         delivery.start();

@@ -4,12 +4,14 @@ import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.message.Attempt;
 import io.cartwheel.cluster.message.BulkMessages.AppliedAll;
+import io.cartwheel.cluster.message.BulkMessages.ApplyAll;
 import io.cartwheel.cluster.message.BulkMessages.Part;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.TransactionMessages.Apply;
 import io.cartwheel.cluster.message.TransactionMessages.MergeRequest;
 import io.cartwheel.cluster.message.TransactionMessages.OwnedShare;
 import io.cartwheel.cluster.message.TransactionMessages.Slice;
+import io.cartwheel.cluster.message.TransactionMessages.StoreRecord;
 import io.cartwheel.cluster.message.TransactionMessages.Verdict;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
@@ -26,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * record, which saves the round trip of their delivery. After the commit, {@link RecordDelivery}
  * awaits these requests instead of sending the same slices. In every other case it sends them as
  * usual: if a witness refuses, stays silent, or has answered before the commit was known.
+ *
+ * <p>The owners that lose data in a {@link DataMove} merge from a copy of the record in the same
+ * way, so any prefix of their logs that has the removal has the record too.
  *
  * <p>On the shard's loop only.
  */
@@ -47,11 +52,16 @@ public final class WitnessMerges {
     this.shard = shard;
   }
 
-  /** Prepares the requests that {@link RecordSender} sends with the record. */
-  public void plan(Attempt attempt, CommitRecord record) {
+  /**
+   * Prepares the requests that {@link RecordSender} sends with the record.
+   *
+   * @param isMove whether the witnesses must store the record before their rows
+   */
+  public void plan(Attempt attempt, CommitRecord record, boolean isMove) {
     if (!shard.ring().isActive(Feature.WITNESS_MERGE)
         || !record.isMergedAtOnce()
-        || !savesRoundTrip(attempt.witnesses(), record)) {
+        || attempt.witnesses().contains(shard.self())
+        || !(isMove || savesRoundTrip(attempt.witnesses(), record))) {
       return;
     }
     for (NodeName witness : attempt.witnesses()) {
@@ -61,6 +71,43 @@ public final class WitnessMerges {
         open.put(witness, request);
       }
     }
+  }
+
+  /**
+   * Sends the committed record to the owners of the move's sources. An owner that is impaired or
+   * refuses the record gets only its rows: a job queue must not wait for it.
+   *
+   * @return the nodes that may have the record now, its witnesses included
+   */
+  public List<NodeName> sendCopies(Attempt attempt, CommitRecord record, DataMove move) {
+    List<NodeName> holders = new ArrayList<>(move.sourceOwners());
+    holders.removeIf(
+        owner ->
+            attempt.witnesses().contains(owner)
+                || !shard.health().isReachable(owner)
+                || shard.health().isImpaired(owner));
+    for (NodeName owner : holders) {
+      Request request = new Request(owner, attempt.id(), record);
+      Calls.Answer answer = request.isLocal() ? request::mergeLocally : request;
+      request.id = shard.calls().ask(owner, id -> copy(id, attempt, record, request), answer);
+      if (request.id != 0) {
+        open.put(owner, request);
+      }
+    }
+    holders.addAll(attempt.witnesses());
+    return holders;
+  }
+
+  private StoreRecord copy(long id, Attempt attempt, CommitRecord record, Request request) {
+    return new StoreRecord(
+        id,
+        attempt,
+        0,
+        1,
+        record.chunk(0),
+        shard.hybrid().tick(),
+        /* toDisk= */ false,
+        request.isLocal() ? null : new MergeRequest(id, request.shares));
   }
 
   /** Whether this node and the witnesses make up the write quorum of every share. */
@@ -75,7 +122,7 @@ public final class WitnessMerges {
         return false;
       }
     }
-    return !witnesses.contains(shard.self());
+    return true;
   }
 
   /** Null if the witness is not asked, or has answered. */
@@ -119,9 +166,24 @@ public final class WitnessMerges {
         Owners owners = shard.ring().owners(share.partition(), share.copies());
         if (owners.include(witness)) {
           slices.add(share.slices().get(0));
-          shares.add(new OwnedShare(i, owners.epoch()));
+          shares.add(new OwnedShare(i, owners.epoch(), record.offsetOf(i)));
           hasRows |= share.hasRows();
         }
+      }
+    }
+
+    boolean isLocal() {
+      return witness.equals(shard.self());
+    }
+
+    /** This node has the slices as objects, and need not decode its copy of the record. */
+    void mergeLocally(NodeName self, Message.Reply stored) {
+      List<Part> parts = withheld.stream().map(Withheld::part).toList();
+      long now = shard.hybrid().now();
+      if (withheld.stream().anyMatch(one -> one.waiter != null)) {
+        id = shard.calls().ask(self, call -> new ApplyAll(call, attemptId, now, parts), this);
+      } else {
+        onReply(self, stored);
       }
     }
 

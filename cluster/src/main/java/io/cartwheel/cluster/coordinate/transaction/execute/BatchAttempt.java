@@ -4,6 +4,7 @@ import io.cartwheel.cluster.coordinate.operation.AttemptResult;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.transaction.commit.CommitRecord;
+import io.cartwheel.cluster.coordinate.transaction.commit.DataMove;
 import io.cartwheel.cluster.coordinate.transaction.commit.OutcomeInquiry;
 import io.cartwheel.cluster.coordinate.transaction.commit.OutcomeInquiry.Finding;
 import io.cartwheel.cluster.coordinate.transaction.commit.OwnerCopies;
@@ -79,6 +80,10 @@ final class BatchAttempt implements Run.Host {
   private boolean isUnlocked;
   private boolean isRecordSent;
   private boolean needsOwnerCopies;
+
+  /** Null unless the record protects a move without a sync. */
+  private @Nullable DataMove move;
+
   private @Nullable RecordSender sender;
   private @Nullable OwnerCopies ownerCopies;
   private Publication publication = Publication.NONE;
@@ -380,16 +385,20 @@ final class BatchAttempt implements Run.Host {
       workspace.abort(Abort.of(Abort.Cause.FAULT));
       return;
     }
-    boolean isSynced = RecordStorage.endangersOldData(keys, builder);
-    CommitRecord record =
-        builder.build(isSynced && shard.ring().isActive(Feature.SYNCED_SLICES), isRemoval);
+    CommitRecord rows = builder.build(isRemoval);
+    DataMove found = RecordStorage.findMove(keys, builder);
+    boolean isSynced =
+        RecordStorage.endangersOldData(keys, builder) || (found != null && !rows.isMergedAtOnce());
+    boolean syncsSlices = shard.ring().isActive(Feature.SYNCED_SLICES);
+    CommitRecord record = isSynced && syncsSlices ? rows.synced(shard.thresholds()) : rows;
     if (record.hasRows() && !record.isSmall() && splitIfShared()) {
       return;
     }
     isRecordSent = true;
     boolean toDisk = isSynced || KeyReplicas.durability(replicas) == Durability.SYNCED;
+    move = toDisk || !syncsSlices ? null : found;
     executor.delivered().tell(attempt.witnesses());
-    merges.plan(attempt, record);
+    merges.plan(attempt, record, move != null);
     // The stored locks of a strict attempt outlast a power loss, and hide a part of its rows.
     needsOwnerCopies = isSynced && builder.hasSlicedShare() && !attempt.isStrict();
     sender =
@@ -433,6 +442,8 @@ final class BatchAttempt implements Run.Host {
   }
 
   private void deliver(CommitRecord record) {
+    List<NodeName> holders =
+        move == null ? attempt.witnesses() : merges.sendCopies(attempt, record, move);
     RecordDelivery.Listener onDelivery =
         new RecordDelivery.Listener() {
           @Override
@@ -445,7 +456,7 @@ final class BatchAttempt implements Run.Host {
           public void onEnded(boolean isDelivered) {
             if (isDelivered) {
               close();
-              executor.delivered().add(attempt, record);
+              executor.delivered().add(attempt.id(), record, holders, move);
               if (ownerCopies != null) {
                 ownerCopies.forget();
               }

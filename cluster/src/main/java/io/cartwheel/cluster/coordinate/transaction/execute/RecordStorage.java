@@ -6,11 +6,15 @@ import io.cartwheel.cluster.collection.RemoteKey;
 import io.cartwheel.cluster.coordinate.operation.AttemptResult;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.transaction.commit.CommitRecord;
+import io.cartwheel.cluster.coordinate.transaction.commit.DataMove;
 import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.shard.Ring;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Decides whether a commit record is synced, and whether it may use the reserve of low disks. */
 @NullMarked
@@ -29,9 +33,7 @@ final class RecordStorage {
    * synced.
    *
    * <p>A rewrite needs that even as one slice, because repair can pass its floor on first. Any
-   * command that replaces a large collection may have made the new elements from the old, and any
-   * that takes from one key and adds to another may move them. Such a move is synced only if it is
-   * large, so that a job queue does not wait for the disks with each job.
+   * command that replaces a large collection may have made the new elements from the old.
    */
   static boolean endangersOldData(List<WorkspaceKey> keys, CommitRecord.Builder rows) {
     boolean isCleared = false;
@@ -48,24 +50,37 @@ final class RecordStorage {
       }
     }
     return (isMoved && rows.slicesWithRows() > 1)
-        || (rows.hasSlicedShare()
-            && (isCleared ? hasContent(keys, Content.NEW_VALUES) : mayMoveData(keys)));
+        || (isCleared && rows.hasSlicedShare() && hasContent(keys, Content.NEW_VALUES));
   }
 
-  /** Whether one key loses data, and another one gets some. */
-  private static boolean mayMoveData(List<WorkspaceKey> keys) {
-    int losing = 0;
-    int gaining = 0;
-    int either = 0;
-    for (WorkspaceKey key : keys) {
-      RemoteKey changed = key.changedCopy();
-      boolean loses = changed != null && changed.losesData();
-      boolean gains = key.content() == Content.NEW_VALUES;
-      losing += loses ? 1 : 0;
-      gaining += gains ? 1 : 0;
-      either += loses || gains ? 1 : 0;
+  /**
+   * Null unless one key loses data, another one gets some, and the two are stored in separate
+   * steps. What a script has done with the data is not known, so that counts as a move.
+   */
+  static @Nullable DataMove findMove(List<WorkspaceKey> keys, CommitRecord.Builder rows) {
+    if (rows.slicesWithRows() < 2 || keys.stream().noneMatch(RecordStorage::losesData)) {
+      return null;
     }
-    return losing > 0 && gaining > 0 && either > 1;
+    List<Owners> sources = new ArrayList<>();
+    List<Owners> destinations = new ArrayList<>();
+    int involved = 0;
+    for (WorkspaceKey key : keys) {
+      boolean loses = losesData(key);
+      boolean gains = key.content() == Content.NEW_VALUES;
+      if (loses) {
+        sources.add(key.replicas().owners());
+      }
+      if (gains) {
+        destinations.add(key.replicas().owners());
+      }
+      involved += loses || gains ? 1 : 0;
+    }
+    return destinations.isEmpty() || involved < 2 ? null : new DataMove(sources, destinations);
+  }
+
+  private static boolean losesData(WorkspaceKey key) {
+    RemoteKey changed = key.changedCopy();
+    return changed != null && changed.losesData();
   }
 
   /** Whether the changes only remove, but store values that low disks are to take. */

@@ -127,6 +127,11 @@ public final class GroupCommit {
     then(Durability.BUFFERED, () -> answers.await(lastCommit, stored));
   }
 
+  /** As {@code RowStore.whenNodeOnDisk}. */
+  public void thenNodeOnDisk(Runnable stored) {
+    then(Durability.BUFFERED, () -> answers.await(disk.lastCommit(), stored));
+  }
+
   /** A merge of this turn holds so much of its room until it has been committed. */
   public void holdBudget(long bytes) {
     if (bytes > ByteBudget.SMALL_BYTES) {

@@ -412,6 +412,11 @@ public final class Disk {
     return lastProgressNanos;
   }
 
+  /** The number of the last commit, of whatever shard. */
+  public long lastCommit() {
+    return commits.get();
+  }
+
   /** Whether a commit is on the disk by now. */
   public boolean isSynced(long commit) {
     return commit <= syncedUpTo.get();
