@@ -39,7 +39,7 @@ final class CostMeter {
   }
 
   /** Per second. */
-  private record Usage(double memberMicros, double gatewayMicros, double packets) {}
+  record Usage(double memberMicros, double gatewayMicros, double packets) {}
 
   private final Servers all;
   private final Servers members;
@@ -63,6 +63,10 @@ final class CostMeter {
             median(samples, Usage::memberMicros),
             median(samples, Usage::gatewayMicros),
             median(samples, Usage::packets));
+  }
+
+  Usage idle() {
+    return idle;
   }
 
   Cost measure(Clients clients) throws IOException {

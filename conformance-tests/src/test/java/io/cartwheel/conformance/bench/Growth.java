@@ -55,7 +55,8 @@ record Growth(BenchOptions options, Launcher launcher, Consumer<String> progress
    * @param steps how many times the first cluster's event loops and clients it has
    * @param costs of each round, by the loads' names
    */
-  private record Stage(String name, int steps, Map<String, List<Cost>> costs) {
+  private record Stage(
+      String name, int steps, CostMeter.Usage idle, Map<String, List<Cost>> costs) {
     List<Cost> of(String load) {
       return costs.getOrDefault(load, List.of());
     }
@@ -84,18 +85,22 @@ record Growth(BenchOptions options, Launcher launcher, Consumer<String> progress
           loads.addAll(levelLoads(cluster));
           fill(loads);
         }
-        stages.add(measure(members + " members", steps, cluster, loads));
+        String name = members + " members";
+        warmUp(name, cluster, loads, MEMBERS_PER_STEP + 1);
+        stages.add(measure(name, steps, cluster, loads));
       }
     }
     try (OperatedCluster cluster = launcher.startGrowing(STEPS, STEPS * loops, EVENTUAL_PREFIX)) {
       List<Load> loads = loads(cluster, STEPS);
       fill(loads);
       String name = "%d members, %d times the loops".formatted(MEMBERS_PER_STEP, STEPS);
+      warmUp(name, cluster, loads, MEMBERS_PER_STEP + STEPS);
       stages.add(measure(name, STEPS, cluster, loads));
     }
     for (String command : commands().keySet()) {
       report.table(growthTable(command, stages));
     }
+    report.table(idleTable(stages));
     report.table(levelTable(stages.get(0)));
     return List.of();
   }
@@ -168,18 +173,26 @@ record Growth(BenchOptions options, Launcher launcher, Consumer<String> progress
     }
   }
 
-  private Stage measure(String name, int steps, OperatedCluster cluster, List<Load> loads)
+  /**
+   * @param coldNodes how many members and gateways have had no load yet
+   */
+  private void warmUp(String name, OperatedCluster cluster, List<Load> loads, int coldNodes)
       throws IOException {
     progress.accept(name + ", warm-up");
-    WarmUp.Step slices =
-        () -> {
-          for (Load load : loads) {
-            send(load, Math.min(WARM_UP_SLICE_MILLIS, options.millis()));
-          }
-        };
-    WarmUp.runWithPauses(cluster.servers(), MEMBERS_PER_STEP * options.nodeWarmUpMillis(), slices);
+    WarmUp.runWithPauses(
+        cluster.servers(), coldNodes * options.nodeWarmUpMillis(), () -> sendBriefly(loads));
+  }
+
+  private void sendBriefly(List<Load> loads) throws IOException {
+    for (Load load : loads) {
+      send(load, Math.min(WARM_UP_SLICE_MILLIS, options.millis()));
+    }
+  }
+
+  private Stage measure(String name, int steps, OperatedCluster cluster, List<Load> loads)
+      throws IOException {
     CostMeter meter = new CostMeter(cluster, Math.min(MAX_IDLE_SAMPLE_MILLIS, options.millis()));
-    slices.run();
+    sendBriefly(loads);
     Map<String, List<Cost>> costs = new LinkedHashMap<>();
     for (int round = 1; round <= options.rounds(); round++) {
       progress.accept(name + ", round " + round);
@@ -189,7 +202,7 @@ record Growth(BenchOptions options, Launcher launcher, Consumer<String> progress
             .add(meter.measure(() -> send(load, options.millis())));
       }
     }
-    return new Stage(name, steps, costs);
+    return new Stage(name, steps, meter.idle(), costs);
   }
 
   private ClosedLoop.Result send(Load load, long millis) throws IOException {
@@ -228,6 +241,20 @@ record Growth(BenchOptions options, Launcher launcher, Consumer<String> progress
               Figure.whole(median(costs, Cost::gatewayMicros)),
               Figure.ratio(stage.steps * unitMicros / micros),
               Figure.whole(median(costs, Cost::compilerPercent))));
+    }
+    return table;
+  }
+
+  private static Table idleTable(List<Stage> stages) {
+    Table table =
+        new Table("Idle, per second", List.of("members' CPU ms", "packets", "gateways' CPU ms"));
+    for (Stage stage : stages) {
+      table.row(
+          stage.name,
+          List.of(
+              Figure.millis(stage.idle.memberMicros()),
+              Figure.whole(stage.idle.packets()),
+              Figure.millis(stage.idle.gatewayMicros())));
     }
     return table;
   }
