@@ -15,6 +15,7 @@ import io.cartwheel.server.backup.Repository;
 import io.cartwheel.server.backup.RestoreJob;
 import io.cartwheel.server.backup.RestoreOptions;
 import io.cartwheel.server.backup.RestoreOptions.Mode;
+import io.cartwheel.server.backup.RingPart;
 import io.cartwheel.server.backup.Verifier;
 import io.cartwheel.server.backup.store.DirectoryStore;
 import io.cartwheel.server.backup.store.Store;
@@ -147,7 +148,7 @@ abstract class BackupFixture {
   }
 
   Counts restore(RedisConnection node, Mode mode) throws IOException {
-    return restore(node, new RestoreOptions(mode, bytes(""), only(), Set.of(), false));
+    return restore(node, restoreOptions(mode, bytes(""), only(), Set.of(), false));
   }
 
   Counts restore(RedisConnection node, RestoreOptions options) throws IOException {
@@ -220,5 +221,16 @@ abstract class BackupFixture {
       return Long.toString(number.value());
     }
     return Replies.isNull(reply) ? "null" : reply.toString();
+  }
+
+  /** The options of an undivided restore that destroys no keys unless all of the backup's fit. */
+  static RestoreOptions restoreOptions(
+      Mode mode,
+      byte[] prefix,
+      SortedSet<Integer> databases,
+      Set<RestoreOptions.Kind> skipped,
+      boolean resumes) {
+    return new RestoreOptions(
+        mode, prefix, databases, skipped, resumes, RingPart.WHOLE, false, false);
   }
 }

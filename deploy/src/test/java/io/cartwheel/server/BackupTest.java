@@ -170,7 +170,7 @@ class BackupTest extends BackupFixture {
     assertEquals(Set.of("x", "y"), siblings(node, "a:cart"));
 
     run(node, "SELECT 1", "SET a:1 new", "SELECT 0");
-    restore(node, new RestoreOptions(Mode.REPLACE, bytes("a:"), only(0), Set.of(), false));
+    restore(node, restoreOptions(Mode.REPLACE, bytes("a:"), only(0), Set.of(), false));
     assertEquals("[old, old, null, new, 5]", ask(node, "MGET a:1 a:2 a:3 b:1 a:n"));
     assertEquals("2000", ask(node, "LLEN a:list"));
     run(node, "SELECT 1");
@@ -227,7 +227,7 @@ class BackupTest extends BackupFixture {
       int interruptions = 0;
       boolean wasWithinList = false;
       onRestoring = INTERRUPT;
-      RestoreOptions resuming = new RestoreOptions(mode, bytes(""), only(), Set.of(), true);
+      RestoreOptions resuming = restoreOptions(mode, bytes(""), only(), Set.of(), true);
       Counts counts = null;
       while (counts == null) {
         try {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.NodeClient;
+import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.doctor.Doctor;
 import io.cartwheel.server.doctor.Finding;
 import io.cartwheel.server.doctor.Survey;
@@ -77,7 +78,7 @@ abstract class GatewayFixture {
 
   /** Returns the text of the reply, also of an error. */
   static String ask(OneNode node, String command) throws IOException {
-    try (NodeClient client = NodeClient.connect(new Address("127.0.0.1", node.port()), null)) {
+    try (NodeClient client = NodeClient.connect(new ServerUrl("127.0.0.1", node.port(), null))) {
       return client.text(command.split(" ", -1));
     } catch (ErrorReplyException e) {
       return String.valueOf(e.getMessage());
@@ -92,7 +93,8 @@ abstract class GatewayFixture {
   static String doctor(OneNode node, String check) throws Exception {
     Survey survey =
         Survey.take(
-            new Address("127.0.0.1", node.port()), address -> NodeClient.connect(address, null));
+            new Address("127.0.0.1", node.port()),
+            address -> NodeClient.connect(new ServerUrl(address.host(), address.port(), null)));
     return Doctor.examine(survey, SettingTable.clusterWideNames())
         .getOrDefault(check, List.of())
         .stream()

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.cartwheel.server.client.NodeClient;
+import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.doctor.Doctor;
 import io.cartwheel.server.doctor.Finding;
 import io.cartwheel.server.doctor.Survey;
@@ -148,7 +149,8 @@ class GatewayRepliesTest extends GatewayFixture {
         Survey.take(
             new Address("127.0.0.1", node.port()),
             address -> {
-              NodeClient client = NodeClient.connect(address, null);
+              NodeClient client =
+                  NodeClient.connect(new ServerUrl(address.host(), address.port(), null));
               if (password != null) {
                 assertEquals("OK", client.text("AUTH", password));
               }

@@ -8,9 +8,9 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import io.cartwheel.cluster.transport.tls.TlsMetrics;
 import io.cartwheel.server.client.NodeClient;
+import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.settings.FileSettings;
 import io.cartwheel.server.settings.Settings;
-import io.cartwheel.server.support.Address;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -185,7 +185,7 @@ class InitializedClusterTest {
   }
 
   private static NodeClient gateway() throws IOException {
-    return NodeClient.connect(new Address("127.0.0.1", gatewayPort), password);
+    return NodeClient.connect(new ServerUrl("127.0.0.1", gatewayPort, password));
   }
 
   /** The nodes share one heap, so they get the smallest engine and ring. */

@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import io.cartwheel.server.client.FakeTlsNode;
 import io.cartwheel.server.client.NodeClient;
+import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.settings.FileSettings;
 import io.cartwheel.server.settings.Settings;
-import io.cartwheel.server.support.Address;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -224,7 +224,7 @@ class InstalledSettingsTest {
 
   private String atGateway(String... words) throws IOException {
     try (NodeClient client =
-        NodeClient.connect(new Address("127.0.0.1", ports.get(GATEWAY)), password())) {
+        NodeClient.connect(new ServerUrl("127.0.0.1", ports.get(GATEWAY), password()))) {
       return client.text(words);
     }
   }

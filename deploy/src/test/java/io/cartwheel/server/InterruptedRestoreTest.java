@@ -24,7 +24,7 @@ import org.junit.jupiter.api.function.Executable;
 @Tag("backup")
 class InterruptedRestoreTest extends BackupFixture {
   private static final RestoreOptions RESUME =
-      new RestoreOptions(Mode.EMPTY, bytes(""), only(), Set.of(), true);
+      restoreOptions(Mode.EMPTY, bytes(""), only(), Set.of(), true);
 
   private RedisConnection node;
   private String usersSinceTheBackup;
@@ -59,7 +59,7 @@ class InterruptedRestoreTest extends BackupFixture {
 
   @Test
   void restore_whoseKeysAnotherHasDeleted_reportsNoSuccess() throws IOException {
-    RestoreOptions replacing = new RestoreOptions(Mode.REPLACE, bytes(""), only(), Set.of(), false);
+    RestoreOptions replacing = restoreOptions(Mode.REPLACE, bytes(""), only(), Set.of(), false);
     // A process can lock the directory only once.
     try (Repository repository = open(Store.Use.READ)) {
       String id = repository.find(null);
@@ -83,7 +83,7 @@ class InterruptedRestoreTest extends BackupFixture {
   void restore_thatIsTakenOverWhileItDeletes_sparesTheKeysOfItsSuccessor() throws IOException {
     run(node, "SELECT 1", "SET later 5");
     create(node);
-    RestoreOptions replacing = new RestoreOptions(Mode.REPLACE, bytes(""), only(), Set.of(), false);
+    RestoreOptions replacing = restoreOptions(Mode.REPLACE, bytes(""), only(), Set.of(), false);
     try (Repository repository = open(Store.Use.READ)) {
       String id = repository.find(null);
       Executable restore =
@@ -112,7 +112,7 @@ class InterruptedRestoreTest extends BackupFixture {
   }
 
   private void beginAndInterrupt(Mode mode, RestoreOptions.Kind... skipped) {
-    RestoreOptions options = new RestoreOptions(mode, bytes(""), only(), Set.of(skipped), false);
+    RestoreOptions options = restoreOptions(mode, bytes(""), only(), Set.of(skipped), false);
     interruptAfterOneChunk(() -> restore(node, options));
   }
 

@@ -3,7 +3,6 @@ package io.cartwheel.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cartwheel.server.backup.RestoreOptions;
 import io.cartwheel.server.backup.RestoreOptions.Mode;
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.TargetLimits;
@@ -89,7 +88,7 @@ class LinkedNodesTest extends BackupFixture {
     assertEquals("new", ask(west, "GET user:1"));
 
     checkImportOf("user:2", west);
-    restore(west, new RestoreOptions(Mode.REPLACE, bytes("user:"), only(), Set.of(), false));
+    restore(west, restoreOptions(Mode.REPLACE, bytes("user:"), only(), Set.of(), false));
     assertEquals("old", ask(west, "GET user:1"));
     run(west, "RING KEYSPACE SET jobs: FLUSH keep", "FLUSHALL");
     assertEquals("[jobs:1]", ask(west, "KEYS *"), "a key that is skipped need not be writable");

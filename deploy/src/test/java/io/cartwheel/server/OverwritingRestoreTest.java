@@ -45,7 +45,7 @@ class OverwritingRestoreTest extends BackupFixture {
         "INCR a:count");
 
     Counts counts =
-        restore(node, new RestoreOptions(Mode.OVERWRITE, bytes("a:"), only(), Set.of(), false));
+        restore(node, restoreOptions(Mode.OVERWRITE, bytes("a:"), only(), Set.of(), false));
 
     assertEquals(new Counts(6, 0, 0), counts);
     assertEquals("[old, old, 5, new, new]", ask(node, "MGET a:text a:gone a:count a:added b:text"));
@@ -132,7 +132,7 @@ class OverwritingRestoreTest extends BackupFixture {
     assertTrue(Long.parseLong(ask(node, "LLEN list")) < 6_000);
     onRestoring = fraction -> {};
 
-    restore(node, new RestoreOptions(Mode.EMPTY, bytes(""), only(), Set.of(), true));
+    restore(node, restoreOptions(Mode.EMPTY, bytes(""), only(), Set.of(), true));
 
     assertEquals("6000", ask(node, "LLEN list"));
     assertEquals("1", ask(node, "GET other"));

@@ -47,7 +47,7 @@ class PagedRestoreTest extends BackupFixture {
     }
     List<RedisConnection> members = threeMembers();
     // The check for existing keys sends some 20 KB for each database, however small the backup is.
-    RestoreOptions options = new RestoreOptions(Mode.EMPTY, bytes(""), only(0), Set.of(), false);
+    RestoreOptions options = restoreOptions(Mode.EMPTY, bytes(""), only(0), Set.of(), false);
     long before = sum(members, "transport_bytes_sent");
 
     assertEquals(new Counts(keys, 0, 0), restore(members.get(0), options));

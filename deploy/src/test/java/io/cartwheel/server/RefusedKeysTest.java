@@ -78,7 +78,7 @@ class RefusedKeysTest extends BackupFixture {
     create(source);
     RedisConnection target = smallNode();
     run(target, "SET other live");
-    RestoreOptions resuming = new RestoreOptions(Mode.REPLACE, bytes(""), only(), Set.of(), true);
+    RestoreOptions resuming = restoreOptions(Mode.REPLACE, bytes(""), only(), Set.of(), true);
     assertFails("1 key does not fit", () -> restore(target, resuming));
     onDeleting = () -> INTERRUPT.accept(0);
     assertThrows(UncheckedIOException.class, () -> restore(target, skippingUnfit(Mode.REPLACE)));
@@ -222,8 +222,7 @@ class RefusedKeysTest extends BackupFixture {
     assertThrows(UncheckedIOException.class, () -> restore(target, Mode.OVERWRITE));
     onRestoring = fraction -> {};
 
-    Counts counts =
-        restore(target, new RestoreOptions(Mode.EMPTY, bytes(""), only(), Set.of(), true));
+    Counts counts = restore(target, restoreOptions(Mode.EMPTY, bytes(""), only(), Set.of(), true));
 
     assertEquals(new Counts(50, 0, 0, 1), counts);
     assertEquals(
@@ -262,7 +261,7 @@ class RefusedKeysTest extends BackupFixture {
     run(node, "ACL SETUSER default +@all");
     assertEquals(
         new Counts(4, 0, 0),
-        restore(node, new RestoreOptions(Mode.EMPTY, bytes(""), only(), Set.of(), true)));
+        restore(node, restoreOptions(Mode.EMPTY, bytes(""), only(), Set.of(), true)));
   }
 
   private static RestoreOptions skippingUnfit(Mode mode) {
@@ -271,7 +270,7 @@ class RefusedKeysTest extends BackupFixture {
   }
 
   private int dryRun(RedisConnection node, Mode mode) throws IOException {
-    RestoreOptions options = new RestoreOptions(mode, bytes(""), only(), Set.of(), false);
+    RestoreOptions options = restoreOptions(mode, bytes(""), only(), Set.of(), false);
     try (Repository repository = open(Store.Use.READ)) {
       return new RestoreJob(repository, node.url(), options, listener)
           .dryRun(repository.find(null));

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.server.backup.Counts;
-import io.cartwheel.server.backup.RestoreOptions;
 import io.cartwheel.server.backup.RestoreOptions.Mode;
 import io.cartwheel.server.client.RedisConnection;
 import java.io.IOException;
@@ -71,7 +70,7 @@ class RestoreBesideFlushTest extends BackupFixture {
     assertEquals("", ask(node, "RESTORER PROGRESS"));
 
     run(node, "SET jobs:2 4");
-    restore(node, new RestoreOptions(Mode.REPLACE, bytes("jobs:"), only(), Set.of(), false));
+    restore(node, restoreOptions(Mode.REPLACE, bytes("jobs:"), only(), Set.of(), false));
     assertEquals("[jobs:1]", ask(node, "KEYS *"), "--replace deletes kept keys, a flush does not");
 
     whileRestoring("SELECT 1", "FLUSHDB");
@@ -87,7 +86,7 @@ class RestoreBesideFlushTest extends BackupFixture {
     whileRestoring();
     run(node, "FLUSHALL", "SET other 1");
 
-    restore(node, new RestoreOptions(Mode.EMPTY, bytes(""), only(), Set.of(), true));
+    restore(node, restoreOptions(Mode.EMPTY, bytes(""), only(), Set.of(), true));
 
     assertEquals("[1, 2, 3]", ask(node, "MGET a b jobs:1"));
     assertTrue(ask(node, "RING POLICY jobs:1").contains(" flush=keep "));

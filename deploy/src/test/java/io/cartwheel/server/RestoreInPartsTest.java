@@ -57,7 +57,14 @@ class RestoreInPartsTest extends BackupFixture {
     Part(int number, Mode mode, boolean resumes) {
       options =
           new RestoreOptions(
-              mode, bytes(""), only(), Set.of(), resumes, new RingPart(number, PARTS));
+              mode,
+              bytes(""),
+              only(),
+              Set.of(),
+              resumes,
+              new RingPart(number, PARTS),
+              false,
+              false);
     }
 
     Part start() {
@@ -198,7 +205,7 @@ class RestoreInPartsTest extends BackupFixture {
     assertFalse(hasUser() || others.get(0).end.isDone() || others.get(1).end.isDone());
     assertTrue(start(2, Mode.EMPTY).failure().contains("--resume continues"));
     assertFails("the target has data", () -> restore(target, Mode.EMPTY));
-    RestoreOptions undivided = new RestoreOptions(Mode.EMPTY, bytes(""), only(), Set.of(), true);
+    RestoreOptions undivided = restoreOptions(Mode.EMPTY, bytes(""), only(), Set.of(), true);
     assertFails("has other options", () -> restore(target, undivided));
 
     Part resumed = resume(2);

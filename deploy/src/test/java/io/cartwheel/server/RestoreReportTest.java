@@ -117,8 +117,7 @@ class RestoreReportTest extends BackupFixture {
   private List<String> dryRun(RedisConnection node, Mode mode, String prefix, Kind... skipped)
       throws IOException {
     notes.clear();
-    RestoreOptions options =
-        new RestoreOptions(mode, bytes(prefix), only(), Set.of(skipped), false);
+    RestoreOptions options = restoreOptions(mode, bytes(prefix), only(), Set.of(skipped), false);
     try (Repository repository = open(Store.Use.READ)) {
       new RestoreJob(repository, node.url(), options, listener).dryRun(repository.find(null));
     }

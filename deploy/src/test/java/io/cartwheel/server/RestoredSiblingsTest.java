@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.backup.KeyPart;
 import io.cartwheel.server.backup.Counts;
-import io.cartwheel.server.backup.RestoreOptions;
 import io.cartwheel.server.backup.RestoreOptions.Kind;
 import io.cartwheel.server.backup.RestoreOptions.Mode;
 import io.cartwheel.server.client.RedisConnection;
@@ -71,7 +70,7 @@ class RestoredSiblingsTest extends BackupFixture {
                 temporary.resolve("node"),
                 Map.of("keyspaces.default.consistency", "transactional")));
 
-    restore(node, new RestoreOptions(Mode.EMPTY, bytes(""), only(), Set.of(Kind.KEYSPACES), false));
+    restore(node, restoreOptions(Mode.EMPTY, bytes(""), only(), Set.of(Kind.KEYSPACES), false));
 
     assertReadsAsAfterThePartition(node);
     assertEquals("new-59", ask(node, "GET cart:many{1}"));
@@ -83,7 +82,7 @@ class RestoredSiblingsTest extends BackupFixture {
     copyReleased(PARTITIONED);
     RedisConnection node = node();
 
-    restore(node, new RestoreOptions(Mode.EMPTY, bytes(""), only(), Set.of(Kind.KEYSPACES), false));
+    restore(node, restoreOptions(Mode.EMPTY, bytes(""), only(), Set.of(Kind.KEYSPACES), false));
 
     assertReadsAsAfterThePartition(node);
     assertEquals(120, siblings(node, "cart:many{1}").size());

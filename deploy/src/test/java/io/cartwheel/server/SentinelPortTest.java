@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.NodeClient;
+import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.settings.Settings;
-import io.cartwheel.server.support.Address;
 import io.cartwheel.server.support.UserError;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -70,7 +70,7 @@ class SentinelPortTest {
   }
 
   private static NodeClient connect(int port, String password) throws IOException {
-    return NodeClient.connect(new Address("127.0.0.1", port), password);
+    return NodeClient.connect(new ServerUrl("127.0.0.1", port, password));
   }
 
   private static void assertRefused(String error, NodeClient client, String command) {

@@ -14,6 +14,7 @@ import io.cartwheel.server.backup.Listener;
 import io.cartwheel.server.backup.Repository;
 import io.cartwheel.server.backup.RestoreJob;
 import io.cartwheel.server.backup.RestoreOptions;
+import io.cartwheel.server.backup.RingPart;
 import io.cartwheel.server.backup.store.DirectoryStore;
 import io.cartwheel.server.backup.store.Store;
 import io.cartwheel.server.client.ServerUrl;
@@ -88,7 +89,14 @@ class RestoreFaultsTest {
         };
     RestoreOptions options =
         new RestoreOptions(
-            RestoreOptions.Mode.EMPTY, new byte[0], new TreeSet<>(), Set.of(), resumes);
+            RestoreOptions.Mode.EMPTY,
+            new byte[0],
+            new TreeSet<>(),
+            Set.of(),
+            resumes,
+            RingPart.WHOLE,
+            false,
+            false);
     ServerUrl url = new ServerUrl("127.0.0.1", target.port(), null);
     try (Repository repository = new Repository(DirectoryStore.open(backups, Store.Use.READ))) {
       return new RestoreJob(repository, url, options, listener).run(repository.find(null));

@@ -8,6 +8,7 @@ import io.cartwheel.server.backup.Repository;
 import io.cartwheel.server.backup.RestoreJob;
 import io.cartwheel.server.backup.RestoreOptions;
 import io.cartwheel.server.backup.RestoreOptions.Mode;
+import io.cartwheel.server.backup.RingPart;
 import io.cartwheel.server.backup.store.DirectoryStore;
 import io.cartwheel.server.backup.store.Store;
 import io.cartwheel.server.client.ServerUrl;
@@ -55,7 +56,15 @@ final class BackupCarrier implements Carrier {
               .run(PATIENCE)
               .id();
       RestoreOptions options =
-          new RestoreOptions(Mode.EMPTY, new byte[0], new TreeSet<>(), Set.of(), false);
+          new RestoreOptions(
+              Mode.EMPTY,
+              new byte[0],
+              new TreeSet<>(),
+              Set.of(),
+              false,
+              RingPart.WHOLE,
+              false,
+              false);
       Counts counts =
           new RestoreJob(repository, new ServerUrl(HOST, targetPort, null), options, notes).run(id);
       if (counts.failed() > 0) {

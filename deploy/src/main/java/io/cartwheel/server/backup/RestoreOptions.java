@@ -48,23 +48,6 @@ public record RestoreOptions(
     USERS
   }
 
-  /** The options of an undivided restore. */
-  public RestoreOptions(
-      Mode mode, byte[] prefix, SortedSet<Integer> databases, Set<Kind> skipped, boolean resumes) {
-    this(mode, prefix, databases, skipped, resumes, RingPart.WHOLE);
-  }
-
-  /** The options of a restore that destroys no keys unless all of the backup's fit. */
-  public RestoreOptions(
-      Mode mode,
-      byte[] prefix,
-      SortedSet<Integer> databases,
-      Set<Kind> skipped,
-      boolean resumes,
-      RingPart part) {
-    this(mode, prefix, databases, skipped, resumes, part, false, false);
-  }
-
   public RestoreOptions forPart(RingPart other) {
     return new RestoreOptions(
         mode, prefix, databases, skipped, resumes, other, skipsUnfit, isOneKey);

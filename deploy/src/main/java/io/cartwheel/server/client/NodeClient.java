@@ -1,12 +1,10 @@
 package io.cartwheel.server.client;
 
 import io.cartwheel.resp.protocol.Reply;
-import io.cartwheel.server.support.Address;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A connection to one node, for commands whose replies are text. An error reply throws {@link
@@ -19,11 +17,6 @@ public final class NodeClient implements Closeable {
 
   private NodeClient(RedisConnection connection) {
     this.connection = connection;
-  }
-
-  /** Connects, and authenticates if there is a password. */
-  public static NodeClient connect(Address address, @Nullable String password) throws IOException {
-    return connect(new ServerUrl(address.host(), address.port(), password));
   }
 
   /** The same with a user, or over TLS. */

@@ -183,14 +183,9 @@ public final class FrontEnd {
    * Starts a session on a channel that has IP addresses. Call it on the channel's loop.
    *
    * @param loop the index of that loop
-   * @param clusterFace whether the client has come to the port for clients of Redis Cluster
+   * @param face the {@link #face} of the port to which the client has come
    * @return false, with the channel untouched, if {@code maxclients} is reached
    */
-  public boolean open(Channel channel, int loop, boolean clusterFace) {
-    return open(channel, loop, face(services.facts(), clusterFace));
-  }
-
-  /** As {@link #open(Channel, int, boolean)}, at a port that has this {@link #face}. */
   boolean open(Channel channel, int loop, NodeServices face) {
     return start(channel, loop, face) != null;
   }

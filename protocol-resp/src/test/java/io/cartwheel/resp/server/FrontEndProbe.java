@@ -1,6 +1,7 @@
 package io.cartwheel.resp.server;
 
 import io.cartwheel.resp.server.flow.SessionScheduler;
+import io.netty.channel.Channel;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -19,5 +20,10 @@ public final class FrontEndProbe {
       }
     }
     return null;
+  }
+
+  /** Starts a session as a port would; on the channel's loop. False at {@code maxclients}. */
+  public static boolean open(FrontEnd frontEnd, Channel channel, int loop, boolean clusterFace) {
+    return frontEnd.open(channel, loop, frontEnd.face(frontEnd.services().facts(), clusterFace));
   }
 }

@@ -4,6 +4,7 @@ import io.cartwheel.cluster.kit.FakeEventLoop;
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.protocol.ReplyReader;
+import io.cartwheel.resp.server.FrontEndProbe;
 import io.cartwheel.resp.server.flow.SessionThreshold;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import java.io.ByteArrayOutputStream;
@@ -120,7 +121,7 @@ final class Connection {
     process.onKilled().add(() -> time.after(delayNanos, this::onBroken));
     channel.atServer(
         () -> {
-          if (!process.frontEnd().open(channel, index, isClusterPort)) {
+          if (!FrontEndProbe.open(process.frontEnd(), channel, index, isClusterPort)) {
             throw new AssertionError(node + " refuses a connection");
           }
           channel

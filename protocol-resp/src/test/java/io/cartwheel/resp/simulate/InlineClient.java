@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.FakeEventLoop;
 import io.cartwheel.cluster.kit.SimulatedTime;
+import io.cartwheel.resp.server.FrontEndProbe;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -25,7 +26,7 @@ final class InlineClient extends EmbeddedChannel {
     SimulatedNode.ServerProcess process = node.process();
     this.time = time;
     this.loop = process.loops().get(0);
-    loop.execute(() -> process.frontEnd().open(this, 0, false));
+    loop.execute(() -> FrontEndProbe.open(process.frontEnd(), this, 0, false));
   }
 
   InlineClient send(String line) {

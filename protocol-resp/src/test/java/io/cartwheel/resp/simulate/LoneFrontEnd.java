@@ -24,6 +24,7 @@ import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.protocol.RespEncoder;
 import io.cartwheel.resp.server.Backend;
 import io.cartwheel.resp.server.FrontEnd;
+import io.cartwheel.resp.server.FrontEndProbe;
 import io.cartwheel.resp.server.flow.ServerLimits;
 import io.cartwheel.resp.server.flow.SessionThreshold;
 import java.io.ByteArrayOutputStream;
@@ -153,7 +154,7 @@ final class LoneFrontEnd {
       SimulatedSocket.Link link =
           new SimulatedSocket.Link(time, loop, random.nextLong(300_000), this::onBytes);
       socket = new BoundedSocket(link, socketBytes, this);
-      socket.atServer(() -> frontEnd.open(socket, 0, false));
+      socket.atServer(() -> FrontEndProbe.open(frontEnd, socket, 0, false));
     }
 
     /** Adds a command to the next pipeline. */

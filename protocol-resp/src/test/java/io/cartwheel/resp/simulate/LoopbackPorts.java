@@ -1,6 +1,7 @@
 package io.cartwheel.resp.simulate;
 
 import io.cartwheel.cluster.kit.FakeEventLoop;
+import io.cartwheel.resp.server.FrontEndProbe;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -153,7 +154,7 @@ final class LoopbackPorts implements Closeable {
       this.socket = socket;
       this.cluster = listener.cluster;
       this.loop = process.loops().get(0);
-      loop.execute(() -> process.frontEnd().open(this, 0, false));
+      loop.execute(() -> FrontEndProbe.open(process.frontEnd(), this, 0, false));
     }
 
     void receive() throws IOException {
