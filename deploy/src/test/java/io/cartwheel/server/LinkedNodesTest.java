@@ -2,6 +2,7 @@ package io.cartwheel.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import io.cartwheel.server.backup.RestoreOptions.Mode;
 import io.cartwheel.server.client.RedisConnection;
@@ -11,6 +12,7 @@ import io.cartwheel.server.migration.file.FileImport;
 import io.cartwheel.server.migration.report.Report;
 import io.cartwheel.server.migration.sink.OnConflict;
 import io.cartwheel.server.migration.sink.Selection;
+import io.cartwheel.server.settings.FileSettings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -58,6 +60,31 @@ class LinkedNodesTest extends BackupFixture {
     run(west, "RING SITE JOIN " + seedOf(first));
     await(west, "RING SITE STATUS", "state=active local");
     await(east, "RING SITE STATUS", "state=active nodes");
+  }
+
+  @Test
+  void eventualPrefixOfInit_isReplicated_andCanHaveAHomeOfItsOwn() throws Exception {
+    Path out = temporary.resolve("init");
+    CliRun.of("init --members 127.0.0.1,127.0.0.2,127.0.0.3 --eventual session:", "--out", out)
+        .text();
+    Map<String, String> keyspaces =
+        FileSettings.read(out.resolve("127.0.0.1/cartwheel.conf"), warning -> fail(warning));
+    keyspaces.keySet().removeIf(name -> !name.startsWith("keyspaces."));
+    OneNode first = start("east", OneNode.freePort(), keyspaces);
+    RedisConnection east = connect(first);
+    OneNode second = start("west", OneNode.freePort(), keyspaces);
+    RedisConnection west = connect(second);
+    link(first, east, second, west);
+
+    run(east, "SET session:1 ada");
+    await(west, "GET session:1", "ada");
+    assertTrue(ask(west, "SET session:2 bob").contains("READONLY"));
+
+    await(east, "RING SITE HOME session: west", "OK");
+    await(west, "SET session:2 bob", "OK");
+    await(east, "GET session:2", "bob");
+    run(east, "SET order:1 open");
+    assertTrue(ask(west, "SET order:2 open").contains("READONLY"));
   }
 
   @Test
