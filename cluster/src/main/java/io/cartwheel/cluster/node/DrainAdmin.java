@@ -6,7 +6,10 @@ import java.util.function.Consumer;
 
 /** Prepares a node for maintenance. Safe for use by all threads. */
 public interface DrainAdmin {
-  /** The {@linkplain RingView#unavailableReason reason} why a drained node is not ready. */
+  /**
+   * The {@linkplain io.cartwheel.cluster.state.NodeState#unreadyReason reason} why a drained node
+   * is not ready.
+   */
   String DRAINED = "drained: RING UNDRAIN or a restart ends that";
 
   /** The same for a node that stays drained after its start until it has caught up. */

@@ -48,11 +48,6 @@ public interface RingView {
   /** What is wrong with this node, and why. It follows the node, unlike the other answers. */
   NodeState state();
 
-  /** As {@link NodeState#unreadyReason}. */
-  default @Nullable String unavailableReason() {
-    return state().unreadyReason();
-  }
-
   /** All members in order of their names, this node among them. */
   List<Peer> members();
 
@@ -75,32 +70,22 @@ public interface RingView {
   }
 
   /** Whether this node was started as a gateway; false for one that has left the ring. */
-  default boolean isGateway() {
-    return false;
-  }
+  boolean isGateway();
 
   /** The nodes to which this node's seeds lead. A gateway needs one of them for each start. */
-  default List<NodeName> seedNodes() {
-    return List.of();
-  }
+  List<NodeName> seedNodes();
 
   /** The nodes that have lately called this one, and failed the handshake. */
-  default List<RefusedPeer> refusedPeers() {
-    return List.of();
-  }
+  List<RefusedPeer> refusedPeers();
 
   /** The gateways and former members that hold a lease from this node, in order of their names. */
-  default List<Gateway> gateways() {
-    return List.of();
-  }
+  List<Gateway> gateways();
 
   /**
    * Whether {@link io.cartwheel.cluster.state.Condition#NO_LEASE} holds; cheap enough for every
    * command.
    */
-  default boolean lacksLease() {
-    return false;
-  }
+  boolean lacksLease();
 
   /**
    * The partitions that this node answers for when exactly one node is to answer for each; none
@@ -125,15 +110,13 @@ public interface RingView {
   }
 
   /** Sets what this member's gateways inherit. They wait for the first offer before they serve. */
-  default void offerToGateways(ClientSettings settings) {}
+  void offerToGateways(ClientSettings settings);
 
   /** The settings of a gateway's members, in order of their names; empty at a member. */
-  default List<MemberProfile> memberProfiles() {
-    return List.of();
-  }
+  List<MemberProfile> memberProfiles();
 
   /** Tells the listener those profiles once there are any, and each change. It must not block. */
-  default void followMemberProfiles(Consumer<List<MemberProfile>> listener) {}
+  void followMemberProfiles(Consumer<List<MemberProfile>> listener);
 
   /** Has each heartbeat of this node carry these few bytes, which the cluster does not read. */
   void setApplicationState(byte[] state);

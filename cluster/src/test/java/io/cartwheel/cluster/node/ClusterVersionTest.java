@@ -164,7 +164,7 @@ class ClusterVersionTest {
     emptied.build = OLD;
     emptied.start();
     cluster.time.advanceMillis(1_000);
-    String reason = emptied.node.ring().unavailableReason();
+    String reason = emptied.node.ring().state().unreadyReason();
     assertTrue(reason.contains("the build of n2 supports 1..1; upgrade n2"), reason);
 
     cluster.network.observe(
@@ -203,7 +203,8 @@ class ClusterVersionTest {
         (from, to, message, arrives) ->
             assertFalse(arrives && to.equals(waiting.name()) && admin(0).active() == 2));
     assertNull(finalizeAt(1));
-    cluster.await(() -> waiting.node.ring().unavailableReason().contains("upgrade n3"), "refusal");
+    cluster.await(
+        () -> waiting.node.ring().state().unreadyReason().contains("upgrade n3"), "refusal");
   }
 
   @Test
@@ -214,7 +215,7 @@ class ClusterVersionTest {
     newcomer.start();
     cluster.time.advanceMillis(1_000);
 
-    String reason = newcomer.node.ring().unavailableReason();
+    String reason = newcomer.node.ring().state().unreadyReason();
     assertTrue(reason.contains("start n3 with the release of n0"), reason);
     assertEquals(StoredVersion.at(1), stored(0));
   }

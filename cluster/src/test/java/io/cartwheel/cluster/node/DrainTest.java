@@ -88,7 +88,7 @@ class DrainTest extends ClusterWithClients {
     cluster.time.advanceMillis(9_000);
     assertTrue(admin(1).isDrained(FIRST));
     cluster.time.advanceMillis(2_000);
-    assertNull(cluster.machine(0).node.ring().unavailableReason());
+    assertNull(cluster.machine(0).node.ring().state().unreadyReason());
 
     cluster.machine(0).kill();
     cluster.machine(0).start();
@@ -180,14 +180,14 @@ class DrainTest extends ClusterWithClients {
         m -> forwards.addAll(m instanceof ForwardMessages.Forward ? List.of(m) : List.of());
 
     await(admin(first)::drain);
-    assertNotNull(drained.node.ring().unavailableReason());
+    assertNotNull(drained.node.ring().state().unreadyReason());
     assertTrue(admin((first + 1) % 3).isDrained(drained.name()));
     assertNull(cluster.set(first, "k", "v").failure());
     assertEquals(1, forwards.size());
     cluster.await(() -> !drained.row("k").isEmpty(), "its copy");
 
     await(admin(first)::undrain);
-    assertNull(drained.node.ring().unavailableReason());
+    assertNull(drained.node.ring().state().unreadyReason());
     assertNull(cluster.set(first, "k", "w").failure());
     assertEquals(1, forwards.size());
     assertEquals(List.of("w"), cluster.values(first, "k"));

@@ -18,7 +18,7 @@ class HealthTest {
   @TempDir Path directory;
 
   private static String reason(SimulatedCluster cluster) {
-    return cluster.machine(0).node.ring().unavailableReason();
+    return cluster.machine(0).node.ring().state().unreadyReason();
   }
 
   private static void kill(SimulatedCluster cluster, int... machines) {

@@ -68,7 +68,7 @@ class WarmUpTest extends ClusterWithClients {
   @Test
   void restartedNode_serves_butIsReadyOnlyOnceItHasItsHints() {
     beginWarmUp();
-    assertEquals(DrainAdmin.WARMING_UP, cluster.machine(0).node.ring().unavailableReason());
+    assertEquals(DrainAdmin.WARMING_UP, cluster.machine(0).node.ring().state().unreadyReason());
     assertEquals(List.of("v"), cluster.values(0, "missed"));
     assertNull(cluster.append(0, "missed", "w").failure());
     assertFalse(admin(1).obstaclesToStopping(cluster.machine(1).name()).isEmpty());
@@ -76,7 +76,7 @@ class WarmUpTest extends ClusterWithClients {
     resumeHints();
     awaitReturn();
 
-    assertNull(cluster.machine(0).node.ring().unavailableReason());
+    assertNull(cluster.machine(0).node.ring().state().unreadyReason());
     assertEquals(List.of(), cluster.machine(1).storedHints());
     assertEquals(List.of("vw"), cluster.values(0, "missed"));
   }
@@ -97,7 +97,7 @@ class WarmUpTest extends ClusterWithClients {
     await(admin(0)::drain);
     killAndRestart();
     assertTrue(admin(1).isDrained(FIRST));
-    assertEquals(DrainAdmin.WARMING_UP, cluster.machine(0).node.ring().unavailableReason());
+    assertEquals(DrainAdmin.WARMING_UP, cluster.machine(0).node.ring().state().unreadyReason());
     resumeHints();
     awaitReturn();
     cluster.time.advanceMillis(20);
@@ -128,7 +128,8 @@ class WarmUpTest extends ClusterWithClients {
     cluster.time.advanceMillis(1_000);
     assertFalse(admin(0).isDrained(FIRST) && admin(1).isDrained(cluster.machine(1).name()));
     cluster.time.advanceMillis(2_500);
-    List.of(0, 1).forEach(at -> assertNull(cluster.machine(at).node.ring().unavailableReason()));
+    List.of(0, 1)
+        .forEach(at -> assertNull(cluster.machine(at).node.ring().state().unreadyReason()));
   }
 
   @Test
@@ -144,7 +145,7 @@ class WarmUpTest extends ClusterWithClients {
     await(admin(0)::drain);
     resumeHints();
     cluster.time.advanceMillis(5_000);
-    assertEquals(DrainAdmin.DRAINED, cluster.machine(0).node.ring().unavailableReason());
+    assertEquals(DrainAdmin.DRAINED, cluster.machine(0).node.ring().state().unreadyReason());
   }
 
   @Test

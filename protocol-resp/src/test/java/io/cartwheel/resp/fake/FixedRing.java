@@ -10,14 +10,17 @@ import io.cartwheel.cluster.inspect.UsageView;
 import io.cartwheel.cluster.node.RingAdmin;
 import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.ring.ClientSettings;
 import io.cartwheel.cluster.ring.ConflictPage;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.Load;
 import io.cartwheel.cluster.ring.Member;
+import io.cartwheel.cluster.ring.MemberProfile;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.ring.PartitionTable;
+import io.cartwheel.cluster.ring.RefusedPeer;
 import io.cartwheel.cluster.state.NodeState;
 import java.util.ArrayList;
 import java.util.List;
@@ -264,5 +267,41 @@ public final class FixedRing implements RingView {
   @Override
   public RepairView repair() {
     return repair;
+  }
+
+  @Override
+  public void followMemberProfiles(Consumer<List<MemberProfile>> listener) {}
+
+  @Override
+  public List<Gateway> gateways() {
+    return List.of();
+  }
+
+  @Override
+  public boolean isGateway() {
+    return false;
+  }
+
+  @Override
+  public boolean lacksLease() {
+    return false;
+  }
+
+  @Override
+  public List<MemberProfile> memberProfiles() {
+    return List.of();
+  }
+
+  @Override
+  public void offerToGateways(ClientSettings settings) {}
+
+  @Override
+  public List<RefusedPeer> refusedPeers() {
+    return List.of();
+  }
+
+  @Override
+  public List<NodeName> seedNodes() {
+    return List.of();
   }
 }

@@ -272,7 +272,7 @@ class GatewayClientsTest extends GatewayFixture {
     gateway.start();
     pass(1_000);
 
-    String reason = ringOf(gateway).unavailableReason();
+    String reason = ringOf(gateway).state().unreadyReason();
     assertTrue(reason.contains("gateways need cluster version 5, but n0 is at 4"), reason);
     assertEquals(3, member(0).admin().seats().size());
   }

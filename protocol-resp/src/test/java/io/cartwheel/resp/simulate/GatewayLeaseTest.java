@@ -226,7 +226,7 @@ class GatewayLeaseTest extends GatewayFixture {
     at(upgraded).expect("SET k v", "+OK");
     assertEquals(next, upgraded.admin().upgrade().active());
     at(old).expect("SET k v", NO_LEASE);
-    String reason = ringOf(old).unavailableReason();
+    String reason = ringOf(old).state().unreadyReason();
     assertTrue(reason.contains("upgrade " + old), reason);
   }
 }

@@ -3,6 +3,7 @@ package io.cartwheel.resp.simulate;
 import io.cartwheel.cluster.eviction.EvictionMetrics;
 import io.cartwheel.cluster.kit.LastingFault;
 import io.cartwheel.cluster.node.ProgressOracle;
+import io.cartwheel.cluster.node.RingView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -131,7 +132,8 @@ final class LastingPhase {
       demand(oracle::unreportedHints);
     }
     for (SimulatedNode node : healthy(struck)) {
-      demand(node.process().node().ring()::unavailableReason);
+      RingView ring = node.process().node().ring();
+      demand(() -> ring.state().unreadyReason());
     }
   }
 

@@ -345,7 +345,7 @@ final class SimulatedNode implements LastingFault.Host {
 
   /** As a load balancer decides it for a node that joins. */
   boolean takesClients() {
-    return isServing() && !(isJoining && process().node.ring().unavailableReason() != null);
+    return isServing() && !(isJoining && process().node.ring().state().unreadyReason() != null);
   }
 
   boolean reachesAll() {
