@@ -36,6 +36,11 @@ public record TransactionRequest<R>(
   public static final Failure BLOCKED = new Failure.Busy("a key is blocked");
 
   /**
+   * A transaction that declares more keys, or has a thread, shares no batch with unrelated ones.
+   */
+  public static final int MAX_SHARED_KEYS = 4;
+
+  /**
    * A scarce resource that the body needs, such as a thread. A transaction gives it back while it
    * waits for a blocked key, and may fail without it. Called on any thread.
    */

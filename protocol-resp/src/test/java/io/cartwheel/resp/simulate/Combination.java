@@ -55,6 +55,16 @@ record Combination(
     return of(seed, features, Consistency.TRANSACTIONAL, new SplittableRandom(seed));
   }
 
+  /** Transactional keys at gateways before many members, with some of the other features. */
+  static Combination sharing(long seed) {
+    SplittableRandom random = new SplittableRandom(seed);
+    Set<Feature> features = EnumSet.complementOf(EnumSet.copyOf(COSTLY));
+    // Linked sites share no batches.
+    features.removeIf(feature -> feature == Feature.SITES || random.nextBoolean());
+    features.addAll(List.of(Feature.LEVELS, Feature.GATEWAYS, Feature.MANY_MEMBERS));
+    return of(seed, features, Consistency.TRANSACTIONAL, random);
+  }
+
   private static Combination of(
       long seed, Set<Feature> features, Consistency higher, SplittableRandom random) {
     List<Setup> sites = new ArrayList<>(List.of(site(0, seed, features, random)));
@@ -85,7 +95,8 @@ record Combination(
             + (faults.contains(Fault.LEAVE) ? 1 : 0)
             + (faults.contains(Fault.KEYSPACES) ? 1 : 0);
     if (features.contains(Feature.MANY_MEMBERS)) {
-      nodes = random.nextInt(5, 8);
+      // Gateways own no keys, so their shared batches span the most owner sets.
+      nodes = random.nextInt(5, features.contains(Feature.GATEWAYS) ? 10 : 8);
     } else if (nodes == Setup.N && features.contains(Feature.RACKS)) {
       nodes += random.nextInt(1, 3);
     }

@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -166,6 +167,28 @@ class CommandSimulationTest {
           List.of(),
           Sizes.ALL.stream().filter(threshold -> crossings.get(threshold) == 0).toList(),
           "thresholds that no run has crossed");
+    }
+  }
+
+  /** Few of the combinations above have all that a batch needs to span owner sets. */
+  @Test
+  @Tag("long")
+  @Tag("safety")
+  void sharedBatchesAtManyMembers_keepTheGuarantees() throws IOException {
+    Seeds seeds = Seeds.chosenOr(Tier.size(2, 8, 100));
+    Set<String> unseen = new TreeSet<>(SharingWorkload.COUNTERS);
+    seeds.run(
+        "CommandSimulationTest#sharedBatches*",
+        Combination::sharing,
+        seed -> {
+          Path own = Files.createTempDirectory(directory, "seed");
+          Simulation.Report report =
+              CombinedRun.run(Combination.sharing(seed), own, seeds.isSingle()).report();
+          unseen.removeIf(name -> report.counts().getOrDefault(name, 0L) > 0);
+          return report;
+        });
+    if (seeds.count() >= 8) {
+      assertEquals(Set.of(), unseen, "rules of sharing that no run has used");
     }
   }
 

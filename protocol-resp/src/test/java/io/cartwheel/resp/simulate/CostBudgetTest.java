@@ -15,8 +15,10 @@ import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -100,6 +102,24 @@ class CostBudgetTest {
     check(3, 1, Consistency.TRANSACTIONAL, rows);
   }
 
+  /** A ring that has grown one by one has many more owner sets than a new one. */
+  @Tag("long")
+  @Tag("simulation")
+  @Test
+  void nineMembersBehindThreeGateways_stayWithinTheirBudgets() throws IOException {
+    check("9x1-transactional", this::growNineMembers, CostRows.acrossOwnerSets());
+  }
+
+  private Simulation growNineMembers(long seed) {
+    Simulation cluster = Simulation.prepare(new Setup(seed, 9, 1, Set.of(), true), directory);
+    for (SimulatedNode node : cluster.nodes) {
+      node.partitions = 256;
+      node.makeQuiet();
+    }
+    cluster.growSteadyAt(Consistency.TRANSACTIONAL);
+    return withGateways(cluster, 3);
+  }
+
   private void checkAtGateway(int members, Map<String, Function<Simulation, CostLoad>> loads)
       throws IOException {
     Map<String, Function<Simulation, CostLoad>> rows = new LinkedHashMap<>();
@@ -132,9 +152,19 @@ class CostBudgetTest {
   private void check(
       int nodes, int loops, Consistency level, Map<String, Function<Simulation, CostLoad>> rows)
       throws IOException {
+    check(
+        nodes + "x" + loops + (level == EVENTUAL ? "" : "-" + level.word()),
+        seed -> Simulation.startSteady(seed, nodes, loops, level, directory),
+        rows);
+  }
+
+  private void check(
+      String cluster,
+      LongFunction<Simulation> start,
+      Map<String, Function<Simulation, CostLoad>> rows)
+      throws IOException {
     CostBudgets budgets = new CostBudgets(TABLE);
     assertTrue(REWRITES || budgets.hasRowMatching(ROWS), "no row matches " + ROWS);
-    String cluster = nodes + "x" + loops + (level == EVENTUAL ? "" : "-" + level.word());
     List<String> violations = new ArrayList<>();
     for (Map.Entry<String, Function<Simulation, CostLoad>> row : rows.entrySet()) {
       String name = cluster + "/" + row.getKey();
@@ -146,9 +176,7 @@ class CostBudgetTest {
       for (int seed = 1;
           seed <= MAX_SEEDS && (REWRITES || Math.abs(lead) < DECISIVE_LEAD);
           seed++) {
-        Map<Cost, Double> sample =
-            perOperation(
-                Simulation.startSteady(seed, nodes, loops, level, directory), row.getValue());
+        Map<Cost, Double> sample = perOperation(start.apply(seed), row.getValue());
         samples.add(sample);
         lead += budgets.violations(name, sample).isEmpty() ? 1 : -1;
       }

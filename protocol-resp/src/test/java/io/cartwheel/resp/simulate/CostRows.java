@@ -21,6 +21,9 @@ final class CostRows {
       "redis.call('HSET', KEYS[1], 'data', ARGV[1], 'state', 'waiting')"
           + " redis.call('RPUSH', KEYS[2], KEYS[1]) return redis.call('LPOP', KEYS[2])";
 
+  private static final String TRANSFER =
+      "redis.call('DECR', KEYS[1]) return redis.call('INCR', KEYS[2])";
+
   private CostRows() {}
 
   /** The loads for a consistency level, by name. SET and HSET write new keys. */
@@ -73,6 +76,42 @@ final class CostRows {
     return rows;
   }
 
+  /** The loads for a cluster with many owner sets, by name. Their clients wait for each reply. */
+  static Map<String, Function<Simulation, CostLoad>> acrossOwnerSets() {
+    Map<String, Function<Simulation, CostLoad>> rows = new LinkedHashMap<>();
+    rows.put("96-sets", cluster -> ofManyClients(warm(cluster), CostRows::set));
+    rows.put("busy-sets", cluster -> ofManyClients(busy(cluster), CostRows::set));
+    rows.put("96-gets", cluster -> ofManyClients(filled(cluster, CostRows::set), CostRows::get));
+    rows.put("busy-hsets", cluster -> ofManyClients(busy(cluster), CostRows::hset));
+    rows.put("96-mgets", cluster -> ofManyClients(filled(cluster, CostRows::set), CostRows::mget));
+    rows.put("96-scripts", cluster -> ofManyClients(warm(cluster), CostRows::transfer));
+    rows.put("job", JobQueueLoad::new);
+    rows.put("light-sets", cluster -> new PipelinedLoad(cluster, 6, 1, CostRows::set));
+    return rows;
+  }
+
+  private static CostLoad ofManyClients(Simulation cluster, IntFunction<Operation> operations) {
+    return new PipelinedLoad(cluster, 96, 1, operations);
+  }
+
+  /**
+   * Work takes no time here, so members never queue. Instead the gateways get to know a shorter
+   * round trip, beside which the usual one looks like that of busy members.
+   */
+  private static Simulation busy(Simulation cluster) {
+    cluster.delayAllMessages(CostMeter.DELAY_NANOS / 4);
+    for (int client = 0; client < cluster.gateways.all.size(); client++) {
+      cluster.query(CostLoad.connect(cluster, client), List.of(new Call("SET", "first", VALUE)));
+    }
+    cluster.delayAllMessages(CostMeter.DELAY_NANOS);
+    return warm(cluster);
+  }
+
+  /** Raises the concurrency limits of new gateways, which would hold commands back. */
+  private static Simulation warm(Simulation cluster) {
+    return filled(cluster, i -> Operation.of(new Call("SET", "earlier:" + i, VALUE), "OK"));
+  }
+
   /** Sixteen clients read the same ten keys. */
   static CostLoad sameKeys(Simulation cluster) {
     List<String> keys = IntStream.range(0, 10).mapToObj(i -> "flag:" + i).toList();
@@ -105,6 +144,16 @@ final class CostRows {
 
   private static Operation get(int i) {
     return Operation.of(new Call("GET", "string:" + i), VALUE);
+  }
+
+  private static Operation mget(int i) {
+    List<String> keys = IntStream.range(0, 10).mapToObj(k -> key("string:", 10 * i + k)).toList();
+    return new Operation(List.of(new Call("MGET", keys)), Collections.nCopies(10, VALUE));
+  }
+
+  private static Operation transfer(int i) {
+    return Operation.of(
+        new Call("EVAL", TRANSFER, 2, key("debit:", i), key("credit:", i)), visit(i));
   }
 
   private static Operation incr(int i) {

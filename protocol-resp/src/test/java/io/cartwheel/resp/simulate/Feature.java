@@ -24,7 +24,7 @@ enum Feature {
   RESTARTS,
   /** A salvage has lost rows. */
   DAMAGED_DISKS,
-  /** The first site has five to seven members. */
+  /** The first site has five to seven members, or up to nine if it has gateways. */
   MANY_MEMBERS,
   /** Machines are up to 30 ms apart, and have competed for a hot key. */
   DISTANCE,

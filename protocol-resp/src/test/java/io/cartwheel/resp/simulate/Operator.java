@@ -139,6 +139,19 @@ final class Operator {
             }));
   }
 
+  /** Starts a node that is not a founder, and waits until it has its partitions. */
+  void join(SimulatedNode joiner) {
+    joiner.start();
+    simulation.await(
+        "join of " + joiner,
+        () -> {
+          decide(joiner, Status.WAITING, Status.MEMBER);
+          return joiner.isServing()
+              && nodes.subList(0, nodes.indexOf(joiner)).stream()
+                  .allMatch(node -> seesSettledAs(node, joiner, Status.MEMBER));
+        });
+  }
+
   private static void retire(SimulatedNode node) {
     node.isRetired = true;
     node.kill();
@@ -169,19 +182,19 @@ final class Operator {
   private boolean isSettledAs(SimulatedNode victim, Status status) {
     return nodes.stream()
         .filter(node -> node != victim)
-        .allMatch(
-            node -> {
-              MemberState seat = seatAt(node, victim);
-              return seat != null
-                  && (seat.status() == status
-                      || (status == Status.GONE && seat.status() == Status.WAITING))
-                  && node.process()
-                      .node()
-                      .ring()
-                      .ownership()
-                      .all()
-                      .allMatch(owners -> owners.committed().equals(owners.wanted()));
-            });
+        .allMatch(node -> seesSettledAs(node, victim, status));
+  }
+
+  private static boolean seesSettledAs(SimulatedNode node, SimulatedNode victim, Status status) {
+    MemberState seat = seatAt(node, victim);
+    return seat != null
+        && (seat.status() == status || (status == Status.GONE && seat.status() == Status.WAITING))
+        && node.process()
+            .node()
+            .ring()
+            .ownership()
+            .all()
+            .allMatch(owners -> owners.committed().equals(owners.wanted()));
   }
 
   /** Lowers the level, and raises it again once that is done. */

@@ -6,40 +6,58 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
  * Groups of clients increment different transactional counters in the same turn of a node, so that
- * they share batches. Two groups often meet at a key, which splits a batch. Each increment must
- * count once, and in real-time order.
+ * they share batches. Some also increment a tally, in a script or a MULTI. Groups often meet at a
+ * key, which is then left behind. Each increment must count once, and in real-time order.
  */
 @NullMarked
 final class SharingWorkload implements Workload {
-  private static final int GROUP_SIZE = 5;
+  /** The nodes' counters of the rules of sharing; a report has their sums under these names. */
+  static final List<String> COUNTERS =
+      List.of(
+          "shared-batches",
+          "split-batches",
+          "spanning-batches",
+          "shared-on-several-keys",
+          "locked-keys-left",
+          "late-keys-left");
+
   private static final List<String> KEYS =
       IntStream.range(0, 60).mapToObj(i -> "shared:" + i).toList();
+  private static final int TALLIES = 30;
   private static final String SCRIPT = "return redis.call('INCR', KEYS[1])";
+  private static final String WITH_TALLY =
+      "return {redis.call('INCR', KEYS[1]), redis.call('INCR', KEYS[2])}";
+
+  /**
+   * @param place of the counter's new value in the reply
+   */
+  private record Increment(Call call, int place) {
+    long number() {
+      return Long.parseLong(call.texts().get(place));
+    }
+  }
 
   private final Simulation simulation;
-  private final Map<String, List<Call>> increments = new TreeMap<>();
+  private final int groupSize;
+  private final Map<String, List<Increment>> increments = new TreeMap<>();
 
   SharingWorkload(Simulation simulation) {
     this.simulation = simulation;
+    // Enough to meet several owner sets.
+    this.groupSize = Math.max(5, simulation.nodes.size());
     simulation.clients.add(3, this::incrementTogether);
   }
 
   private void incrementTogether(Connection leader, Runnable done) {
-    AtomicInteger left = new AtomicInteger(GROUP_SIZE);
-    for (String key : simulation.some(GROUP_SIZE, KEYS)) {
-      Call call =
-          simulation.random.nextBoolean()
-              ? new Call("INCR", key)
-              : new Call("EVAL", SCRIPT, 1, key);
-      increments.computeIfAbsent(key, any -> new ArrayList<>()).add(call);
+    AtomicInteger left = new AtomicInteger(groupSize);
+    for (String key : simulation.some(groupSize, KEYS)) {
       Connection connection = leader.neighbour();
       connection.send(
-          call,
+          callsFor(key),
           () -> {
             if (connection != leader) {
               connection.reset();
@@ -51,37 +69,55 @@ final class SharingWorkload implements Workload {
     }
   }
 
+  private List<Call> callsFor(String key) {
+    String tally = "tally:" + simulation.random.nextInt(TALLIES);
+    return switch (simulation.random.nextInt(6)) {
+      case 0 -> note(List.of(new Call("EVAL", WITH_TALLY, 2, key, tally)), key, tally);
+      case 1 ->
+          note(
+              Call.transaction(List.of(new Call("INCR", key), new Call("INCR", tally))),
+              key,
+              tally);
+      case 2, 3 -> note(List.of(new Call("EVAL", SCRIPT, 1, key)), key);
+      default -> note(List.of(new Call("INCR", key)), key);
+    };
+  }
+
+  private List<Call> note(List<Call> calls, String... keys) {
+    for (int place = 0; place < keys.length; place++) {
+      increments
+          .computeIfAbsent(keys[place], any -> new ArrayList<>())
+          .add(new Increment(Call.last(calls), place));
+    }
+    return calls;
+  }
+
   @Override
   public void check() {
     increments.forEach(this::checkCounter);
-    for (SimulatedNode node :
-        Stream.concat(simulation.nodes.stream(), simulation.gateways.all.stream()).toList()) {
-      simulation.count("shared batches", node.total("transaction.shared-batches"));
-      simulation.count("split batches", node.total("transaction.split-batches"));
+    for (SimulatedNode node : simulation.allNodes()) {
+      COUNTERS.forEach(name -> simulation.count(name, node.total("transaction." + name)));
     }
   }
 
-  private void checkCounter(String key, List<Call> calls) {
-    List<Call> acknowledged = calls.stream().filter(Call::isAcknowledged).toList();
-    long unknown = calls.stream().filter(Call::isUnknown).count();
-    long total = numberOf(simulation.query("INCRBY", key, 0));
+  private void checkCounter(String key, List<Increment> all) {
+    List<Increment> acknowledged = all.stream().filter(one -> one.call.isAcknowledged()).toList();
+    long unknown = all.stream().filter(one -> one.call.isUnknown()).count();
+    long total = new Increment(simulation.query("INCRBY", key, 0), 0).number();
     if (total < acknowledged.size() || total > acknowledged.size() + unknown) {
-      throw new AssertionError(key + " is " + total + " after " + calls);
+      throw new AssertionError(key + " is " + total + " after " + all);
     }
     for (int i = 0; i < acknowledged.size(); i++) {
-      Call later = acknowledged.get(i);
-      for (Call earlier : acknowledged.subList(0, i)) {
+      Increment later = acknowledged.get(i);
+      for (Increment earlier : acknowledged.subList(0, i)) {
         boolean isWrong =
-            numberOf(earlier) == numberOf(later)
-                || (earlier.precedes(later) && numberOf(earlier) > numberOf(later));
-        if (isWrong && !simulation.excusesAny(List.of(earlier, later), Excuse.SEVERAL_FAULTS)) {
+            earlier.number() == later.number()
+                || (earlier.call.precedes(later.call) && earlier.number() > later.number());
+        if (isWrong
+            && !simulation.excusesAny(List.of(earlier.call, later.call), Excuse.SEVERAL_FAULTS)) {
           throw new AssertionError(later + " has missed " + earlier);
         }
       }
     }
-  }
-
-  private static long numberOf(Call call) {
-    return Long.parseLong(call.texts().get(0));
   }
 }

@@ -34,6 +34,7 @@ final class SimulatedGateways {
     SimulatedNode gateway =
         new SimulatedNode(
             all.size(), true, simulation.setup, simulation.time, simulation.network, directory);
+    gateway.partitions = simulation.nodes.get(0).partitions;
     all.add(gateway);
     return gateway;
   }

@@ -101,6 +101,9 @@ final class SimulatedNode implements LastingFault.Host {
   /** How many of the first nodes found the cluster. The others wait to join. */
   int founders;
 
+  /** Before the first start. */
+  int partitions = PARTITIONS;
+
   /** Counts its work, from its next start on. */
   CostMeter meter = new CostMeter();
 
@@ -460,7 +463,7 @@ final class SimulatedNode implements LastingFault.Host {
     List<String> seeds = IntStream.range(0, founders).mapToObj(this::address).toList();
     return new NodeSettings(
         "simulated",
-        PARTITIONS,
+        partitions,
         keyspaces,
         new NodeSettings.Self(
             new NodeName(name),

@@ -154,11 +154,31 @@ final class Simulation {
 
   void startSteadyAt(Consistency wanted) {
     startAt(wanted);
-    VirtualNetwork.Passage steady =
-        new VirtualNetwork.Passage(List.of(CostMeter.DELAY_NANOS), false);
-    network.setWeather((from, to, message, drawnNanos) -> steady);
+    becomeSteady();
+  }
+
+  /** As {@link #startSteadyAt}, but three nodes found the ring, and the others join one by one. */
+  void growSteadyAt(Consistency wanted) {
+    nodes.forEach(node -> node.founders = Setup.N);
+    List<SimulatedNode> founders = nodes.subList(0, Setup.N);
+    founders.forEach(SimulatedNode::start);
+    await("ring", () -> founders.stream().allMatch(SimulatedNode::isServing));
+    nodes.subList(Setup.N, nodes.size()).forEach(operator::join);
+    awaitConvergence();
+    level = wanted;
+    setLevel("default", wanted);
+    becomeSteady();
+  }
+
+  private void becomeSteady() {
+    delayAllMessages(CostMeter.DELAY_NANOS);
     // Until then, new nodes compare their replicas, and ask more of them than they need.
     time.advanceMillis(5_000);
+  }
+
+  void delayAllMessages(long nanos) {
+    VirtualNetwork.Passage steady = new VirtualNetwork.Passage(List.of(nanos), false);
+    network.setWeather((from, to, message, drawnNanos) -> steady);
   }
 
   /**

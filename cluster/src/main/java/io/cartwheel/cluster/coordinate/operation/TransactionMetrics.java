@@ -26,6 +26,16 @@ public final class TransactionMetrics {
           counter(
               "transaction.split-batches",
               "shared batches whose transactions ran again apart, so that none delays another"),
+          counter("transaction.spanning-batches", "shared batches whose keys had different owners"),
+          counter(
+              "transaction.shared-on-several-keys",
+              "transactions on several keys that committed in a shared batch"),
+          counter(
+              "transaction.locked-keys-left",
+              "keys that a shared batch left behind because they were locked, or their owners differed"),
+          counter(
+              "transaction.late-keys-left",
+              "keys that a shared batch left behind because an owner answered late"),
           counter("transaction.unlocked-reads", "transactions that only read, and needed no lock"),
           counter(
               "transaction.fetches",
@@ -56,6 +66,10 @@ public final class TransactionMetrics {
   public final Histogram batchSize;
   public final Counter sharedBatches;
   public final Counter splitBatches;
+  public final Counter spanningBatches;
+  public final Counter sharedOnSeveralKeys;
+  public final Counter lockedKeysLeft;
+  public final Counter lateKeysLeft;
   public final Counter unlockedReads;
   public final Counter fetches;
   public final Counter rounds;
@@ -72,6 +86,10 @@ public final class TransactionMetrics {
     batchSize = registry.histogram("transaction.batch-size");
     sharedBatches = registry.counter("transaction.shared-batches");
     splitBatches = registry.counter("transaction.split-batches");
+    spanningBatches = registry.counter("transaction.spanning-batches");
+    sharedOnSeveralKeys = registry.counter("transaction.shared-on-several-keys");
+    lockedKeysLeft = registry.counter("transaction.locked-keys-left");
+    lateKeysLeft = registry.counter("transaction.late-keys-left");
     unlockedReads = registry.counter("transaction.unlocked-reads");
     fetches = registry.counter("transaction.fetches");
     rounds = registry.counter("transaction.rounds");

@@ -12,6 +12,7 @@ import io.cartwheel.cluster.coordinate.transaction.execute.Contention;
 import io.cartwheel.cluster.coordinate.transaction.execute.ExecutorMemory;
 import io.cartwheel.cluster.coordinate.transaction.execute.ExecutorShard;
 import io.cartwheel.cluster.coordinate.transaction.execute.OwnReplica;
+import io.cartwheel.cluster.coordinate.transaction.execute.OwnerPace;
 import io.cartwheel.cluster.coordinate.transaction.execute.SingleUpdate;
 import io.cartwheel.cluster.coordinate.transaction.execute.StrictAttempts;
 import io.cartwheel.cluster.coordinate.transaction.lock.LockManager;
@@ -111,6 +112,7 @@ public final class Transactions implements TransactionRoute {
                   replica,
                   of.reader,
                   contention,
+                  new OwnerPace(),
                   memory,
                   workers,
                   new LinkedHashMap<>(),

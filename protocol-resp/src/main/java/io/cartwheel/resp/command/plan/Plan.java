@@ -454,6 +454,7 @@ public sealed interface Plan {
    * @param write what is done instead in a transaction; it may have no key
    * @param asStep the update of that write as it is sent to a coordinator that probably knows the
    *     script; null if the script is known to need a transaction
+   * @param isShortAlone whether it tries the short path if it runs alone
    * @param ending follows the result of that write, once it is stored
    * @param runner for a transaction in which the script cannot take the short path
    */
@@ -461,6 +462,7 @@ public sealed interface Plan {
       Task alone,
       Write write,
       @Nullable CommandUpdate asStep,
+      boolean isShortAlone,
       Function<UpdateResult, Task> ending,
       ScriptRunner runner)
       implements Plan {

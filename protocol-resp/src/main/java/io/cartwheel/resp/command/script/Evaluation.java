@@ -1,6 +1,8 @@
 package io.cartwheel.resp.command.script;
 
 import io.cartwheel.cluster.request.SingleStep;
+import io.cartwheel.cluster.request.TransactionRequest;
+import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.OrderedMessages;
@@ -22,22 +24,40 @@ final class Evaluation {
   private final ScriptUpdate update;
   private final Plan.Write write;
   private final boolean isShort;
+  private final boolean isShortTransaction;
 
   Evaluation(ScriptResources resources, Call call, ScriptUpdate update) {
     this.resources = resources;
     this.call = call;
     this.update = update;
     this.write = new Plan.Write(call.keys().stream().distinct().toList(), update, null, 0);
-    this.isShort = fitsShortPath() && !resources.isKnownToExceedShortPath(update.call().source());
+    this.isShort = fitsShortPath(write.keys());
+    this.isShortTransaction = !isShort && fitsShortTransaction();
   }
 
-  /** Whether its declared keys have one coordinator, and it fits into a message to that node. */
-  private boolean fitsShortPath() {
+  /** Whether these keys have one coordinator, and the script fits into a message and a step. */
+  private boolean fitsShortPath(List<Key> routed) {
     long bytes = update.call().sizeBytes();
     for (Key key : write.keys()) {
       bytes += key.bytes().length;
     }
-    return SingleStep.canRun(write.keys(), update, bytes, call.maxValueSizeBytes());
+    return SingleStep.canRun(routed, update, bytes, call.maxValueSizeBytes())
+        && !resources.isKnownToExceedShortPath(update.call().source());
+  }
+
+  /**
+   * Any write of transactional keys is a transaction at this node, so they need no common
+   * coordinator. On the short path it has no thread of its own, and can share a batch.
+   */
+  private boolean fitsShortTransaction() {
+    List<Key> keys = write.keys();
+    return keys.size() > 1
+        && keys.size() <= TransactionRequest.MAX_SHARED_KEYS
+        && !update.traits().isLikelyReadOnly()
+        && keys.stream()
+            .allMatch(key -> call.keyspaceOf(key).consistency() == Consistency.TRANSACTIONAL)
+        && fitsShortPath(keys.subList(0, 1))
+        && resources.mayTryShortTransaction(update.call().source());
   }
 
   Plan.Script plan() {
@@ -45,13 +65,14 @@ final class Evaluation {
         new Plan.Task(this::start),
         write,
         isShort ? update.preferringDigest() : null,
+        isShort || isShortTransaction,
         outcome -> update.ending(outcome, call),
         (steps, w, innerSteps, done) ->
             new ScriptTransaction(resources, call, steps, innerSteps).start(w, done));
   }
 
   private void start(Consumer<Reply> done) {
-    if (!isShort) {
+    if (!isShort && !isShortTransaction) {
       transact(done);
     } else if (write.keys().isEmpty()) {
       onShortOutcome(update.runWithoutKeys(call.nowMillis()), done);
@@ -77,6 +98,9 @@ final class Evaluation {
     if (outcome instanceof UpdateResult.NeedsSource) {
       send(update, done);
     } else if (outcome.needsTransaction()) {
+      if (isShortTransaction) {
+        resources.onShortTransactionFailed(update.call().source());
+      }
       transact(done);
     } else {
       end(outcome, done);

@@ -2,6 +2,7 @@ package io.cartwheel.resp.command.script;
 
 import io.cartwheel.resp.command.RecentlyUsed;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** What the scripts of a node share when they run as transactions. Safe for use by all threads. */
 final class ScriptResources {
@@ -9,6 +10,9 @@ final class ScriptResources {
   static final int MAX_THREADS = 256;
 
   private static final long HISTORY_BYTES = 256 << 10;
+
+  /** A script that often leaves the short path wastes one transaction in so many calls. */
+  private static final int BACKOFF_CALLS = 64;
 
   final ScriptThreads threads;
 
@@ -27,6 +31,9 @@ final class ScriptResources {
   private final RecentlyUsed<AtomicBoolean> exceedsShortPath =
       new RecentlyUsed<>(HISTORY_BYTES, flag -> 0);
 
+  /** By script, how many more calls across slots take a thread without trying the short path. */
+  private final RecentlyUsed<AtomicInteger> backoff = new RecentlyUsed<>(HISTORY_BYTES, calls -> 0);
+
   final KeyFamilies families = new KeyFamilies();
 
   ScriptResources(ScriptThreads threads) {
@@ -40,6 +47,22 @@ final class ScriptResources {
     } else if (hasExceededShortPath) {
       exceedsShortPath.put(source.id(), new AtomicBoolean(true));
     }
+  }
+
+  /** The cause may be one that a run on a thread does not show, such as a late cache miss. */
+  void onShortTransactionFailed(Source source) {
+    AtomicInteger left = backoff.get(source.id());
+    if (left != null) {
+      left.set(BACKOFF_CALLS);
+    } else {
+      backoff.put(source.id(), new AtomicInteger(BACKOFF_CALLS));
+    }
+  }
+
+  /** Counts the call. */
+  boolean mayTryShortTransaction(Source source) {
+    AtomicInteger left = backoff.get(source.id());
+    return left == null || left.getAndUpdate(calls -> Math.max(0, calls - 1)) == 0;
   }
 
   boolean isKnownToExceedShortPath(Source source) {

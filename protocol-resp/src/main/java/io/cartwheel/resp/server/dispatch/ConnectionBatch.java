@@ -77,7 +77,8 @@ final class ConnectionBatch {
       left.forEach(member -> member.call().forgetPlan());
       left.clear();
     }
-    return members.size() > 1 || (members.size() == 1 && members.get(0).longScript() != null)
+    Plan.Script lone = members.size() == 1 ? members.get(0).longScript() : null;
+    return members.size() > 1 || (lone != null && !lone.isShortAlone())
         ? new ConnectionBatch(running, scheduler, members, onEnded)
         : null;
   }

@@ -19,6 +19,7 @@ import io.cartwheel.cluster.threshold.Threshold;
 import io.cartwheel.cluster.version.RequestId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -26,6 +27,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +50,14 @@ public final class RecordDelivery extends Operation {
     default void onQuorum(int owners) {}
 
     /**
+     * Some shares have their quorums, and the others are late or have failed.
+     *
+     * @param isAwaited whether a partition is among the others
+     * @param owners as for {@link #onQuorum}
+     */
+    default void onLate(IntPredicate isAwaited, int owners) {}
+
+    /**
      * @param isDelivered whether the record may be deleted: the quorums were met, and all other
      *     owners have the rows too or have been replaced
      */
@@ -62,6 +72,10 @@ public final class RecordDelivery extends Operation {
   private final WitnessMerges merges;
   private long runningBytes;
   private int belowQuorum;
+
+  /** The partitions of the shares that have missed their quorums for good. */
+  private final BitSet failedPartitions = new BitSet(0);
+
   private boolean isPatchLost;
   private int fewestOwners = Integer.MAX_VALUE;
 
@@ -136,6 +150,7 @@ public final class RecordDelivery extends Operation {
     outbox.flush();
     if (running.isEmpty() && !isEnded()) {
       end();
+      reportLateShares();
       listener.onEnded(belowQuorum == 0 && !isPatchLost);
     }
   }
@@ -155,7 +170,20 @@ public final class RecordDelivery extends Operation {
       share.onTime(now);
       share.onProgress();
     }
+    reportLateShares();
     advance();
+  }
+
+  private void reportLateShares() {
+    if (belowQuorum == 0 || fewestOwners == Integer.MAX_VALUE || isPatchLost) {
+      return;
+    }
+    BitSet awaited = (BitSet) failedPartitions.clone();
+    waiting.forEach(share -> awaited.set(share.partition()));
+    running.stream()
+        .filter(one -> !one.hasQuorum)
+        .forEach(one -> awaited.set(one.share.partition()));
+    listener.onLate(awaited::get, fewestOwners);
   }
 
   private final class ShareDelivery extends QuorumWrite {
@@ -335,6 +363,9 @@ public final class RecordDelivery extends Operation {
       passOverStalledNodes();
       if (legs.isEmpty() && running.remove(this)) {
         runningBytes -= mergeBytes;
+        if (!hasQuorum) {
+          failedPartitions.set(share.partition());
+        }
       }
     }
 

@@ -27,6 +27,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +42,14 @@ final class BatchAttempt implements Run.Host {
   interface Listener {
     /** Adds to the batch, and returns, the queued transactions that declare only these keys. */
     List<Member<?>> admitLatecomers(Set<Key> loaded);
+
+    /**
+     * Takes the members that cannot run without these keys out of the batch, and returns them. Only
+     * a shared batch leaves keys behind.
+     */
+    default List<Member<?>> dismiss(Predicate<Key> isLeftBehind) {
+      return List.of();
+    }
 
     /**
      * @param running the member whose run it ended; null if none was running
@@ -128,12 +138,23 @@ final class BatchAttempt implements Run.Host {
 
   private void load(Set<Key> declared) {
     if (plan.isShared()) {
-      loader.beginShared(declared, this::runMembers);
+      loader.beginShared(declared, this::dismissLeftBehind);
     } else {
       long now = shard.time().machineNanos();
       boolean isContended = executor.contention().isAnyContended(declared, now);
       loader.begin(declared, isContended, () -> admitLatecomers(declared));
     }
+  }
+
+  /** The keys that were left behind are unlocked with the commit, like keys that are only read. */
+  private void dismissLeftBehind() {
+    if (workspace.aborted() == null) {
+      members.removeAll(listener.dismiss(key -> workspace.entryOf(key).isLeftBehind()));
+    }
+    if (members.isEmpty()) {
+      splitIfShared();
+    }
+    runMembers();
   }
 
   /** Transactions that have arrived during the wait for the locks need not wait for them again. */
@@ -453,6 +474,13 @@ final class BatchAttempt implements Run.Host {
           }
 
           @Override
+          public void onLate(IntPredicate isAwaited, int owners) {
+            if (plan.isShared()) {
+              answerAllBut(isAwaited, owners);
+            }
+          }
+
+          @Override
           public void onEnded(boolean isDelivered) {
             if (isDelivered) {
               close();
@@ -470,6 +498,18 @@ final class BatchAttempt implements Run.Host {
           }
         };
     new RecordDelivery(shard, attempt.id(), record, merges, onDelivery).start();
+  }
+
+  /**
+   * Unrelated members need not wait for the owners of each other's partitions, or fail with them.
+   */
+  private void answerAllBut(IntPredicate isAwaited, int owners) {
+    for (Member<?> member : members) {
+      if (member.request().keys().stream()
+          .noneMatch(key -> isAwaited.test(workspace.entryOf(key).replicas().partition()))) {
+        member.succeed(shard, owners);
+      }
+    }
   }
 
   /**

@@ -16,6 +16,9 @@ public final class Contention {
 
   private final long[] untilNanos = new long[ENTRIES];
 
+  /** The hash of the key that a shared batch has last left behind. */
+  private final int[] leftBehind = new int[ENTRIES];
+
   public Contention() {
     Arrays.fill(untilNanos, Long.MIN_VALUE);
   }
@@ -24,6 +27,15 @@ public final class Contention {
     for (Key key : keys) {
       untilNanos[entryOf(key)] = nowNanos + MEMORY_NANOS;
     }
+  }
+
+  /** One collision can be chance, so only the second makes a key contended. */
+  synchronized void onLeftBehind(Key key, long nowNanos) {
+    int entry = entryOf(key);
+    if (leftBehind[entry] == key.hashCode()) {
+      untilNanos[entry] = nowNanos + MEMORY_NANOS;
+    }
+    leftBehind[entry] = key.hashCode();
   }
 
   synchronized boolean isAnyContended(Collection<Key> keys, long nowNanos) {

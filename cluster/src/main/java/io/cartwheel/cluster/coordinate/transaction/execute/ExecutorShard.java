@@ -21,6 +21,7 @@ public record ExecutorShard(
     OwnReplica replica,
     BulkReader reader,
     Contention contention,
+    OwnerPace pace,
     ExecutorMemory memory,
     Executor workers,
     Map<RequestId, Runnable> active,

@@ -10,6 +10,7 @@ import io.cartwheel.cluster.message.BulkMessages.ClaimResult;
 import io.cartwheel.cluster.message.BulkMessages.LockAll;
 import io.cartwheel.cluster.message.BulkMessages.LockedAll;
 import io.cartwheel.cluster.message.BulkMessages.Role;
+import io.cartwheel.cluster.message.BulkMessages.Status;
 import io.cartwheel.cluster.message.BulkMessages.TryLockAll;
 import io.cartwheel.cluster.message.FetchMessages.FetchClaim;
 import io.cartwheel.cluster.message.FetchMessages.FetchResult;
@@ -25,6 +26,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>That costs about ten times as much for each key. So in a healthy cluster a large round first
  * waits for a replica that is slow or out of sync, for as long as that fallback would take.
+ *
+ * <p>A shared batch has run no command when it fetches its keys. So it does not abort for one key,
+ * but <em>leaves it behind</em>: if an owner has not granted its lock, differs, or is late.
  */
 final class LockRound extends Operation {
   /** Messages in flight to each node. */
@@ -68,6 +73,10 @@ final class LockRound extends Operation {
   /** Whether the coordinators send the keys with their locks. */
   private boolean isFetching;
 
+  // Set if it is fetching.
+  private List<Item> fetchItems = List.of();
+  private @Nullable Stragglers stragglers;
+
   /**
    * @param done run when all are locked, or the workspace is aborted; never before {@link #start}
    *     returns
@@ -90,6 +99,7 @@ final class LockRound extends Operation {
   /** Also loads each key, unless its coordinator leaves it out of the reply. */
   void startFetching(List<Item> items) {
     isFetching = true;
+    fetchItems = items;
     start(items);
   }
 
@@ -99,7 +109,11 @@ final class LockRound extends Operation {
     for (Item item : items) {
       peers.computeIfAbsent(item.node, Peer::new).waiting.add(item);
     }
-
+    if (isFetching) {
+      boolean spansOwnerSets = peers.size() > items.get(0).key.replicas().owners().copies();
+      OwnerPace pace = scope.sources().executor().pace();
+      stragglers = new Stragglers(shard, pace, peers.keySet(), scope.isShared() && spansOwnerSets);
+    }
     setTimer(checkIntervalNanos());
     advance();
   }
@@ -119,17 +133,45 @@ final class LockRound extends Operation {
       }
       isComplete &= peer.inFlight == 0 && peer.waiting.isEmpty();
     }
-    if (isComplete && !early.isEmpty()) {
+    if (isComplete && early.stream().anyMatch(one -> !one.item.key.isLeftBehind())) {
       giveUp();
     }
     if (!isEnded() && (isComplete || workspace.aborted() != null)) {
       end();
       shard.loop().execute(done);
+    } else if (stragglers != null && stragglers.dueNanos() != Long.MAX_VALUE) {
+      setTimerAt(stragglers.dueNanos());
     }
   }
 
   private void giveUp() {
     workspace.abort(Abort.of(Abort.Cause.UNCONFIRMED));
+  }
+
+  /** Returns whether the round goes on without the key, which is locked or differs. */
+  private boolean tryLeaveBehind(WorkspaceKey key) {
+    if (isFetching && scope.isShared() && !key.isLeftBehind()) {
+      key.leaveBehind();
+      shard.metrics().transactions.lockedKeysLeft.inc();
+      scope.sources().executor().contention().onLeftBehind(key.key(), shard.time().machineNanos());
+    }
+    return key.isLeftBehind();
+  }
+
+  /** A node that pauses must not hold up the keys that it does not own. */
+  private void goOnWithout(Set<NodeName> late) {
+    if (late.containsAll(scope.attempt().witnesses())) {
+      // All keys would wait for the commit.
+      giveUp();
+      return;
+    }
+    peers.keySet().removeAll(late);
+    for (Item item : fetchItems) {
+      if (late.contains(item.node) && !item.key.isLeftBehind()) {
+        item.key.leaveBehind();
+        shard.metrics().transactions.lateKeysLeft.inc();
+      }
+    }
   }
 
   private long graceNanos() {
@@ -138,6 +180,10 @@ final class LockRound extends Operation {
 
   @Override
   protected void onTimer() {
+    Set<NodeName> late = stragglers == null ? Set.of() : stragglers.takeLate();
+    if (!late.isEmpty()) {
+      goOnWithout(late);
+    }
     for (Peer peer : peers.values()) {
       peer.isBackingOff = false;
       boolean isBusy = peer.node.equals(shard.self()) || shard.time().isBusy(peer.node);
@@ -243,6 +289,9 @@ final class LockRound extends Operation {
     public void onReply(NodeName from, Message.Reply reply) {
       closeCall(reply.id());
       peer.inFlight--;
+      if (stragglers != null && peer.inFlight == 0 && peer.waiting.isEmpty()) {
+        stragglers.onReply(from);
+      }
       if (reply instanceof LockedAll all && all.results().size() == items.size()) {
         for (int i = 0; i < items.size(); i++) {
           onResult(items.get(i), all.results().get(i));
@@ -264,6 +313,9 @@ final class LockRound extends Operation {
     }
 
     private void onResult(Item item, ClaimResult result) {
+      if (result.status() != Status.HELD && tryLeaveBehind(item.key)) {
+        return;
+      }
       switch (result.status()) {
         case HELD -> onDigest(item, result.digest());
         case WAITING -> onWaiting(item);
@@ -276,7 +328,9 @@ final class LockRound extends Operation {
       onResult(item, fetched.result());
       if (fetches(item)
           && workspace.aborted() == null
-          && !workspace.onContent(item.key, fetched.content())) {
+          && !item.key.isLeftBehind()
+          && !workspace.onContent(item.key, fetched.content())
+          && !tryLeaveBehind(item.key)) {
         workspace.abort(Abort.stale(item.key.key()));
       }
     }
@@ -313,13 +367,16 @@ final class LockRound extends Operation {
     }
 
     private void onDigest(Item item, long digest) {
+      if (item.key.isLeftBehind()) {
+        return;
+      }
       if (!item.key.hasDigest() && isFetching && item.role == Role.REPLICA) {
         early.add(new EarlyDigest(item, digest));
         return;
       }
       if (!item.key.hasDigest()) {
         item.key.expectDigest(digest);
-      } else if (digest != item.key.digest()) {
+      } else if (digest != item.key.digest() && !tryLeaveBehind(item.key)) {
         onDifferent(item);
       }
     }

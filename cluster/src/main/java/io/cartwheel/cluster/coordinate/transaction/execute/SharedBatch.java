@@ -1,31 +1,42 @@
 package io.cartwheel.cluster.coordinate.transaction.execute;
 
 import io.cartwheel.cluster.coordinate.operation.Operation;
+import io.cartwheel.cluster.coordinate.operation.TransactionMetrics;
 import io.cartwheel.cluster.ring.Key;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A single attempt at the batches of several unrelated keys. It never retries, and refuses no
- * member: if it aborts for any reason, each key goes on in a {@link Batch} of its own. On its
- * shard's loop only.
+ * member. A part whose keys it cannot lock goes on in a {@link Batch} of its own, and if it aborts
+ * for any reason, all parts do. On its shard's loop only.
  */
 @NullMarked
 final class SharedBatch extends Operation implements BatchAttempt.Listener {
   /** The transactions that would otherwise form one batch. */
-  record Part(List<Member<?>> members, Batch.Listener lane) {}
+  record Part(List<Member<?>> members, Batch.Listener lane) {
+    boolean declaresAny(Predicate<Key> which) {
+      return members.stream().anyMatch(member -> member.request().keys().stream().anyMatch(which));
+    }
+  }
 
   private final ExecutorShard executor;
   private final List<Part> parts;
+  private final boolean isSpanning;
   private final Runnable onSplit;
 
-  SharedBatch(ExecutorShard executor, List<Part> parts, Runnable onSplit) {
+  /**
+   * @param isSpanning whether its keys have different owners
+   */
+  SharedBatch(ExecutorShard executor, List<Part> parts, boolean isSpanning, Runnable onSplit) {
     super(executor.shard());
     this.executor = executor;
-    this.parts = parts;
+    this.parts = new ArrayList<>(parts);
+    this.isSpanning = isSpanning;
     this.onSplit = onSplit;
   }
 
@@ -49,10 +60,30 @@ final class SharedBatch extends Operation implements BatchAttempt.Listener {
     return List.of();
   }
 
+  /** A part leaves as a whole, which keeps the order of its members. */
+  @Override
+  public List<Member<?>> dismiss(Predicate<Key> isLeftBehind) {
+    List<Member<?>> dismissed = new ArrayList<>(0);
+    for (Part part : List.copyOf(parts)) {
+      if (part.declaresAny(isLeftBehind)) {
+        parts.remove(part);
+        dismissed.addAll(part.members);
+        part.lane.onEnded(part.members, Batch.NO_FAULT);
+      }
+    }
+    return dismissed;
+  }
+
   @Override
   public void onDecided() {
     end();
-    shard.metrics().transactions.sharedBatches.inc();
+    TransactionMetrics metrics = shard.metrics().transactions;
+    metrics.sharedBatches.inc();
+    metrics.spanningBatches.inc(isSpanning ? 1 : 0);
+    for (Part part : parts) {
+      part.members.forEach(
+          member -> metrics.sharedOnSeveralKeys.inc(member.request().keys().size() > 1 ? 1 : 0));
+    }
     parts.forEach(part -> part.lane.onEnded(List.of(), Batch.NO_FAULT));
   }
 

@@ -355,6 +355,10 @@ final class Workspace {
 
   /** A command reads the key, which is loaded. */
   void onUsed(WorkspaceKey locked) {
+    if (locked.isLeftBehind()) {
+      // The members that declare the key have left, but SORT, for one, finds further keys.
+      abort(Abort.of(Abort.Cause.RERUN));
+    }
     if (locked.onUsed() && locked.source() != WorkspaceKey.Source.QUORUM) {
       toValidate.add(locked);
     }

@@ -78,6 +78,7 @@ final class WorkspaceKey {
   private boolean isValueOmitted;
   private boolean missesWholeValue;
   private boolean isLockedEverywhere;
+  private boolean isLeftBehind;
 
   /** Null unless the copy's value is read in parts. */
   private @Nullable FetchedBlocks blocks;
@@ -222,6 +223,15 @@ final class WorkspaceKey {
 
   boolean mayBeLocked() {
     return mayBeLocked;
+  }
+
+  /** An owner has not confirmed its lock, so no member of its shared batch may use it. */
+  void leaveBehind() {
+    isLeftBehind = true;
+  }
+
+  boolean isLeftBehind() {
+    return isLeftBehind;
   }
 
   /** An owner has locked the key, so a copy with another digest would fail its validation. */

@@ -152,7 +152,7 @@ final class WorkspaceLoader {
     Runnable onLocked =
         () -> {
           if (workspace.aborted() == null) {
-            keys.forEach(workspace::onLockedEverywhere);
+            keys.stream().filter(key -> !key.isLeftBehind()).forEach(workspace::onLockedEverywhere);
           }
           then.run();
         };
@@ -175,7 +175,7 @@ final class WorkspaceLoader {
   private void requestLeftOut(List<WorkspaceKey> keys, Runnable then) {
     boolean areLoaded = true;
     for (WorkspaceKey key : keys) {
-      areLoaded &= workspace.require(key);
+      areLoaded &= key.isLeftBehind() || workspace.require(key);
     }
     if (areLoaded) {
       then.run();

@@ -304,7 +304,10 @@ public final class LockManager {
 
   private void await(LockRequest request, Attempt holder) {
     Lock asked = request.asked;
-    woundIfYounger(holder, asked);
+    // A try-lock gives up by itself, so it forms no cycle.
+    if (!request.isTry(shard)) {
+      woundIfYounger(holder, asked);
+    }
     AttemptResult blocked = shard.blockedRefusal(asked.key());
     if (blocked != null) {
       request.refuse(blocked.toRefusal(asked.id()));
@@ -322,9 +325,7 @@ public final class LockManager {
 
   private void onPollEnded(LockRequest request, Attempt holder) {
     Lock asked = request.asked;
-    // A try-lock waits less than a poll, and is not repeated.
-    if (asked.attempt().isOlderThan(holder)
-        && request.waitMillis >= shard.settings().lockPollMillis()) {
+    if (asked.attempt().isOlderThan(holder) && !request.isTry(shard)) {
       absent.keepRank(asked);
     }
     request.refuse(new Message.Locked(asked.id()));

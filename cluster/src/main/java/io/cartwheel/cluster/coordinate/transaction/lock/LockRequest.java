@@ -28,6 +28,11 @@ abstract class LockRequest {
     return Math.max(1, waitMillis - shard.time().waitedMillis(arrivalNanos));
   }
 
+  /** A try-lock waits less than a poll, and is not repeated. */
+  final boolean isTry(RequestShard shard) {
+    return waitMillis < shard.settings().lockPollMillis();
+  }
+
   /** The attempt holds the lock, from now on or since an earlier request. */
   abstract void onLocked();
 
