@@ -228,6 +228,18 @@ class LayersTest {
   }
 
   @Test
+  void theExecutorIsLayered() {
+    String execute = "coordinate.transaction.execute";
+    within(execute, "context").check(CLASSES);
+    within(execute, "workspace", "context").check(CLASSES);
+    within(execute, "load", "workspace", "context").check(CLASSES);
+    within(execute, "run", "load", "workspace", "context").check(CLASSES);
+    within(execute, "prepare", "workspace", "context").check(CLASSES);
+    within(execute, "attempt", "prepare", "run", "load", "workspace", "context").check(CLASSES);
+    within(execute, "schedule", "attempt", "run", "load", "context").check(CLASSES);
+  }
+
+  @Test
   void nothingAboveTheClusterIsKnown() {
     noClasses()
         .should()

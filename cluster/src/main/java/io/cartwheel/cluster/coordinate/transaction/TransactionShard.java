@@ -2,7 +2,7 @@ package io.cartwheel.cluster.coordinate.transaction;
 
 import io.cartwheel.cluster.coordinate.transaction.commit.Fences;
 import io.cartwheel.cluster.coordinate.transaction.commit.Witness;
-import io.cartwheel.cluster.coordinate.transaction.execute.ExecutorShard;
+import io.cartwheel.cluster.coordinate.transaction.execute.context.ExecutorShard;
 import io.cartwheel.cluster.coordinate.transaction.lock.LockManager;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.TransactionMessages.AskOutcome;

@@ -1,12 +1,19 @@
 /**
- * Runs transactions at their clients' node, the <em>executor</em>. {@link
- * io.cartwheel.cluster.coordinate.transaction.execute.BatchScheduler} joins those that share keys
- * into a {@code Batch}, which makes a {@code BatchAttempt} until one commits. An attempt reads keys
- * where {@code KeySources} says, and its {@code WorkspaceLoader} fetches, locks and validates them.
- * Its members execute their commands through a {@code Run} on the attempt's {@code Workspace}.
- * {@code Lookahead} fetches the elements that many of those commands need together.
+ * Runs transactions at their clients' node, the <em>executor</em>. The numbers are the steps on the
+ * manual's page about the transaction protocol.
  *
- * <p>May import {@code commit} and {@code operation}. Start with {@code BatchAttempt}.
+ * <ul>
+ *   <li>{@code schedule} forms batches (1), and repeats their attempts until one is decided.
+ *   <li>{@code attempt} takes one attempt through all further steps.
+ *   <li>{@code load} fetches, locks and validates keys (2, 5).
+ *   <li>{@code workspace} holds the working copies of the keys (3).
+ *   <li>{@code run} executes commands on those copies (4).
+ *   <li>{@code prepare} decides what the commit record holds, and whether it may be sent (6).
+ *   <li>{@code context} has what all of them share.
+ * </ul>
+ *
+ * <p>May import {@code commit}, {@code lock}, {@code read} and {@code operation}. Start with {@code
+ * attempt.BatchAttempt}.
  */
 @NullMarked
 package io.cartwheel.cluster.coordinate.transaction.execute;
