@@ -33,8 +33,8 @@ final class BackupCheck {
           Finding.warning(
               "the latest complete backup is %d hours old"
                   .formatted(Duration.ofSeconds(age.getAsLong()).toHours()),
-              "Read the log of the job that makes it: journalctl -u cartwheel-backup, or the CronJob's."
-                  + " After a change of the password, it may still use the former one."));
+              "Read the log of the job that makes it: journalctl -u 'cartwheel-backup*', or the CronJob's."
+                  + " It may still use a former password; cartwheel rotate password DIR also changes the job's."));
     } else if (age.isEmpty()
         && infos.stream()
             .anyMatch(info -> info.number("uptime_in_seconds") > MAX_WITHOUT.toSeconds())) {

@@ -9,8 +9,10 @@ import static java.util.stream.Collectors.summingLong;
 import static java.util.stream.Collectors.toList;
 
 import io.cartwheel.cluster.state.Condition;
+import io.cartwheel.server.settings.LiveSettings;
 import io.cartwheel.server.support.Shell;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +21,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The checks that compare nodes with each other. */
 final class ClusterChecks {
@@ -34,6 +37,8 @@ final class ClusterChecks {
           "node\\..*|(.*[.-])?(bind|port|announce|hosts|dir)|cluster\\.(seeds|rejoin)"
               + "|storage\\..*\\..*|.*-cache-size|.*max-?memory.*|maxclients"
               + "|.*ziplist.*|appendfsync|tls-(cert|key|ca-cert)-file");
+
+  private static final String PASSWORD = "password_fingerprint";
 
   private ClusterChecks() {}
 
@@ -55,7 +60,7 @@ final class ClusterChecks {
               "Add nodes before you rely on this cluster."));
     }
     Map<String, List<String>> versions =
-        nodesBy(survey, node -> node.info().text("cartwheel_version"));
+        nodesBy(survey.nodes(), node -> node.info().text("cartwheel_version"));
     if (versions.size() > 1) {
       findings.add(warning("the versions differ: " + describe(versions), "Finish the upgrade."));
     }
@@ -125,16 +130,47 @@ final class ClusterChecks {
     names.removeIf(name -> !clusterWide.contains(name) && NOT_COMPARED.matcher(name).matches());
     List<Finding> findings = new ArrayList<>();
     for (String name : names) {
-      Map<String, List<String>> values = nodesBy(survey, node -> node.settings().text(name));
+      // A node of an earlier release lacks the newer settings, and cannot be given them.
+      boolean mustExist = name.startsWith("keyspaces.") || clusterWide.contains(name);
+      List<NodeReport> compared =
+          survey.nodes().stream()
+              .filter(node -> mustExist || node.settings().values().containsKey(name))
+              .toList();
+      Map<String, List<String>> values = nodesBy(compared, node -> node.settings().text(name));
       if (values.size() > 1) {
         String problem = name + " differs: " + describe(values);
         findings.add(
             clusterWide.contains(name)
                 ? failure(problem, Condition.SETTINGS_DIFFER.advice())
-                : warning(problem, "Give it one value on all nodes, unless this is intended."));
+                : warning(problem, howToAlign(name)));
       }
     }
     return findings;
+  }
+
+  private static String howToAlign(String setting) {
+    return LiveSettings.ALL.contains(setting)
+        ? "Unless this is intended, run cartwheel config set " + setting + " VALUE."
+        : "Give it one value on all nodes, unless this is intended.";
+  }
+
+  /** Only a generated password has a fingerprint. */
+  static List<Finding> passwords(Survey survey) {
+    List<NodeReport> nodes =
+        Stream.concat(survey.nodes().stream(), survey.gateways().reports().stream())
+            .filter(node -> !node.info().text(PASSWORD).isEmpty())
+            .toList();
+    Collection<List<String>> groups = nodesBy(nodes, node -> node.info().text(PASSWORD)).values();
+    if (groups.size() < 2) {
+      return List.of();
+    }
+    return List.of(
+        warning(
+            groups.stream()
+                .map(names -> "one on " + String.join(", ", names))
+                .sorted()
+                .collect(joining("; ", "the nodes' files have different passwords: ", "")),
+            "If a change of the password is under way, cartwheel rotate status DIR says what remains."));
   }
 
   static List<Finding> racks(Survey survey) {
@@ -180,8 +216,8 @@ final class ClusterChecks {
   }
 
   private static Map<String, List<String>> nodesBy(
-      Survey survey, Function<NodeReport, String> value) {
-    return survey.nodes().stream()
+      List<NodeReport> nodes, Function<NodeReport, String> value) {
+    return nodes.stream()
         .collect(groupingBy(value, TreeMap::new, mapping(NodeReport::name, toList())));
   }
 

@@ -33,7 +33,9 @@ public final class Doctor {
     checks.put("progress", ProgressCheck.examine(survey));
     checks.put("racks", ClusterChecks.racks(survey));
     checks.put("import", ImportCheck.examine(survey));
-    checks.put("security", onEachNode(survey, NodeChecks::security));
+    List<Finding> security = new ArrayList<>(onEachNode(survey, NodeChecks::security));
+    security.addAll(ClusterChecks.passwords(survey));
+    checks.put("security", security);
     if (BackupCheck.isPossible(survey)) {
       checks.put("backup", BackupCheck.examine(survey));
     }

@@ -51,9 +51,9 @@ final class LockoutCheck {
                         .formatted(peer, String.join(", ", refusers)),
                     "The log of "
                         + refusers.first()
-                        + " says why. Give it the present secret, certificate and release, as by"
-                        + " cartwheel install of its folder. If it is meant to stay out, stop it"
-                        + " or close the peer ports to it.")));
+                        + " says why. Give it the present secret, certificate and release: install its"
+                        + " current folder, and see cartwheel rotate status DIR. If it is meant to stay out,"
+                        + " stop it or close the peer ports to it.")));
     return findings;
   }
 

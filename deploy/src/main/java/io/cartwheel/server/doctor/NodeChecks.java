@@ -187,7 +187,8 @@ final class NodeChecks {
       findings.add(
           warning(
               node.name() + " still accepts the former cluster.secret",
-              "Once all nodes have the new one, send each CONFIG SET cluster.old-secret \"\"."));
+              "Once all nodes have the new one, run cartwheel rotate secret DIR --finish. Without a"
+                  + " directory from cartwheel init, send each CONFIG SET cluster.old-secret \"\"."));
     }
     return findings;
   }

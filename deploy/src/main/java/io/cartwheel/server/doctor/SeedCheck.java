@@ -12,7 +12,9 @@ import org.jspecify.annotations.NullMarked;
 final class SeedCheck {
   private static final String SEEDS = "cluster.seeds";
   private static final String ADVICE =
-      "Put the peer addresses of present members into its cluster.seeds, and restart it.";
+      "Run cartwheel init --remove HOST --out DIR for the former members, and install the new folders."
+          + " Without such a directory, put the peer addresses of present members into cluster.seeds."
+          + " A node reads its seeds when it starts.";
 
   private SeedCheck() {}
 
@@ -21,9 +23,9 @@ final class SeedCheck {
     List<String> lasting = lasting(survey);
     Map<String, List<String>> namesBySeeds = new TreeMap<>();
     for (NodeReport node : survey.nodes()) {
-      String seeds = node.settings().text(SEEDS);
+      String seeds = seedsAtNextStart(node);
       // The founder of a cluster needs no seeds.
-      if (lasting.contains(node.name()) && !seeds.isEmpty() && lacksSeed(node, lasting)) {
+      if (lasting.contains(node.name()) && !seeds.isEmpty() && lacksSeed(node, survey)) {
         namesBySeeds.computeIfAbsent(seeds, any -> new ArrayList<>()).add(node.name());
       }
     }
@@ -40,13 +42,13 @@ final class SeedCheck {
   }
 
   static List<Finding> ofGateway(NodeReport gateway, Survey survey) {
-    if (!lacksSeed(gateway, lasting(survey))) {
+    if (!lacksSeed(gateway, survey)) {
       return List.of();
     }
     return List.of(
         Finding.warning(
             "gateway %s would not find the cluster after a restart: no member stays at its seeds %s"
-                .formatted(gateway.name(), gateway.settings().text(SEEDS)),
+                .formatted(gateway.name(), seedsAtNextStart(gateway)),
             ADVICE));
   }
 
@@ -57,9 +59,22 @@ final class SeedCheck {
         .toList();
   }
 
+  private static String seedsAtNextStart(NodeReport node) {
+    return node.info().values().getOrDefault("saved_seeds", node.settings().text(SEEDS));
+  }
+
   /** False for a member up to release 1.6.0, which does not tell where its seeds lead. */
-  private static boolean lacksSeed(NodeReport node, List<String> lasting) {
-    return new PeerProbe.GatewayReport(node.name(), node.info().values(), node.settings().values())
-        .lacksSeedAmong(lasting);
+  private static boolean lacksSeed(NodeReport node, Survey survey) {
+    List<String> lasting = lasting(survey);
+    List<String> saved = List.of(seedsAtNextStart(node).split("[\\s,]+", -1));
+    // The node has not dialled seeds that were installed since its start, so their text must do.
+    boolean hasSavedSeed =
+        survey.members().stream()
+            .filter(line -> lasting.contains(line.text("name")))
+            .map(line -> line.text("peer"))
+            .anyMatch(address -> !address.isEmpty() && saved.contains(address));
+    return !hasSavedSeed
+        && new PeerProbe.GatewayReport(node.name(), node.info().values(), node.settings().values())
+            .lacksSeedAmong(lasting);
   }
 }

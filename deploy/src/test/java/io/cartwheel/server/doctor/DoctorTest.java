@@ -131,6 +131,34 @@ class DoctorTest {
     assertFindings("settings FAILURE reap.floor differs");
   }
 
+  @ParameterizedTest
+  @CsvSource({"timeout, true", "hints.max-age, false"})
+  void settingThatDiffers_isAlignedByOneCommand_ifItIsLive(String name, boolean isLive) {
+    nodes.get("a").settings.put(name, "20");
+    nodes.get("b").settings.put(name, "30");
+
+    String advice = ClusterChecks.settings(survey(), Set.of()).get(0).advice();
+
+    assertEquals(isLive, advice.contains("cartwheel config set " + name), advice);
+  }
+
+  @Test
+  void settingThatAnEarlierReleaseLacks_givesNoFinding() {
+    nodes.get("b").settings.put("resp.redis-version", "7.4.0");
+    assertFindings();
+  }
+
+  @Test
+  void passwordsThatDiffer_areNamedWithoutTheirFingerprints() {
+    nodes.get("a").info.put("password_fingerprint", "1f");
+    nodes.get("b").info.put("password_fingerprint", "");
+    assertFindings();
+
+    nodes.get("c").info.put("password_fingerprint", "0e");
+    assertFindings(
+        "security WARNING the nodes' files have different passwords: one on a; one on c");
+  }
+
   @Test
   void whatIsNormal_givesNoFinding() {
     Node node = nodes.get("b");
@@ -194,6 +222,10 @@ class DoctorTest {
     nodes.values().forEach(node -> node.info.put("seed_nodes", "d"));
     nodes.get("c").info.put("seed_nodes", "a,d");
     assertFindings("members WARNING no member stays at the seeds of a, b: d:1,e:1");
+
+    nodes.get("c").ring.put("peer", "c:1");
+    nodes.get("a").info.put("saved_seeds", "c:1,e:1");
+    assertFindings("members WARNING no member stays at the seeds of b: d:1,e:1");
   }
 
   @Test
