@@ -210,6 +210,12 @@ launch() { # path of the launcher, directory for the class archive, default dire
   elif [[ ${1:-} = backup || ${1:-} = restore ]]; then
     # They pass over all data, which repays the optimizing compiler.
     user_sets '-Xms' || java_flags+=(-Xmx128m)
+  elif [ "${1:-}" = prestop ]; then
+    # The user's options are for the node in the same container. Its heap or an agent's port would make the hook fail, and
+    # Kubernetes would then stop the pod at once.
+    user_flags=()
+    unset CARTWHEEL_JAVA_OPTS JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
+    java_flags+=(-XX:TieredStopAtLevel=1 -Xms16m -Xmx64m -XX:-UseTransparentHugePages)
   else
     java_flags+=(-XX:TieredStopAtLevel=1)
     user_sets '-Xms' || java_flags+=(-Xmx128m)

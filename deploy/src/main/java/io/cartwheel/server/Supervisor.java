@@ -1,6 +1,7 @@
 package io.cartwheel.server;
 
 import io.cartwheel.cluster.membership.lease.ClusterReplacedException;
+import io.cartwheel.cluster.membership.stored.LeftRingException;
 import io.cartwheel.cluster.membership.stored.OldCopyException;
 import io.cartwheel.cluster.time.ClockAheadException;
 import io.cartwheel.server.settings.Settings;
@@ -20,8 +21,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps a node running in this process. It starts the node again after the failures that a start
  * can mend: damaged files, which it salvages first; an old copy of the data directory or of its
- * database; a time that has run far ahead; and the replacement of a gateway's cluster. Any other
- * failure ends the process.
+ * database; a time that has run far ahead; the replacement of a gateway's cluster; and the end of a
+ * leave after which the node is to join again. Any other failure ends the process.
  */
 final class Supervisor {
   private static final Logger log = LoggerFactory.getLogger(Supervisor.class);
@@ -91,6 +92,7 @@ final class Supervisor {
 
   private static boolean needsOnlyRestart(Throwable cause) {
     return cause instanceof OldCopyException
+        || cause instanceof LeftRingException
         || cause instanceof ClockAheadException
         || cause instanceof ClusterReplacedException
         || Stream.iterate(cause, Objects::nonNull, Throwable::getCause)

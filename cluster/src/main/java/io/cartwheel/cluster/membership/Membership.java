@@ -26,6 +26,8 @@ import io.cartwheel.cluster.transport.Network;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the rest of the node sees of the protocols of membership: {@link ClusterBootstrap}, {@link
@@ -35,6 +37,7 @@ import java.util.TreeSet;
 public final class Membership {
   private final MembershipParts parts;
   private final MembershipEvents events;
+  private final DirectChange directChange;
 
   /**
    * @param memory of a directory whose ring has as many partitions as the settings say
@@ -49,7 +52,11 @@ public final class Membership {
       EventLoop loop,
       MembershipPorts machine) {
     this.parts = new MembershipParts(settings, self, memory, restore, loop, machine);
-    this.events = new MembershipEvents(parts);
+    this.directChange = new DirectChange(parts);
+    this.events =
+        new MembershipEvents(
+            parts,
+            settings.autoJoins() ? new AutoJoin(parts, directChange, machine.restart()) : null);
   }
 
   /** Where the start and the transport's events enter. */
@@ -185,6 +192,16 @@ public final class Membership {
    */
   public void commit(Runnable done) {
     parts.gossip.commit(done);
+  }
+
+  /**
+   * Has this member begin to leave, unless it has already; on the control loop, and only with a
+   * ring.
+   *
+   * @param done told why not, or null once it is on the disk
+   */
+  public void retire(Consumer<@Nullable String> done) {
+    directChange.retire(done);
   }
 
   /** Whether this node was started as a gateway; from any thread. */

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.membership;
 
 import io.cartwheel.cluster.membership.gossip.DialledAddresses;
+import io.cartwheel.cluster.membership.gossip.FoundingGuard;
 import io.cartwheel.cluster.membership.health.HeldForOthers;
 import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.message.Control.AskTable;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedSet;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Routes the transport's events, the peers' messages and the heartbeat's ticks to the protocols of
@@ -20,13 +22,15 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class MembershipEvents {
   private final MembershipParts parts;
+  private final @Nullable AutoJoin autoJoin;
 
   /** Set by {@link #start}. */
   @SuppressWarnings("NullAway.Init")
   private HeldForOthers held;
 
-  MembershipEvents(MembershipParts parts) {
+  MembershipEvents(MembershipParts parts, @Nullable AutoJoin autoJoin) {
     this.parts = parts;
+    this.autoJoin = autoJoin;
   }
 
   /**
@@ -41,6 +45,9 @@ public final class MembershipEvents {
     parts.listener = listener;
     this.held = held;
     if (parts.bootstrap.table() == null) {
+      if (autoJoin != null) {
+        parts.loop.schedule(FoundingGuard.LISTEN_MILLIS, this::onListened);
+      }
       formIfPossible();
     } else {
       if (parts.lacksKeyspaces) {
@@ -159,6 +166,11 @@ public final class MembershipEvents {
     }
   }
 
+  private void onListened() {
+    parts.founding.onListened();
+    formIfPossible();
+  }
+
   private void formIfPossible() {
     if (parts.gossip.change(this::form)) {
       parts.log.onFormed(
@@ -200,6 +212,9 @@ public final class MembershipEvents {
     parts.addresses.onTick(parts.views.current().seats(), connected, parts.links.opened());
     if (parts.views.current().isFirst(parts.members.self().name())) {
       parts.gossip.mendPlan();
+    }
+    if (autoJoin != null) {
+      autoJoin.onTick(now);
     }
     parts.log.onTick(parts.views.current().notReadyReason());
     parts.loop.schedule(parts.settings.heartbeatIntervalMillis(), this::tick);

@@ -7,6 +7,7 @@ import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.format.NodeVersions;
 import io.cartwheel.cluster.membership.gossip.ClusterBootstrap;
 import io.cartwheel.cluster.membership.gossip.DialledAddresses;
+import io.cartwheel.cluster.membership.gossip.FoundingGuard;
 import io.cartwheel.cluster.membership.gossip.Members;
 import io.cartwheel.cluster.membership.gossip.MembershipView;
 import io.cartwheel.cluster.membership.gossip.RestoreElection;
@@ -62,6 +63,7 @@ final class MembershipParts {
   final Members members;
   final Restore restore;
   final PeerGate gate;
+  final FoundingGuard founding;
   final ClusterBootstrap bootstrap;
   final Reachability reachability;
   final RingGossip gossip;
@@ -121,7 +123,9 @@ final class MembershipParts {
         persisted != null && restore.isCopy()
             ? RestoreElection.seedsOf(self, settings.seeds(), persisted)
             : settings.seeds();
-    this.bootstrap = new ClusterBootstrap(self, seeds, settings.partitions(), settings.keyspaces());
+    this.founding = new FoundingGuard(settings.autoJoins());
+    this.bootstrap =
+        new ClusterBootstrap(self, seeds, settings.partitions(), settings.keyspaces(), founding);
     long intervalNanos = settings.heartbeatIntervalMillis() * 1_000_000L;
     long timeoutNanos = settings.heartbeatTimeoutMillis() * 1_000_000L;
     this.reachability = new Reachability(intervalNanos, timeoutNanos);
@@ -186,6 +190,7 @@ final class MembershipParts {
         new PeerGate(
             members,
             bootstrap,
+            founding,
             restore,
             versions,
             new ReplacementDetector(

@@ -9,11 +9,13 @@ import java.util.List;
  * What membership is told at the start.
  *
  * @param seeds {@code host:port} of all members, with or without this node
+ * @param autoJoins whether waiting nodes are admitted without an operator
  * @param keyspaces of this node's configuration file
  * @param clockToleranceMillis a member's clock that is off by more is wrong
  */
 public record MembershipSettings(
     List<String> seeds,
+    boolean autoJoins,
     int partitions,
     Keyspaces keyspaces,
     int heartbeatIntervalMillis,

@@ -3,6 +3,7 @@ package io.cartwheel.cluster.membership;
 import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.format.NodeVersions;
 import io.cartwheel.cluster.membership.gossip.ClusterBootstrap;
+import io.cartwheel.cluster.membership.gossip.FoundingGuard;
 import io.cartwheel.cluster.membership.gossip.Members;
 import io.cartwheel.cluster.membership.gossip.VersionAgreement;
 import io.cartwheel.cluster.membership.lease.ReplacementDetector;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class PeerGate implements Network.Gate {
   private final Members members;
   private final ClusterBootstrap bootstrap;
+  private final FoundingGuard founding;
   private final Restore restore;
   private final VersionAgreement versions;
   private final ReplacementDetector replacement;
@@ -28,6 +30,7 @@ final class PeerGate implements Network.Gate {
   PeerGate(
       Members members,
       ClusterBootstrap bootstrap,
+      FoundingGuard founding,
       Restore restore,
       VersionAgreement versions,
       ReplacementDetector replacement) {
@@ -35,6 +38,7 @@ final class PeerGate implements Network.Gate {
     this.versions = versions;
     this.members = members;
     this.bootstrap = bootstrap;
+    this.founding = founding;
     this.restore = restore;
     this.identity = bootstrap.identity();
   }
@@ -91,7 +95,20 @@ final class PeerGate implements Network.Gate {
       return "gateways need cluster version %d, but %s is at %d; unless its cluster is just forming, upgrade all nodes, and send RING UPGRADE FINALIZE"
           .formatted(Feature.GATEWAYS.version(), peer, active);
     }
+    if (bootstrap.table() == null) {
+      founding.onHandshake(peer, identity);
+    }
     return versions.admit(peer, identity, theirs);
+  }
+
+  /** The seeds of an emptied member may all have left, so it must learn from those who dial it. */
+  @Override
+  public boolean teachesVersion(ClusterIdentity theirIdentity, NodeVersions theirs) {
+    int active = versions.own().stored().active();
+    return !members.self().isGateway()
+        && theirIdentity.equals(ClusterIdentity.NONE)
+        && theirs.supported().contains(active)
+        && theirs.stored().required() < active;
   }
 
   /** A member's disk can refuse the version; a gateway stores it in memory. */

@@ -11,7 +11,8 @@
  * MembershipEvents} passes events to them, and {@code Liveness} runs the heartbeats. {@code Views}
  * sums up what is known, and the shards see that through {@code MemberRing} and {@code
  * MemberHealth}. {@code MembershipLog} tells the operator. {@code PeerGate} keeps out nodes of
- * other clusters, and {@code CopyDetector} notices an old copy of this node's directory.
+ * other clusters, and {@code CopyDetector} notices an old copy of this node's directory. {@code
+ * AutoJoin} admits waiting nodes, by the rules of {@code DirectChange}.
  *
  * <p>May import {@code shard}, {@code time}, {@code transport}'s port and the floors below. Start
  * with {@link io.cartwheel.cluster.membership.Membership}.

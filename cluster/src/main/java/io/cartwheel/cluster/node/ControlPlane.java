@@ -69,6 +69,7 @@ final class ControlPlane {
             metrics);
     RollbackRecovery.run(ports.engine(), ports.random()::nextLong);
     SalvageRecovery.run(ports.engine());
+    FreshStart.run(ports.engine(), settings);
     this.store = NodeStore.open(ports.engine(), settings.partitions(), ports.random()::nextLong);
     this.lostRows = LostRows.read(store);
     if (lostRows != null && lostRows.hasNoGoodCopy()) {
@@ -167,6 +168,7 @@ final class ControlPlane {
     return new Membership(
         new MembershipSettings(
             settings.peering().seeds(),
+            settings.peering().autoJoins(),
             partitions,
             settings.keyspaces(),
             settings.timeouts().heartbeatInterval(),

@@ -17,6 +17,7 @@ import io.cartwheel.cluster.site.SiteAdmin;
 import io.cartwheel.cluster.site.SiteWait;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +55,11 @@ record NodeAdmin(
   @Override
   public void commit(Runnable done) {
     control.execute(() -> membership.commit(done));
+  }
+
+  @Override
+  public void retire(Consumer<@Nullable String> done) {
+    control.execute(() -> membership.retire(done));
   }
 
   @Override

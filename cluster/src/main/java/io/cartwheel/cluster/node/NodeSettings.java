@@ -132,10 +132,15 @@ public record NodeSettings(
    * @param bindPort port there, 0 for any
    * @param seeds {@code host:port} of all members, in any order, with or without this node; empty
    *     for a cluster of one
+   * @param autoJoins whether nodes join the ring without an operator
    * @param security with which the node starts
    */
   public record Peering(
-      List<String> bindHosts, int bindPort, List<String> seeds, PeerSecurity security) {
+      List<String> bindHosts,
+      int bindPort,
+      List<String> seeds,
+      boolean autoJoins,
+      PeerSecurity security) {
     public Peering {
       bindHosts = List.copyOf(bindHosts);
       seeds = List.copyOf(seeds);

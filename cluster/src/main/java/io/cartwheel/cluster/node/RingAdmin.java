@@ -8,6 +8,7 @@ import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.site.SiteAdmin;
 import io.cartwheel.cluster.site.SiteWait;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,13 @@ public interface RingAdmin {
    * @param done run once this node has written it down
    */
   void commit(Runnable done);
+
+  /**
+   * Has this member begin to leave without a commit, unless it has already.
+   *
+   * @param done told why not, or null once this node has written it down
+   */
+  void retire(Consumer<@Nullable String> done);
 
   /**
    * How far the moves of partitions are that are under way.

@@ -278,6 +278,10 @@ final class Dialer implements LinkTable.Watcher {
         dialled.hangUp();
         return false;
       }
+      if (reason != null && table.teachesVersion(card)) {
+        // No link is begun, so the connection ends whatever the verdict is.
+        return true;
+      }
       if (reason != null) {
         dialled.refuse(reason);
         return false;
@@ -298,7 +302,7 @@ final class Dialer implements LinkTable.Watcher {
     @Override
     public void onAccepted(PeerChannel channel) {
       if (link == null) {
-        // The peer should have dialled us; it orders names differently.
+        // The peer has only been told the cluster version, or it orders names differently.
         channel.close();
         onEnded(null);
         return;

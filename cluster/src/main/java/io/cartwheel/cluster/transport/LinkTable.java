@@ -108,6 +108,11 @@ final class LinkTable implements Link.Listener {
     return sent.versions().stored().required() < active && gate.hasAdopted(active);
   }
 
+  /** As {@link Network.Gate#teachesVersion}. */
+  boolean teachesVersion(Card card) {
+    return gate.teachesVersion(card.identity(), card.versions());
+  }
+
   /** As {@link Network.Gate#onRefusedBy}. */
   void onRefusedBy(Card card, String reason) {
     gate.onRefusedBy(card.identity(), reason);

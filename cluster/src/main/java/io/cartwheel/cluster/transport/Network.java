@@ -52,6 +52,15 @@ public interface Network {
       return false;
     }
 
+    /**
+     * Whether a dialled peer that is refused should get this node's proof all the same. It believes
+     * the cluster version only with the proof, and then refuses the link itself. On the control
+     * loop.
+     */
+    default boolean teachesVersion(ClusterIdentity theirIdentity, NodeVersions theirs) {
+      return false;
+    }
+
     /** The rules for the time in these peers' frames. */
     default LinkClock linkClock(HybridClock clock) {
       return LinkClock.betweenSites(clock);

@@ -162,7 +162,12 @@ final class VirtualLinks implements Network.Links {
         reason != null
             ? reason
             : gate.admit(target.self.name(), target.gate.identity(), target.gate.versions());
-    reason = reason != null ? reason : target.gate.admit(self.name(), gate.identity(), hello);
+    if (reason == null) {
+      reason = target.gate.admit(self.name(), gate.identity(), hello);
+    } else if (refusal == null
+        && gate.teachesVersion(target.gate.identity(), target.gate.versions())) {
+      String unused = target.gate.admit(self.name(), gate.identity(), hello);
+    }
     if (reason != null) {
       refusals.put(address, reason);
     } else if (clocksAgree) {

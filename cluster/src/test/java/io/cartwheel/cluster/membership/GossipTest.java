@@ -8,6 +8,7 @@ import io.cartwheel.cluster.environment.Memory;
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.kit.Wire;
 import io.cartwheel.cluster.membership.gossip.ClusterBootstrap;
+import io.cartwheel.cluster.membership.gossip.FoundingGuard;
 import io.cartwheel.cluster.membership.gossip.MembershipView;
 import io.cartwheel.cluster.membership.gossip.RingDigest;
 import io.cartwheel.cluster.membership.gossip.RingGossip;
@@ -139,7 +140,9 @@ class GossipTest {
 
     Node(Member self, PersistedRingState known, RingDigest digest) {
       this.self = self;
-      this.formation = new ClusterBootstrap(self, List.of(), PARTITIONS, SimulatedMember.KEYSPACES);
+      this.formation =
+          new ClusterBootstrap(
+              self, List.of(), PARTITIONS, SimulatedMember.KEYSPACES, new FoundingGuard(false));
       formation.recall(known, 0);
       this.view = view(digest);
       this.gossip =

@@ -90,6 +90,7 @@ class HeartbeatCostTest {
     return new Membership(
         new MembershipSettings(
             List.of(),
+            false,
             partitions,
             SimulatedMember.KEYSPACES,
             200,

@@ -114,6 +114,7 @@ public final class SimulatedMember {
         new Membership(
             new MembershipSettings(
                 seeds,
+                false,
                 PARTITIONS,
                 KEYSPACES,
                 200,

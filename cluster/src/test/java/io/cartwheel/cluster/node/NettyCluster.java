@@ -114,7 +114,7 @@ final class NettyCluster implements AutoCloseable {
                     Member.TlsAddresses.NONE,
                     MachineIdentity.UNKNOWN),
                 new NodeSettings.Peering(
-                    List.of("127.0.0.1"), port(i), addresses, PlainPeers.security(secret)),
+                    List.of("127.0.0.1"), port(i), addresses, false, PlainPeers.security(secret)),
                 timeouts,
                 limits,
                 NodeSettings.Repair.DEFAULTS),

@@ -270,7 +270,7 @@ final class SimulatedCluster implements AutoCloseable {
                       address() + "1",
                       Member.TlsAddresses.NONE,
                       MachineIdentity.of(machine)),
-                  new NodeSettings.Peering(List.of(), 0, seeds, PlainPeers.security("")),
+                  new NodeSettings.Peering(List.of(), 0, seeds, false, PlainPeers.security("")),
                   NodeSettings.Timeouts.DEFAULTS,
                   limits,
                   repair,

@@ -404,7 +404,7 @@ final class Machine implements LastingFault.Host {
             address() + "1",
             Member.TlsAddresses.NONE,
             MachineIdentity.UNKNOWN),
-        new NodeSettings.Peering(List.of(), 0, seeds, PlainPeers.security("")),
+        new NodeSettings.Peering(List.of(), 0, seeds, false, PlainPeers.security("")),
         timeouts(),
         around
             .plan

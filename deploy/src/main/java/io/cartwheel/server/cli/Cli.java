@@ -66,6 +66,7 @@ public final class Cli {
         new RestoreCommand(),
         new SalvageCommand(node.salvager),
         new DoctorCommand(clusterWideSettings),
+        new PreStopCommand(),
         new CompletionCommand(this::everything),
         new ManPageCommand(this::everything));
   }

@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigValueFactory;
 import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.NodeClient;
 import io.cartwheel.server.client.Replies;
+import io.cartwheel.server.client.StopRefusal;
 import io.cartwheel.server.support.UserError;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -33,10 +34,6 @@ final class RingCommand implements Callable<Integer> {
 
   /** While the same partitions are moving, their bytes are shown this often. */
   private static final long SHOW_NANOS = TimeUnit.SECONDS.toNanos(5);
-
-  /** A refusal of OKTOSTOP that only a change of the cluster ends, when none is under way. */
-  private static final Pattern NEVER_SAFE =
-      Pattern.compile("UNSAFE ([^;]*( has no second copy| need every node)(; |$))+");
 
   @Mixin private NodeOptions node = new NodeOptions();
 
@@ -169,7 +166,7 @@ final class RingCommand implements Callable<Integer> {
         return answer(client);
       } catch (ErrorReplyException refusal) {
         String reason = String.valueOf(refusal.getMessage());
-        if (!reason.startsWith("UNSAFE ") || NEVER_SAFE.matcher(reason).matches()) {
+        if (!reason.startsWith("UNSAFE ") || StopRefusal.isPermanent(reason)) {
           throw refusal;
         }
         if (!reason.equals(before)) {

@@ -46,6 +46,11 @@ final class ClusterSettingTable {
               "peer addresses of the founding nodes, or of any members for a node that"
                   + " joins; empty for a single node"),
           choice(
+              "cluster.auto-join",
+              "no",
+              List.of("yes", "no"),
+              "members admit waiting nodes by themselves, and a node that has left joins again at its next start"),
+          choice(
               "cluster.rejoin",
               "no",
               List.of("yes", "no"),

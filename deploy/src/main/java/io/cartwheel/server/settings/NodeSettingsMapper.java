@@ -32,6 +32,7 @@ final class NodeSettingsMapper {
             settings.isGateway() ? List.of() : settings.hosts("peer"),
             settings.peerPort(),
             seeds,
+            !settings.isGateway() && settings.yes("cluster.auto-join"),
             security),
         new NodeSettings.Timeouts(
             settings.number("request-timeout"),

@@ -15,6 +15,7 @@ import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.Planner;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 
@@ -62,6 +63,11 @@ public final class FixedAdmin implements RingAdmin {
   public void commit(Runnable done) {
     commits++;
     done.run();
+  }
+
+  @Override
+  public void retire(Consumer<String> done) {
+    done.accept(null);
   }
 
   @Override

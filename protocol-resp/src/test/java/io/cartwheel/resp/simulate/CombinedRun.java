@@ -156,6 +156,7 @@ final class CombinedRun {
       hardships.prepare(node);
       combination.sizes().applyTo(node, crossed::add);
       node.machine = combination.sharesMachines() ? node.name : "";
+      node.autoJoins = site.setup.hasAny(Fault.LEAVE) && site.setup.seed() % 2 == 1;
       node.hasSitePort = combination.has(Feature.SITES);
       node.rack = combination.has(Feature.RACKS) ? "rack" + site.nodes.indexOf(node) % RACKS : "";
     }

@@ -88,7 +88,10 @@ final class Operator {
         && node.count("ring.partitions.without-vote") == 0;
   }
 
-  /** Takes a node out of the ring, and joins it again with an empty disk. */
+  /**
+   * Takes a node out of the ring, and joins it again with an empty disk. With automatic joins, one
+   * that leaves does so by itself, and comes back on its old disk.
+   */
   void replace(SimulatedNode victim, boolean dies) {
     if (isReplacing || victim == console()) {
       return;
@@ -96,6 +99,7 @@ final class Operator {
     isReplacing = true;
     isRemoving = dies && mayLoseDisk();
     Status way = isRemoving ? Status.GONE : Status.LEAVING;
+    boolean retires = victim.autoJoins && !isRemoving;
     simulation.log(() -> victim + " is to be " + way);
     if (isRemoving) {
       retire(victim);
@@ -103,7 +107,11 @@ final class Operator {
     inTurn(
         List.of(
             () -> {
-              decide(victim, Status.MEMBER, way);
+              if (retires && victim.isServing()) {
+                victim.admin().retire(refusal -> {});
+              } else if (!retires) {
+                decide(victim, Status.MEMBER, way);
+              }
               return isSettledAs(victim, Status.GONE);
             },
             () -> {
@@ -115,19 +123,26 @@ final class Operator {
                 simulation.timeline.open(Fault.KILL).hit(List.of(victim)).closeOnRecovery();
                 victim.isJoining = true;
               }
-              simulation.log(() -> victim + " starts again with an empty disk");
+              simulation.log(() -> victim + " starts again, " + (retires ? "as it is" : "empty"));
               retire(victim);
-              victim.disk().erase();
+              if (!retires) {
+                victim.disk().erase();
+              }
               victim.isRetired = false;
               victim.start();
               return true;
             },
             () -> {
-              decide(victim, Status.WAITING, Status.MEMBER);
+              if (!victim.autoJoins) {
+                decide(victim, Status.WAITING, Status.MEMBER);
+              }
               return victim.isServing() && isSettledAs(victim, Status.MEMBER);
             },
             () -> {
               simulation.count(isRemoving ? "removals" : "leaves");
+              if (victim.autoJoins) {
+                simulation.count("automatic joins");
+              }
               if (victim.disk().count(NodeStore.ROWS) > 0) {
                 simulation.count("joins that moved rows");
               }

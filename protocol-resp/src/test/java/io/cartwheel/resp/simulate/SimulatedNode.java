@@ -13,6 +13,7 @@ import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.kit.Unbounded;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.membership.stored.Build;
+import io.cartwheel.cluster.membership.stored.LeftRingException;
 import io.cartwheel.cluster.membership.stored.OldCopyException;
 import io.cartwheel.cluster.node.Node;
 import io.cartwheel.cluster.node.NodePorts;
@@ -103,6 +104,9 @@ final class SimulatedNode implements LastingFault.Host {
 
   /** Before the first start. */
   int partitions = PARTITIONS;
+
+  /** Sets {@code cluster.auto-join}, from its next start on. */
+  boolean autoJoins;
 
   /** Counts its work, from its next start on. */
   CostMeter meter = new CostMeter();
@@ -414,7 +418,7 @@ final class SimulatedNode implements LastingFault.Host {
             commands.updates(),
             metrics,
             cause -> {
-              if (!(cause instanceof OldCopyException)) {
+              if (!(cause instanceof OldCopyException || cause instanceof LeftRingException)) {
                 throw new AssertionError(name + " has stopped itself", cause);
               }
               kill();
@@ -474,7 +478,7 @@ final class SimulatedNode implements LastingFault.Host {
             address + "1",
             Member.TlsAddresses.NONE,
             MachineIdentity.of(machine)),
-        new NodeSettings.Peering(List.of(), 0, seeds, PlainPeers.security("")),
+        new NodeSettings.Peering(List.of(), 0, seeds, autoJoins, PlainPeers.security("")),
         timeouts,
         nodeLimits,
         repair);

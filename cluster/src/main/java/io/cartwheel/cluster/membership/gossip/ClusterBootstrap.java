@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * configured seeds and each of them has said that it has no table either; then the first of them by
  * name founds the ring. A node without a table takes one, and the id with it, from any peer that
  * has one; tables are merged entry by entry, so the order does not matter. A node that runs on a
- * checkpoint has a table already, and gets a new id through a {@link RestoreElection}.
+ * checkpoint has a table already, and gets a new id through a {@link RestoreElection}. A {@link
+ * FoundingGuard} holds the founding back where a ring may exist.
  *
  * <p>Only decides: its owner sends the messages, and stores the ring before it is used. Not safe
  * for use by several threads at once.
@@ -45,6 +46,7 @@ public final class ClusterBootstrap {
   private final Member self;
   private final Seeds seeds;
   private final int partitions;
+  private final FoundingGuard guard;
 
   /** The member that each seed has led to, in this run or an earlier one. */
   private final SortedMap<String, NodeName> answeredBy = new TreeMap<>();
@@ -74,8 +76,10 @@ public final class ClusterBootstrap {
    * @param seeds {@code host:port} of all members, with or without this node
    * @param configured the keyspaces of a cluster that this node founds
    */
-  public ClusterBootstrap(Member self, List<String> seeds, int partitions, Keyspaces configured) {
+  public ClusterBootstrap(
+      Member self, List<String> seeds, int partitions, Keyspaces configured, FoundingGuard guard) {
     this.self = self;
+    this.guard = guard;
     this.seeds = new Seeds(self, seeds);
     this.ringSeeds = this.seeds.configured();
     this.partitions = partitions;
@@ -178,6 +182,11 @@ public final class ClusterBootstrap {
         : new Control.TellTable(origin, seats(), table, table == null ? null : keyspaces);
   }
 
+  /** Whether saying that it has no table could make a peer found a second ring. */
+  boolean withholdsStatement() {
+    return table == null && election == null && guard.knowsOfRing();
+  }
+
   /** A copy has told its vote, or a member has answered this copy's. */
   Told onTold(NodeName from, Control.TellRestore told) {
     if (election == null || told.identity().restoredFrom() != restoredFrom) {
@@ -230,6 +239,7 @@ public final class ClusterBootstrap {
       theirs.replaceAll(
           (name, state) -> connected.containsKey(name) ? state.meet(connected.get(name)) : state);
       ring = theirs;
+      seatStrangers();
       origin = told.origin();
       table = theirTable;
       keyspaces = Objects.requireNonNullElse(told.keyspaces(), keyspaces);
@@ -388,7 +398,15 @@ public final class ClusterBootstrap {
     // before, the members that have joined since can still take it back.
     origin = ring.size() == 1 ? PartitionTable.origin(ring.keySet()) : randomId;
     table = Planner.firstTable(members(), keyspaces.owners(), partitions);
+    seatStrangers();
     return true;
+  }
+
+  /** The nodes that have connected before there was a ring, and are not in it, wait to join. */
+  private void seatStrangers() {
+    connected.forEach(
+        (name, peer) ->
+            requireRing().putIfAbsent(name, MemberState.of(peer, MemberState.Status.WAITING)));
   }
 
   /** The partition table; null while there is none. */
@@ -455,13 +473,15 @@ public final class ClusterBootstrap {
     if (waiting != null) {
       return waiting;
     }
-    String amongSeeds = seeds.obstacle();
+    String amongSeeds = guard.knowsOfRing() ? guard.obstacle() : seeds.obstacle();
     if (amongSeeds != null) {
       return amongSeeds;
     }
     SortedMap<NodeName, Member> met = seeds.members();
     for (Member peer : connected.values()) {
-      if (!met.containsKey(peer.name())) {
+      boolean joinsLater =
+          saidNoTable.contains(peer.name()) && guard.mayJoinLater(peer.name(), met.firstKey());
+      if (!met.containsKey(peer.name()) && !joinsLater) {
         return "node '"
             + peer.name()
             + "' at "
@@ -480,7 +500,9 @@ public final class ClusterBootstrap {
           + " to say what they know of the ring";
     }
     NodeName founder = met.firstKey();
-    return founder.equals(self.name()) ? null : "waiting for node " + founder + " to form the ring";
+    return founder.equals(self.name())
+        ? guard.obstacle()
+        : "waiting for node " + founder + " to form the ring";
   }
 
   private static SortedMap<NodeName, MemberState> seatsByName(Collection<MemberState> seats) {

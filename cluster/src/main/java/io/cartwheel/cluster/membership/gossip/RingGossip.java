@@ -190,6 +190,9 @@ public final class RingGossip {
 
   /** What a peer is told or asked when it has connected, or knows something else for longer. */
   public Control greeting() {
+    if (bootstrap.withholdsStatement()) {
+      return new AskTable();
+    }
     return bootstrap.table() == null
         ? bootstrap.statement()
         : new CompareRing(bootstrap.origin(), host.view().digest().blocks());
@@ -204,7 +207,9 @@ public final class RingGossip {
         host.send(from, bootstrap.statement());
       }
     } else if (message instanceof AskTable) {
-      host.send(from, bootstrap.statement());
+      if (!bootstrap.withholdsStatement()) {
+        host.send(from, bootstrap.statement());
+      }
     } else if (message instanceof TellRestore told) {
       act(from, bootstrap.onTold(from, told));
       answerCopy(from, told);
@@ -328,6 +333,21 @@ public final class RingGossip {
     change(
         () -> {
           bootstrap.commit();
+          return true;
+        });
+    notes.write(done);
+  }
+
+  /**
+   * Changes these seats alone, and plans where the partitions go. Peers hear of both at once.
+   *
+   * @param done run once it is on the disk
+   */
+  public void enact(List<MemberState> seats, Runnable done) {
+    change(
+        () -> {
+          seats.forEach(bootstrap::onWord);
+          bootstrap.plan();
           return true;
         });
     notes.write(done);

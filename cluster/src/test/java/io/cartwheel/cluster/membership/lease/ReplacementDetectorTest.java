@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.membership.SimulatedMember;
 import io.cartwheel.cluster.membership.gossip.ClusterBootstrap;
+import io.cartwheel.cluster.membership.gossip.FoundingGuard;
 import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.Member;
@@ -89,7 +90,11 @@ class ReplacementDetectorTest {
   private ReplacementDetector gatewayOf(ClusterIdentity cluster) {
     ClusterBootstrap bootstrap =
         new ClusterBootstrap(
-            member("gateway", 99, 0), List.of(A.peerAddress()), 8, SimulatedMember.KEYSPACES);
+            member("gateway", 99, 0),
+            List.of(A.peerAddress()),
+            8,
+            SimulatedMember.KEYSPACES,
+            new FoundingGuard(false));
     bootstrap.onTold(
         A.name(),
         new Control.TellTable(

@@ -22,8 +22,8 @@ import java.util.Locale;
 import java.util.function.Consumer;
 
 /**
- * RING JOIN, LEAVE, REMOVE, REPLACE, WEIGHT, COMMIT, CLEAR and TRANSFERS: who is in the ring.
- * Changes are planned first and then committed together, as in Riak.
+ * RING JOIN, LEAVE, RETIRE, REMOVE, REPLACE, WEIGHT, COMMIT, CLEAR and TRANSFERS: who is in the
+ * ring. Changes are planned first and then committed together, as in Riak.
  */
 public final class PlanCommands {
   private static final long MAX_WEIGHT = 1_000;
@@ -81,6 +81,13 @@ public final class PlanCommands {
           Reply.err("node " + state.name() + " is the last one: nobody could take what it has"));
     }
     return state.plan(Status.LEAVING, state.plannedWeight());
+  }
+
+  static Plan retire(Call call) throws ReplyException {
+    RingAdmin admin = admin(call);
+    return new Plan.Task(
+        done ->
+            admin.retire(refusal -> done.accept(refusal == null ? Reply.OK : Reply.err(refusal))));
   }
 
   static Plan remove(Call call) throws ReplyException {

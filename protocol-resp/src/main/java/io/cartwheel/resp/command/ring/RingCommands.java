@@ -36,7 +36,7 @@ public final class RingCommands {
             .group("ring")
             .arguments(
                 "NODES | PARTITIONS | WHERE key | POLICY key | JOIN node | LEAVE node | REMOVE node"
-                    + " | REPLACE node node | WEIGHT node weight | PLAN | COMMIT | CLEAR"
+                    + " | REPLACE node node | WEIGHT node weight | PLAN | COMMIT | CLEAR | RETIRE"
                     + " | TRANSFERS | HINTS [PAUSE | RESUME | DROP node [CONFIRM]]"
                     + " | EXPLAIN key [field] | CONFLICTS [cursor [COUNT count]]"
                     + " | HOTKEYS [COUNT count] | GATEWAYS"
@@ -100,6 +100,11 @@ public final class RingCommands {
                         .complexity("O(N), N the number of partitions; the moves go on after")
                         .build("Carries out the planned changes of members.", PlanCommands::commit),
                     change("clear", 2).build("Cancels the planned changes.", PlanCommands::clear),
+                    change("retire", 2)
+                        .complexity("O(N), N the number of partitions; the moves go on after")
+                        .build(
+                            "Lets this member leave without a plan or commit.",
+                            PlanCommands::retire),
                     ring("transfers", 2)
                         .complexity("O(N), N the number of partitions")
                         .build(
@@ -204,6 +209,8 @@ public final class RingCommands {
                                 "Carry out the planned changes; TRANSFERS shows the progress. FORCE accepts the loss of two owners of linearizable keys.",
                                 "CLEAR",
                                 "Cancel the planned changes.",
+                                "RETIRE",
+                                "Let this member hand over all it has and go, without a commit; refused while changes are planned.",
                                 "TRANSFERS",
                                 "Show the partitions that are to get other owners.",
                                 "KEYSPACE SET <prefix>|default [DB <index>] [N <n>] [R <r>] [W <w>]"

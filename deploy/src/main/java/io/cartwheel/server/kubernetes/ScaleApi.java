@@ -1,0 +1,126 @@
+package io.cartwheel.server.kubernetes;
+
+import static java.net.HttpURLConnection.HTTP_FORBIDDEN;
+import static java.net.HttpURLConnection.HTTP_NOT_FOUND;
+import static java.net.HttpURLConnection.HTTP_OK;
+import static java.net.HttpURLConnection.HTTP_UNAUTHORIZED;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigParseOptions;
+import com.typesafe.config.ConfigSyntax;
+import io.cartwheel.server.client.LinkException;
+import io.cartwheel.server.support.Address;
+import io.cartwheel.server.tls.ClientTls;
+import io.cartwheel.server.tls.PemFile;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.Proxy;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLSocketFactory;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the scale of one StatefulSet from the Kubernetes API, as the pod's service account. A
+ * client library would weigh more than the server, for this one request.
+ */
+public final class ScaleApi {
+  private static final int TIMEOUT_MILLIS = 5_000;
+
+  /** A Scale has a few hundred bytes. */
+  private static final int MAX_BYTES = 1 << 20;
+
+  private final Address server;
+  private final Path account;
+  private final String statefulSet;
+
+  /** Kept while requests succeed, because connections are reused only with the same factory. */
+  private @Nullable SSLSocketFactory tls;
+
+  /**
+   * @param account the directory with {@code token}, {@code ca.crt} and {@code namespace}
+   */
+  public ScaleApi(Address server, Path account, String statefulSet) {
+    this.server = server;
+    this.account = account;
+    this.statefulSet = statefulSet;
+  }
+
+  public Scale read() {
+    if (Files.notExists(account.resolve("token"))) {
+      return new Scale.None("the pod has no service account token in " + account);
+    }
+    try {
+      return answerTo(request());
+    } catch (IOException e) {
+      return unknown(LinkException.describe(e));
+    } catch (URISyntaxException e) {
+      return unknown(String.valueOf(e.getMessage()));
+    } catch (ConfigException e) {
+      return unknown("its reply is no Scale");
+    }
+  }
+
+  private Scale unknown(String problem) {
+    tls = null;
+    return new Scale.Unknown("no answer from Kubernetes at %s (%s)".formatted(server, problem));
+  }
+
+  private HttpsURLConnection request() throws IOException, URISyntaxException {
+    if (tls == null) {
+      PemFile authorities = PemFile.read("the CA file", account.resolve("ca.crt").toString());
+      tls = ClientTls.of(authorities, null, null);
+    }
+    String path =
+        "/apis/apps/v1/namespaces/%s/statefulsets/%s/scale"
+            .formatted(firstLine("namespace"), statefulSet);
+    URI uri = new URI("https", null, server.host(), server.port(), path, null, null);
+    HttpsURLConnection request = (HttpsURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
+    request.setSSLSocketFactory(tls);
+    request.setInstanceFollowRedirects(false);
+    request.setConnectTimeout(TIMEOUT_MILLIS);
+    request.setReadTimeout(TIMEOUT_MILLIS);
+    request.setRequestProperty("Accept", "application/json");
+    // The kubelet replaces the token every hour, and a hook can last for a day.
+    request.setRequestProperty("Authorization", "Bearer " + firstLine("token"));
+    return request;
+  }
+
+  private String firstLine(String file) throws IOException {
+    return Files.readString(account.resolve(file)).lines().findFirst().orElse("").strip();
+  }
+
+  private Scale answerTo(HttpsURLConnection request) throws IOException {
+    int status = request.getResponseCode();
+    if (status == HTTP_OK) {
+      try (InputStream body = request.getInputStream()) {
+        return parse(new String(body.readNBytes(MAX_BYTES), UTF_8));
+      }
+    }
+    request.disconnect();
+    // An uninstall deletes the account, its role and the StatefulSet, in any order.
+    return status == HTTP_UNAUTHORIZED || status == HTTP_FORBIDDEN || status == HTTP_NOT_FOUND
+        ? new Scale.None(
+            "Kubernetes answers %d for the scale of StatefulSet %s".formatted(status, statefulSet))
+        : unknown("status " + status);
+  }
+
+  private Scale parse(String json) {
+    Config scale =
+        ConfigFactory.parseString(json, ConfigParseOptions.defaults().setSyntax(ConfigSyntax.JSON));
+    if (!scale.getString("kind").equals("Scale")) {
+      return unknown("its reply is no Scale");
+    }
+    // Kubernetes leaves a zero out.
+    int replicas = scale.hasPath("spec.replicas") ? scale.getInt("spec.replicas") : 0;
+    return replicas > 0
+        ? new Scale.Wanted(replicas)
+        : new Scale.None("StatefulSet " + statefulSet + " is scaled to zero");
+  }
+}
