@@ -27,7 +27,7 @@ final class ConfigChange {
     for (Map.Entry<String, String> entry : values.entrySet()) {
       String name = ConfigNames.ownName(entry.getKey());
       String value = entry.getValue();
-      if (name.equals(SavedSecret.CONFIRMATION)) {
+      if (ConfigNames.isFlag(name)) {
         if (!value.equalsIgnoreCase("yes")) {
           return new Refusal(name, "argument must be 'yes'");
         }

@@ -142,7 +142,12 @@ final class ConfigNames {
   }
 
   static boolean isSlowToSet(String name) {
-    return SecuritySettings.NAMES.contains(name) || name.equals(SavedSecret.CONFIRMATION);
+    return SecuritySettings.NAMES.contains(name) || isFlag(name);
+  }
+
+  /** Whether the name is no setting, but a word to the one CONFIG SET that has it. */
+  static boolean isFlag(String name) {
+    return name.equals(SavedSecret.CONFIRMATION) || name.equals(SecuritySettings.LOCK_OUT);
   }
 
   static String ownName(String name) {

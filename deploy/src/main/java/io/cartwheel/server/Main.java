@@ -4,7 +4,6 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.cartwheel.server.cli.Cli;
 import io.cartwheel.server.cli.Salvager;
-import io.cartwheel.server.settings.SecuritySettings;
 import io.cartwheel.server.settings.SettingSources;
 import io.cartwheel.server.settings.SettingTable;
 import io.cartwheel.server.settings.Settings;
@@ -84,13 +83,15 @@ public final class Main {
     }
     sources.warnings().forEach(warning -> LoggerFactory.getLogger(Main.class).warn(warning));
 
+    // A pipe cannot be read again.
+    boolean isRereadable = Files.isRegularFile(Path.of(file));
     SettingsWatch watch =
         new SettingsWatch(sources.texts(), () -> readSources(file, overrides).texts());
     Supervisor supervisor =
         new Supervisor(
             () -> readSources(file, overrides).toSettings(),
             file,
-            () -> readSources(file, overrides).texts().getOrDefault(SecuritySettings.SECRET, ""),
+            () -> (isRereadable ? readSources(file, overrides) : sources).texts(),
             watch);
     Settings settings = sources.toSettings();
     prepareExit(settings);
@@ -98,8 +99,7 @@ public final class Main {
     try {
       supervisor.start(settings);
       ProcessExit.skipNativeDestructors();
-      // A pipe cannot be read again.
-      if (Files.isRegularFile(Path.of(file))) {
+      if (isRereadable) {
         watch.start();
       }
     } catch (UserError | InvalidPathException reportedByTheCaller) {

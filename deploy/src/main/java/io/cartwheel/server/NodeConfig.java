@@ -13,6 +13,7 @@ import io.cartwheel.resp.command.ServerConfig;
 import io.cartwheel.resp.push.EventFilter;
 import io.cartwheel.server.settings.ConfigFile;
 import io.cartwheel.server.settings.LiveSettings;
+import io.cartwheel.server.settings.SecuritySettings;
 import io.cartwheel.server.settings.Settings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -157,7 +158,11 @@ final class NodeConfig implements ServerConfig {
       return refusal;
     }
     Map<String, String> ofSecurity = change.ofSecurity;
-    String problem = ofSecurity.isEmpty() ? null : security.change(ofSecurity);
+    boolean locksOut = values.containsKey(SecuritySettings.LOCK_OUT);
+    if (locksOut && ofSecurity.isEmpty()) {
+      return new Refusal(SecuritySettings.LOCK_OUT, "give it together with cluster.old-secret");
+    }
+    String problem = ofSecurity.isEmpty() ? null : security.change(ofSecurity, locksOut);
     if (problem != null) {
       return new Refusal(ofSecurity.keySet().iterator().next(), problem);
     }
@@ -375,6 +380,8 @@ final class NodeConfig implements ServerConfig {
     }
     try {
       ConfigFile.rewrite(file, kept);
+      // Saved once, so that no later call replaces a newer password that has been installed.
+      passwordChanged = false;
       savedEvents = kept.get(InheritedSettings.EVENTS);
       security.savedSecret().refresh();
       return null;
@@ -398,6 +405,11 @@ final class NodeConfig implements ServerConfig {
   @Override
   public boolean hasUnsavedSecret() {
     return security.savedSecret().isUnsaved();
+  }
+
+  @Override
+  public Map<String, String> setupFields() {
+    return security.infoFields();
   }
 
   @Override

@@ -8,21 +8,26 @@ import io.cartwheel.cluster.transport.tls.TlsContext;
 import io.cartwheel.cluster.transport.tls.TlsContext.ClientAuth;
 import io.cartwheel.cluster.transport.tls.TlsHandshakes;
 import io.cartwheel.cluster.transport.tls.TlsMetrics;
+import io.cartwheel.server.client.ReportedCredentials;
 import io.cartwheel.server.settings.SecuritySettings;
 import io.cartwheel.server.settings.Settings;
+import io.cartwheel.server.support.Fingerprint;
 import io.cartwheel.server.support.UserError;
 import io.cartwheel.server.tls.TlsFileException;
 import io.cartwheel.server.tls.TlsFiles;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetSocketAddress;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,7 +60,6 @@ final class NodeSecurity implements AutoCloseable {
   private final TlsHandshakes handshakes;
   private final SavedSecret savedSecret;
 
-  /** Its thread starts with the first certificate, or an unsaved secret. */
   private final ScheduledExecutorService poller =
       Executors.newSingleThreadScheduledExecutor(
           new DefaultThreadFactory("cartwheel-certificates", true));
@@ -63,19 +67,20 @@ final class NodeSecurity implements AutoCloseable {
   private volatile State state;
   private volatile @Nullable String reloadProblem;
   private Peers peers = security -> null;
-  private boolean isPolling;
+  private Consumer<PeerSecurity> lockOut = security -> {};
 
   /** For settings that come from no file. */
   NodeSecurity(Settings settings, MetricRegistry metrics) {
-    this(settings, metrics, () -> settings.text(SecuritySettings.SECRET));
+    this(settings, metrics, () -> credentialsOf(settings));
   }
 
   /**
-   * @param secretAtNextStart as for {@link SavedSecret}
+   * @param atNextStart as for {@link SavedSecret}
    * @throws UserError if the settings or their files cannot be used
    */
-  NodeSecurity(Settings settings, MetricRegistry metrics, Supplier<String> secretAtNextStart) {
-    savedSecret = new SavedSecret(settings.text(SecuritySettings.SECRET), secretAtNextStart);
+  NodeSecurity(
+      Settings settings, MetricRegistry metrics, Supplier<Map<String, String>> atNextStart) {
+    savedSecret = new SavedSecret(credentialsOf(settings), atNextStart);
     metrics.gauge(TransportMetrics.UNSAVED_SECRET, () -> () -> savedSecret.isUnsaved() ? 1L : 0L);
     try {
       state = load(SecuritySettings.of(settings));
@@ -86,6 +91,21 @@ final class NodeSecurity implements AutoCloseable {
     handshakes = new TlsHandshakes("cartwheel-tls", Math.max(1, settings.loops() / 2), metrics);
     metrics.gauge(TlsMetrics.EXPIRY, () -> this::expiryMillis);
     metrics.gauge(TlsMetrics.RELOAD_FAILING, () -> () -> reloadProblem == null ? 0L : 1L);
+  }
+
+  /** The settings that {@link SavedSecret} looks at. */
+  static Map<String, String> credentialsOf(Settings settings) {
+    return Map.of(
+        SecuritySettings.SECRET,
+        settings.text(SecuritySettings.SECRET),
+        SecuritySettings.OLD_SECRET,
+        settings.text(SecuritySettings.OLD_SECRET),
+        "requirepass",
+        settings.text("requirepass"),
+        "cluster.seeds",
+        settings.list("cluster.seeds").stream()
+            .map(String::valueOf)
+            .collect(Collectors.joining(",")));
   }
 
   private static State load(SecuritySettings settings) throws TlsFileException {
@@ -110,10 +130,34 @@ final class NodeSecurity implements AutoCloseable {
     return new State(settings, files, loaded);
   }
 
-  /** The peer port is open, with what {@link #forPeers} has said; changes may begin. */
-  synchronized void start(Peers opened) {
+  /**
+   * The peer port is open, with what {@link #forPeers} has said; changes may begin.
+   *
+   * @param lockingOut applies other secrets to the port, and disconnects the peers that lack them
+   */
+  synchronized void start(Peers opened, Consumer<PeerSecurity> lockingOut) {
     peers = opened;
+    lockOut = lockingOut;
     onLoaded();
+    var unused =
+        poller.scheduleWithFixedDelay(
+            this::reloadIfChanged, POLL_SECONDS, POLL_SECONDS, TimeUnit.SECONDS);
+  }
+
+  /** For INFO; does not block. */
+  Map<String, String> infoFields() {
+    Map<String, String> fields = fingerprints().toInfo();
+    fields.put("saved_seeds", savedSecret.seeds());
+    return fields;
+  }
+
+  private ReportedCredentials fingerprints() {
+    State now = state;
+    return new ReportedCredentials(
+        Fingerprint.ofSecret(now.settings.text(SecuritySettings.SECRET)),
+        savedSecret.passwordFingerprint(),
+        now.loaded == null ? List.of() : now.loaded.trusted(),
+        now.loaded == null ? "" : now.loaded.issuer());
   }
 
   SavedSecret savedSecret() {
@@ -156,13 +200,28 @@ final class NodeSecurity implements AutoCloseable {
    *
    * @return null, or why nothing was changed
    */
-  synchronized @Nullable String change(Map<String, String> values) {
+  @Nullable String change(Map<String, String> values) {
+    return change(values, false);
+  }
+
+  /**
+   * @param locksOut whether peers that lack the secrets are disconnected, and prevent no change
+   */
+  synchronized @Nullable String change(Map<String, String> values, boolean locksOut) {
     SecuritySettings next = state.settings.with(values);
     String problem = values.containsKey(SecuritySettings.SECRET) ? next.weakSecret() : null;
     if (problem != null) {
       return problem;
     }
     boolean isOfTls = values.keySet().stream().anyMatch(name -> name.startsWith("tls-"));
+    if (locksOut && isOfTls) {
+      return SecuritySettings.LOCK_OUT + " applies only to a change of the secrets";
+    } else if (locksOut) {
+      State forced = new State(next, state.files, state.loaded);
+      lockOut.accept(forced.forPeers());
+      onAdopted(forced);
+      return null;
+    }
     try {
       // A leaked secret must be replaceable while a certificate file is broken.
       return adopt(isOfTls ? load(next) : new State(next, state.files, state.loaded));
@@ -174,17 +233,18 @@ final class NodeSecurity implements AutoCloseable {
   private @Nullable String adopt(State next) {
     String refusal = peers.change(next.forPeers());
     if (refusal == null) {
-      boolean isReloaded = next.loaded != state.loaded;
-      state = next;
-      savedSecret.onAdopted(next.settings.text(SecuritySettings.SECRET));
-      if (savedSecret.isUnsaved()) {
-        startPolling();
-      }
-      if (isReloaded) {
-        onLoaded();
-      }
+      onAdopted(next);
     }
     return refusal;
+  }
+
+  private void onAdopted(State next) {
+    boolean isReloaded = next.loaded != state.loaded;
+    state = next;
+    savedSecret.onAdopted(next.settings.text(SecuritySettings.SECRET));
+    if (isReloaded) {
+      onLoaded();
+    }
   }
 
   private void onLoaded() {
@@ -197,15 +257,6 @@ final class NodeSecurity implements AutoCloseable {
         "TLS: using {}, valid until {}",
         files.certificates(),
         Instant.ofEpochMilli(expiryMillis()));
-    startPolling();
-  }
-
-  private void startPolling() {
-    if (!isPolling && !poller.isShutdown()) {
-      isPolling = true;
-      poller.scheduleWithFixedDelay(
-          this::reloadIfChanged, POLL_SECONDS, POLL_SECONDS, TimeUnit.SECONDS);
-    }
   }
 
   /** Compares contents, because a renewal may keep a file's time or swap a symbolic link. */

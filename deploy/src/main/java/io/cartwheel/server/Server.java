@@ -21,7 +21,6 @@ import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.console.ReportProbe;
 import io.cartwheel.server.migration.ImportHost;
 import io.cartwheel.server.migration.NodeMigrations;
-import io.cartwheel.server.settings.SecuritySettings;
 import io.cartwheel.server.settings.Settings;
 import io.cartwheel.server.settings.SiteSettings;
 import io.cartwheel.server.support.UserError;
@@ -35,6 +34,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -91,7 +91,7 @@ final class Server implements AutoCloseable {
   static Server start(Settings given, String file) {
     try {
       return launch(
-          given, file, () -> given.text(SecuritySettings.SECRET), () -> false, ProcessExit::fail);
+          given, file, () -> NodeSecurity.credentialsOf(given), () -> false, ProcessExit::fail);
     } catch (StorageException e) {
       throw new UserError(UserError.OTHER, String.valueOf(e.getMessage()));
     }
@@ -101,7 +101,7 @@ final class Server implements AutoCloseable {
    * Starts a node. It serves once its ring is formed; until then it answers that it does not.
    *
    * @param file the settings file or empty
-   * @param secretAtNextStart as for {@link SavedSecret}
+   * @param atNextStart as for {@link SavedSecret}
    * @param areSettingsUnusable as {@link SettingsWatch} tells
    * @param onBroken told on any thread of a failure, after which the node commits nothing more
    * @throws StorageException if it cannot use the data directory
@@ -111,7 +111,7 @@ final class Server implements AutoCloseable {
   static Server launch(
       Settings given,
       String file,
-      Supplier<String> secretAtNextStart,
+      Supplier<Map<String, String>> atNextStart,
       BooleanSupplier areSettingsUnusable,
       Consumer<Throwable> onBroken) {
     Settings settings = StoredNames.withDirectory(given).forStart();
@@ -126,7 +126,7 @@ final class Server implements AutoCloseable {
     HdrMetricRegistry metrics = new HdrMetricRegistry();
     metrics.gauge(
         NodeMetrics.SETTINGS_UNUSABLE, () -> () -> areSettingsUnusable.getAsBoolean() ? 1L : 0L);
-    NodeSecurity security = new NodeSecurity(settings, metrics, secretAtNextStart);
+    NodeSecurity security = new NodeSecurity(settings, metrics, atNextStart);
     OptionalLong checkpointMillis = CheckpointMark.find(data);
     OpeningEngine engine = role.openEngine(files.engineFiles(), checkpointMillis.isPresent());
     OptimizingCompiler.yieldToRequests();
@@ -185,7 +185,7 @@ final class Server implements AutoCloseable {
       configured.set(config);
       node.limitTransfers(config::transferMaxRate);
       node.start();
-      security.start(node::changeSecurity);
+      security.start(node::changeSecurity, node::lockOut);
       ServerFacts facts =
           new ServerFacts(
               Version.current(),

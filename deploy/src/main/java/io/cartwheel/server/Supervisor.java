@@ -8,6 +8,7 @@ import io.cartwheel.server.settings.Settings;
 import io.cartwheel.server.support.UserError;
 import io.cartwheel.storage.RolledBackException;
 import io.cartwheel.storage.StorageException;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -38,7 +39,7 @@ final class Supervisor {
 
   private final Supplier<Settings> settings;
   private final String file;
-  private final Supplier<String> secretAtNextStart;
+  private final Supplier<Map<String, String>> atNextStart;
   private final SettingsWatch watch;
   private volatile @Nullable Server server;
   private volatile boolean closed;
@@ -50,12 +51,12 @@ final class Supervisor {
   Supervisor(
       Supplier<Settings> settings,
       String file,
-      Supplier<String> secretAtNextStart,
+      Supplier<Map<String, String>> atNextStart,
       SettingsWatch watch) {
     this.watch = watch;
     this.settings = settings;
     this.file = file;
-    this.secretAtNextStart = secretAtNextStart;
+    this.atNextStart = atNextStart;
   }
 
   /**
@@ -73,7 +74,7 @@ final class Supervisor {
             Server.launch(
                 present,
                 file,
-                secretAtNextStart,
+                atNextStart,
                 watch::isUnusable,
                 cause -> {
                   // What follows the first failure are its effects.

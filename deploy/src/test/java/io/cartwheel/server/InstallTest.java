@@ -6,26 +6,34 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.server.client.Logins;
 import io.cartwheel.server.install.ConfigDirectory;
 import io.cartwheel.server.install.Folder;
 import io.cartwheel.server.install.InstallRequest;
 import io.cartwheel.server.install.Installer;
 import io.cartwheel.server.install.Machine;
 import io.cartwheel.server.install.ServiceManager;
+import io.cartwheel.server.settings.ConfigFile;
 import io.cartwheel.server.settings.FileSettings;
 import io.cartwheel.server.settings.Settings;
+import io.cartwheel.server.setup.OpenDirectory;
 import io.cartwheel.server.setup.PlannedNode.Role;
+import io.cartwheel.server.setup.SetupDirectory;
 import io.cartwheel.server.support.UserError;
+import io.cartwheel.server.tls.CaBundle;
+import io.cartwheel.server.tls.CertificateAuthority;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +53,7 @@ class InstallTest {
   private static final String ONE = "192.0.2.1";
   private static final String WITH_GATEWAY = "192.0.2.2";
   private static final String ANY = "any-gateway";
+  private static final Duration DAY = Duration.ofDays(1);
   private static final String DROP_IN =
       "etc/systemd/system/cartwheel-gateway.socket.d/10-install.conf";
 
@@ -55,6 +64,7 @@ class InstallTest {
   private final List<String> printed = new ArrayList<>();
   private Path etc;
   private Path shop;
+  private boolean isAlias;
 
   private static final class Services implements ServiceManager {
     final Set<String> active = new TreeSet<>();
@@ -76,11 +86,17 @@ class InstallTest {
     }
 
     @Override
+    public boolean listensAt(Role role, InetSocketAddress address) {
+      return false;
+    }
+
+    @Override
     public void reload() {}
 
     @Override
     public void start(List<String> units, InetSocketAddress clients) {
       assertTrue(units.get(units.size() - 1).endsWith(".service"), "the socket starts first");
+      assertTrue(enabled.containsAll(units), "an interruption here would leave them disabled");
       units.forEach(unit -> assertTrue(active.add(unit), unit + " is restarted"));
       if (failsToStart) {
         throw new UserError(UserError.OTHER, "it has ended");
@@ -94,8 +110,17 @@ class InstallTest {
 
     @Override
     public void enable(List<String> units) {
-      assertTrue(active.containsAll(units));
       enabled.addAll(units);
+    }
+
+    @Override
+    public boolean isEnabled(String unit) {
+      return enabled.contains(unit);
+    }
+
+    @Override
+    public void disable(List<String> units) {
+      enabled.removeAll(units);
     }
   }
 
@@ -250,6 +275,99 @@ class InstallTest {
   }
 
   @Test
+  void folderOfAnotherHostName_needsTheFlag_butOnlyOnce() throws Exception {
+    init("--add --members there.invalid --gateways here.invalid,far.invalid");
+
+    assertRefused("give --alias", () -> install("there.invalid"));
+    install("here.invalid");
+    assertRefused("give --alias", () -> install("far.invalid"));
+    isAlias = true;
+    install("there.invalid");
+    isAlias = false;
+    install("there.invalid");
+  }
+
+  @Test
+  void changedCaFile_isInstalled_andACaThatTheFolderLacksGoesOnlyOnRequest() throws Exception {
+    install(ANY);
+    Path file = shop.resolve(ANY + "/ca.crt");
+    String own = read(file);
+    Files.writeString(file, own + CertificateAuthority.newRoot("other", DAY).certificate());
+
+    install(ANY);
+    assertEquals(read(file), read(etc.resolve("ca.crt")));
+
+    Files.writeString(file, own);
+    install(ANY);
+    assertEquals(2, CaBundle.parse(read(etc.resolve("ca.crt"))).certificates().size());
+    assertTrue(printed.toString().contains("Kept the CAs"), printed::toString);
+    install(ANY, List.of(Role.GATEWAY), true);
+    assertEquals(own, read(etc.resolve("ca.crt")));
+  }
+
+  @Test
+  void oldCa_staysWhileAnotherFoldersNodeNeedsIt() throws Exception {
+    install(ONE);
+    install(ANY);
+    try (OpenDirectory directory = new SetupDirectory(shop, DAY).open()) {
+      directory.offerAuthority();
+      directory.switchAuthority();
+      directory.retireAuthorities(directory.outgoingAuthorities());
+    }
+
+    install(ONE);
+    assertEquals(2, CaBundle.parse(read(etc.resolve("ca.crt"))).certificates().size());
+    install(ANY);
+    assertEquals(read(shop.resolve("ca.crt")), read(etc.resolve("ca.crt")));
+    assertUsesCertificates();
+  }
+
+  @Test
+  void savedSettings_outlastEveryInstall_butSeedsOfARemovedMemberDoNot() throws Exception {
+    install(ONE);
+    Path file = etc.resolve("cartwheel.conf");
+    ConfigFile.rewrite(file, Map.of("timeout", "7"));
+    Files.writeString(file, "\uFEFF" + read(file).replace("resp.port = 0", "resp.port = 0 # mine"));
+    init("--remove 192.0.2.3");
+
+    for (boolean replaces : List.of(false, true)) {
+      install(ONE, List.of(MEMBER), replaces);
+
+      assertEquals(7, settingsIn(file).number("timeout"));
+      assertEquals(
+          List.of("192.0.2.1:16380", "192.0.2.2:16380"), settingsIn(file).list("cluster.seeds"));
+      assertEquals(!replaces, read(file).contains("# mine"));
+    }
+  }
+
+  @Test
+  void secretThatWasRotatedByHand_isNotPutBack() throws Exception {
+    install(ANY);
+    ConfigFile.rewrite(etc.resolve("gateway.conf"), Map.of("cluster.secret", "by hand"));
+
+    assertRefused("is outdated", () -> install(ANY, List.of(Role.GATEWAY), true));
+  }
+
+  @Test
+  void otherServerOnTheGatewaysPort_getsNoConnection() throws Exception {
+    try (ServerSocket redis = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      String folder = "127.0.0.1-" + redis.getLocalPort();
+      init("--add --gateways " + folder.replace('-', ':'));
+      install(folder);
+      try (OpenDirectory directory = new SetupDirectory(shop, DAY).open()) {
+        directory.save(directory.credentials().offeringSecret("the new one"));
+      }
+
+      install(folder);
+
+      assertEquals("the new one", settingsIn(etc.resolve("gateway.conf")).text("cluster.secret"));
+      assertTrue(printed.toString().contains("not the one that listens"), printed::toString);
+      redis.setSoTimeout(1);
+      assertThrows(SocketTimeoutException.class, redis::accept);
+    }
+  }
+
+  @Test
   void anotherNodeOrCluster_isRefused() throws Exception {
     install(ONE);
 
@@ -345,9 +463,15 @@ class InstallTest {
   private void install(String folder, List<Role> roles, boolean replaces) throws IOException {
     PosixFileAttributes own = Files.readAttributes(etc, PosixFileAttributes.class);
     Machine machine =
-        new Machine(root, new ConfigDirectory(etc, own.owner(), own.group()), services);
+        new Machine(
+            root,
+            new ConfigDirectory(etc, own.owner(), own.group()),
+            services,
+            "here.invalid"::equals);
     new Installer(machine, printed::add)
-        .install(new InstallRequest(Folder.open(shop.resolve(folder)), roles, replaces));
+        .install(
+            new InstallRequest(
+                Folder.open(shop.resolve(folder)), roles, replaces, isAlias, Logins.DEFAULT_USER));
   }
 
   private void copyByHand(String folder) throws IOException {

@@ -1,25 +1,44 @@
 package io.cartwheel.server;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.HashMap;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class SavedSecretTest {
-  private String inSources = "first";
-  private final SavedSecret secret = new SavedSecret("first", () -> inSources);
+  private final Map<String, String> sources = new HashMap<>(Map.of("cluster.secret", "first"));
+  private final SavedSecret secret =
+      new SavedSecret(Map.copyOf(sources), () -> Map.copyOf(sources));
 
   @Test
-  void changedSecret_isUnsavedUntilItsSourcesHaveIt() {
+  void changedSecret_isUnsavedWheneverItsSourcesLackIt() {
     secret.onAdopted("second");
     assertTrue(secret.isUnsaved());
-    inSources = "second";
-    secret.refresh();
+    save("second", "first");
     assertFalse(secret.isUnsaved());
 
-    inSources = "for a rotation by restarts";
-    secret.refresh();
+    save("for a rotation by restarts", "second");
     assertFalse(secret.isUnsaved());
+    save("first", "");
+    assertTrue(secret.isUnsaved());
+  }
+
+  @Test
+  void password_hasAFingerprintOnlyIfItCannotBeGuessed() {
+    sources.put("requirepass", "a long password, but one that a person has made up");
+    secret.refresh();
+    assertEquals("", secret.passwordFingerprint());
+    sources.put("requirepass", "5e".repeat(24));
+    secret.refresh();
+    assertEquals(16, secret.passwordFingerprint().length());
+  }
+
+  private void save(String current, String old) {
+    sources.putAll(Map.of("cluster.secret", current, "cluster.old-secret", old));
+    secret.refresh();
   }
 
   @Test

@@ -239,6 +239,12 @@ public final class NettyNode implements AutoCloseable {
     return refusal;
   }
 
+  /** As {@link NettyNetwork#lockOut}; only after {@link #start}, and with the same certificates. */
+  public void lockOut(PeerSecurity security) {
+    network.lockOut(security, inspector()::checkCredentials);
+    peerSecurity = security;
+  }
+
   /** Runs {@code action} on a loop once this node serves. */
   public void whenReady(Runnable action) {
     node.whenReady(action);

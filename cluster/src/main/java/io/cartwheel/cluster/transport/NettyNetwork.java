@@ -77,6 +77,14 @@ public final class NettyNetwork implements Network {
   }
 
   /**
+   * Replaces the secrets although peers lack them, and ends the links to those peers. From any
+   * thread but a loop's.
+   */
+  public void lockOut(PeerSecurity security, GatewayQuery gateways) {
+    Objects.requireNonNull(opened).lockOut(security, gateways);
+  }
+
+  /**
    * As {@link CredentialCheck#answer}, for a network that is open. It verifies signatures, so not
    * on a loop.
    */

@@ -184,6 +184,21 @@ final class NettyTransport implements Network.Links {
     return refusal;
   }
 
+  /** As {@link NettyNetwork#lockOut}. */
+  synchronized void lockOut(PeerSecurity security, GatewayQuery gateways) {
+    // Adopted first, so that a peer cannot connect again between its check and the change.
+    handshake = handshake.with(security);
+    List<Link> unproven =
+        new SecurityChange(table, addresses, connector, gateways).unproven(handshake);
+    Completion ended = new Completion();
+    control.execute(
+        () -> {
+          unproven.forEach(link -> table.end(link, "it has not proved the cluster's secret"));
+          ended.complete();
+        });
+    ended.await(CLOSE_TIMEOUT_MILLIS);
+  }
+
   /**
    * Binds the port at every address.
    *

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * The steps of a change of secrets or certificates in a running node. Links are authenticated only
  * when they form, so a wrong change would show only at the next lost connection, perhaps weeks
  * later. It is therefore tried on a spare connection to each member first, and by a {@link
- * CredentialCheck} with each gateway. Both methods block, and must not be called on a loop.
+ * CredentialCheck} with each gateway. The methods block, and must not be called on a loop.
  */
 record SecurityChange(
     LinkTable table, Addresses addresses, Connector connector, GatewayQuery query) {
@@ -107,6 +107,27 @@ record SecurityChange(
     return others.isEmpty()
         ? first
         : first + "; and " + (lost.size() - 1) + " more, such as " + String.join(", ", others);
+  }
+
+  /**
+   * The connected peers that do not prove that they could connect again. Unlike {@link #refusal},
+   * this excuses none: a gateway that is silent, or claims an earlier release, is among them.
+   */
+  List<Link> unproven(Handshake next) {
+    List<Link> links = List.copyOf(table.up());
+    Map<NodeName, Optional<String>> answers =
+        check(
+            links.stream()
+                .filter(link -> link.member().isGateway() && link.supports(Feature.GATEWAY_REPORTS))
+                .toList(),
+            next);
+    return links.stream()
+        .filter(
+            link ->
+                link.member().isGateway()
+                    ? !Optional.empty().equals(answers.get(link.name()))
+                    : tryHandshake(link, next).isPresent())
+        .toList();
   }
 
   /** A link pauses for its handshakes, so one at a time: the others keep the quorums going. */

@@ -58,6 +58,7 @@ public final class Cli {
         new LocalCommand(main),
         new InitCommand(),
         new InstallCommand(),
+        new RotateCommand(),
         new RingCommand(),
         new ConfigCommand(),
         new ImportCommand(scratch),

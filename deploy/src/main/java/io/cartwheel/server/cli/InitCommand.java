@@ -2,6 +2,7 @@ package io.cartwheel.server.cli;
 
 import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.server.migration.report.FailureText;
+import io.cartwheel.server.rotation.Recovery;
 import io.cartwheel.server.setup.ClusterPlan;
 import io.cartwheel.server.setup.KeyspacePlan;
 import io.cartwheel.server.setup.PlannedNode;
@@ -10,9 +11,14 @@ import io.cartwheel.server.setup.SetupDirectory;
 import io.cartwheel.server.support.UserError;
 import io.cartwheel.server.tls.TlsFileException;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileOwnerAttributeView;
+import java.nio.file.attribute.UserPrincipal;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
@@ -29,15 +35,19 @@ import picocli.CommandLine.Spec;
     customSynopsis = {
       "cartwheel init --members HOST,HOST,HOST [--gateways HOST,...] [OPTION...] --out DIR",
       "       cartwheel init --add [--members HOST,...] [--gateways HOST,...] --out DIR",
-      "       cartwheel init --renew --out DIR"
+      "       cartwheel init --remove HOST,... --out DIR",
+      "       cartwheel init --renew --out DIR",
+      "       sudo cartwheel init --recover [--gateways HOST,...] --out DIR"
     },
     description = {
       "Write the settings and certificates of a new cluster.",
       "Each machine gets a folder with the recommended setup: gateways, transactional keys, a password"
-          + " and TLS. The command contacts no machine, and prints the next steps."
+          + " and TLS. The command prints the next steps. Only --recover contacts the cluster."
     })
 @NullMarked
 final class InitCommand implements Callable<Integer> {
+  static final int DEFAULT_DAYS = 365;
+
   @Option(
       names = "--members",
       paramLabel = "HOST,...",
@@ -107,13 +117,28 @@ final class InitCommand implements Callable<Integer> {
       paramLabel = "N",
       converter = Days.class,
       description = "How long the machines' certificates last. Default: 365.")
-  private int days = 365;
+  private int days = DEFAULT_DAYS;
 
   @Option(names = "--add", description = "Add machines to the cluster in DIR.")
   private boolean adds;
 
   @Option(names = "--renew", description = "Replace all machines' certificates in DIR.")
   private boolean renews;
+
+  @Option(
+      names = "--remove",
+      paramLabel = "HOST,...",
+      description =
+          "Take machines out of DIR and of all seeds, once they have left the ring. HOST:PORT"
+              + " removes one node of a machine.")
+  private List<String> removed = new ArrayList<>();
+
+  @Option(
+      names = "--recover",
+      description =
+          "On a member's machine, write a lost DIR again from the installed files. --gateways names"
+              + " those that are not connected.")
+  private boolean recovers;
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -144,6 +169,12 @@ final class InitCommand implements Callable<Integer> {
     if (renews) {
       allowOnly(List.of("--renew", "--out", "--days"));
       return directory.renew();
+    } else if (!removed.isEmpty()) {
+      allowOnly(List.of("--remove", "--out"));
+      return directory.remove(split(removed));
+    } else if (recovers) {
+      allowOnly(List.of("--recover", "--out", "--gateways", "--gateway-racks"));
+      return recover(directory);
     }
     List<PlannedNode> nodes = named(Role.MEMBER, members, racks);
     nodes.addAll(named(Role.GATEWAY, gateways, gatewayRacks));
@@ -162,6 +193,33 @@ final class InitCommand implements Callable<Integer> {
     return directory.create(
         ClusterPlan.create(
             name, new KeyspacePlan(consistency, caches, eventual, linearizable), nodes));
+  }
+
+  private String recover(SetupDirectory directory) throws IOException {
+    boolean isNew = Files.notExists(Path.of(out));
+    String steps =
+        Recovery.run(
+            NodeOptions.installedDirectory(),
+            directory,
+            named(Role.GATEWAY, gateways, gatewayRacks),
+            NodeOptions.logins());
+    String operator = System.getenv("SUDO_USER");
+    if (operator != null && "root".equals(System.getProperty("user.name"))) {
+      handOver(Path.of(out), operator, isNew);
+    }
+    return steps;
+  }
+
+  /** The user who has typed sudo copies the folders. The top comes last, as it guards the rest. */
+  private static void handOver(Path root, String operator, boolean withRoot) throws IOException {
+    UserPrincipal owner =
+        root.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName(operator);
+    try (Stream<Path> paths = Files.walk(root.toRealPath())) {
+      for (Path path : paths.skip(withRoot ? 0 : 1).sorted(Comparator.reverseOrder()).toList()) {
+        Files.getFileAttributeView(path, FileOwnerAttributeView.class, LinkOption.NOFOLLOW_LINKS)
+            .setOwner(owner);
+      }
+    }
   }
 
   private static List<PlannedNode> named(

@@ -20,12 +20,12 @@ import picocli.CommandLine.Parameters;
 /** {@code cartwheel install}: installs a folder of {@code init} on this machine. */
 @Command(
     name = "install",
-    customSynopsis =
-        "sudo cartwheel install FOLDER [--only member|gateway] [--replace] [--delete-folder]",
+    customSynopsis = "sudo cartwheel install FOLDER [OPTION...]",
     description = {
       "Install a folder from init on this machine, and start its nodes.",
       "It needs the Debian package. It checks the settings, the ports and the data directory before it"
-          + " changes anything, and stops no service. Run it again to install renewed certificates."
+          + " changes anything, and stops no service. Run it again for renewed certificates or"
+          + " a rotation, which need no restart. It refuses an outdated folder."
     })
 @NullMarked
 final class InstallCommand implements Callable<Integer> {
@@ -41,9 +41,14 @@ final class InstallCommand implements Callable<Integer> {
   @Option(
       names = "--replace",
       description =
-          "Replace edited settings, or those of another node, and keep a copy. Also start on data"
-              + " that is there already.")
+          "Replace edited settings, or those of another node, and keep a copy. What CONFIG REWRITE"
+              + " has saved stays. Also start on data that is there already.")
   private boolean replaces;
+
+  @Option(
+      names = "--alias",
+      description = "The folder's host name is an alias of this machine, as behind NAT.")
+  private boolean isAlias;
 
   @Option(
       names = "--delete-folder",
@@ -68,7 +73,7 @@ final class InstallCommand implements Callable<Integer> {
                 + String.join(", ", folder.roles().stream().map(Role::word).toList()));
       }
       new Installer(Machine.local(), System.out::println)
-          .install(new InstallRequest(folder, roles, replaces));
+          .install(new InstallRequest(folder, roles, replaces, isAlias, NodeOptions.logins()));
       if (deletesFolder) {
         System.out.println(
             roles.equals(folder.roles()) ? folder.delete() : "Kept the folder for its other node.");

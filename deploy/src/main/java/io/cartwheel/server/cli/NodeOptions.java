@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.LinkException;
+import io.cartwheel.server.client.Logins;
 import io.cartwheel.server.client.NodeClient;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.setup.InstalledSettings;
@@ -100,7 +101,7 @@ final class NodeOptions {
   private boolean usesInstalledSettings;
 
   NodeOptions() {
-    this(System.getenv(), Path.of(System.getProperty(SETTINGS_PROPERTY, "/etc/cartwheel")));
+    this(System.getenv(), installedDirectory());
   }
 
   NodeOptions(Map<String, String> environment, Path settingsDirectory) {
@@ -289,6 +290,18 @@ final class NodeOptions {
   }
 
   /** An empty variable counts as unset. */
+  /** For the commands that find the password of {@code default} in files. */
+  static Logins logins() {
+    String name = System.getenv().getOrDefault(Cli.VARIABLE_PREFIX + "USER", "");
+    return name.isEmpty() || name.equals("default")
+        ? Logins.DEFAULT_USER
+        : new Logins(name, System.getenv().getOrDefault(PASSWORD_VARIABLE, ""));
+  }
+
+  static Path installedDirectory() {
+    return Path.of(System.getProperty(SETTINGS_PROPERTY, "/etc/cartwheel"));
+  }
+
   private @Nullable String variable(String name) {
     String text = environment.getOrDefault(Cli.VARIABLE_PREFIX + name, "");
     return text.isEmpty() ? null : text;

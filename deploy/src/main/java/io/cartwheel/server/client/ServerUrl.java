@@ -123,7 +123,7 @@ public record ServerUrl(
   }
 
   /** The same, for a server whose certificate may have this other name. */
-  ServerUrl at(String otherHost, int otherPort, @Nullable String name) {
+  public ServerUrl at(String otherHost, int otherPort, @Nullable String name) {
     String alias = usesTls && !otherHost.equals(name) ? name : null;
     return new ServerUrl(otherHost, otherPort, usesTls, user, password, database, null, tls, alias);
   }

@@ -1,8 +1,6 @@
 package io.cartwheel.server.install;
 
-import io.cartwheel.server.tls.PemFile;
-import io.cartwheel.server.tls.TlsFileException;
-import java.security.GeneralSecurityException;
+import io.cartwheel.server.tls.CaBundle;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.List;
@@ -13,22 +11,6 @@ final class Certificates {
   private static final String NAMES = "2.5.29.17";
 
   private Certificates() {}
-
-  /** Whether one of the authorities has signed the node's certificate. */
-  static boolean isSigned(String identity, String authorities) {
-    return in(identity).stream()
-        .limit(1)
-        .anyMatch(node -> in(authorities).stream().anyMatch(ca -> isSigned(node, ca)));
-  }
-
-  private static boolean isSigned(X509Certificate node, X509Certificate authority) {
-    try {
-      node.verify(authority.getPublicKey());
-      return true;
-    } catch (GeneralSecurityException e) {
-      return false;
-    }
-  }
 
   /** Whether a certificate is for the same host as another, and was issued later. */
   static boolean isRenewalOf(String identity, String other) {
@@ -46,10 +28,6 @@ final class Certificates {
   }
 
   private static List<X509Certificate> in(String text) {
-    try {
-      return new PemFile("", text).certificates();
-    } catch (TlsFileException e) {
-      return List.of();
-    }
+    return CaBundle.parse(text).certificates();
   }
 }

@@ -4,15 +4,18 @@ import static io.cartwheel.server.setup.SettingsText.CA_FILE;
 import static io.cartwheel.server.setup.SettingsText.IDENTITY_FILE;
 
 import io.cartwheel.server.settings.FileSettings;
+import io.cartwheel.server.setup.History;
 import io.cartwheel.server.setup.PlannedNode.Role;
 import io.cartwheel.server.setup.SetupDirectory;
 import io.cartwheel.server.support.UserError;
+import io.cartwheel.server.tls.CaBundle;
 import java.io.IOException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The files that {@code cartwheel init} has written for one machine. */
@@ -37,7 +40,8 @@ public final class Folder {
             .filter(role -> Files.isRegularFile(path.resolve(role.settingsFile())))
             .toList();
     if (roles.isEmpty()
-        || !Files.isRegularFile(path.resolve(IDENTITY_FILE))
+        // The folders of a recovered directory have no certificate until its CA has changed.
+        || Stream.of(IDENTITY_FILE, History.FILE).map(path::resolve).noneMatch(Files::isRegularFile)
         || !Files.isRegularFile(path.resolve(CA_FILE))) {
       throw UserError.usage(
           "%s is no machine's folder from cartwheel init; allowed: one with %s, %s, and %s or %s"
@@ -72,6 +76,20 @@ public final class Folder {
     return ConfigDirectory.bytesOf(path.resolve(name));
   }
 
+  Optional<String> identity() throws IOException {
+    return Files.exists(path.resolve(IDENTITY_FILE))
+        ? Optional.of(read(IDENTITY_FILE))
+        : Optional.empty();
+  }
+
+  CaBundle authorities() throws IOException {
+    return CaBundle.parse(read(CA_FILE));
+  }
+
+  History history() throws IOException {
+    return History.read(path);
+  }
+
   Map<String, String> settings(Role role) {
     return FileSettings.read(path.resolve(role.settingsFile()), warning -> {});
   }
@@ -85,8 +103,9 @@ public final class Folder {
     for (Role role : roles) {
       Files.delete(path.resolve(role.settingsFile()));
     }
-    Files.delete(path.resolve(IDENTITY_FILE));
-    Files.delete(path.resolve(CA_FILE));
+    for (String name : List.of(IDENTITY_FILE, CA_FILE, History.FILE)) {
+      Files.deleteIfExists(path.resolve(name));
+    }
     try {
       Files.delete(path);
       return "Deleted " + path + ".";

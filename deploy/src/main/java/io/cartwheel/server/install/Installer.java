@@ -2,6 +2,7 @@ package io.cartwheel.server.install;
 
 import io.cartwheel.server.settings.FileSettings;
 import io.cartwheel.server.settings.Settings;
+import io.cartwheel.server.setup.ManagedSettings;
 import io.cartwheel.server.setup.PlannedNode.Role;
 import io.cartwheel.server.support.Address;
 import io.cartwheel.server.support.UserError;
@@ -21,10 +22,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Installs the nodes of a folder. All checks come first, on a staged copy of the settings. Then
- * each node gets its files, starts, and is enabled last: a unit that has never run must not take a
- * port at the next boot. If a node does not start, its changes are undone. A run that is cut short
- * is completed by the next.
+ * Installs the nodes of a folder. All checks come first, on a staged copy of the settings. Then a
+ * node that runs gets its secret, and its files. Any other gets its files, is enabled, and starts,
+ * so that no interruption leaves a node that would be missing after the next boot. If it does not
+ * start, its changes are undone. A run that is cut short is completed by the next.
  */
 public final class Installer {
   private interface Undo {
@@ -59,7 +60,7 @@ public final class Installer {
     }
     check(plans);
     for (FilePlan plan : plans) {
-      apply(plan);
+      apply(plan, request);
     }
   }
 
@@ -144,9 +145,15 @@ public final class Installer {
     return active;
   }
 
-  private void apply(FilePlan plan) throws IOException {
+  private void apply(FilePlan plan, InstallRequest request) throws IOException {
     Role role = plan.role();
     boolean wasRunning = services.isActive(Units.service(role));
+    List<String> notes = new ArrayList<>(plan.notes());
+    Optional<ManagedSettings> updated = plan.updated();
+    // Before the files, so that a refusal leaves them as they are.
+    if (wasRunning && updated.isPresent()) {
+      notes.addAll(0, updateRunning(role, request, updated.get()));
+    }
     Deque<Undo> undo = new ArrayDeque<>();
     try {
       for (Map.Entry<String, String> file : plan.files().entrySet()) {
@@ -176,7 +183,19 @@ public final class Installer {
     output.accept(
         "The %s %s, and starts at boot."
             .formatted(role.word(), wasRunning ? "keeps running" : "runs"));
-    plan.notes().forEach(output);
+    notes.forEach(output);
+  }
+
+  private List<String> updateRunning(Role role, InstallRequest request, ManagedSettings next)
+      throws IOException {
+    Settings present;
+    try {
+      present = settingsIn(config.path(), role);
+    } catch (UserError beingReplaced) {
+      // The plan asks for a restart.
+      return List.of();
+    }
+    return new RunningNode(machine, request, role, present).update(next);
   }
 
   private void write(String name, String text, Deque<Undo> undo) throws IOException {
@@ -194,6 +213,12 @@ public final class Installer {
       writeDropIn(Units.socketDropIn(settings), undo);
       units.add(0, Units.SOCKET);
     }
+    for (String unit : units) {
+      if (!services.isEnabled(unit)) {
+        undo.push(() -> services.disable(List.of(unit)));
+      }
+    }
+    services.enable(units);
     undo.push(() -> services.stop(units));
     services.start(
         units, new InetSocketAddress(settings.hosts("resp").get(0), settings.mainPort()));

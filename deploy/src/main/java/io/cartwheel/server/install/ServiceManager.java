@@ -22,6 +22,9 @@ public interface ServiceManager {
    */
   void check(Role role, Path settings, boolean isStopped) throws IOException;
 
+  /** Whether a connection to an address would reach the running node, and no other server. */
+  boolean listensAt(Role role, InetSocketAddress address) throws IOException;
+
   /** Reads the units' files again. */
   void reload() throws IOException;
 
@@ -35,5 +38,9 @@ public interface ServiceManager {
 
   void stop(List<String> units) throws IOException;
 
+  boolean isEnabled(String unit) throws IOException;
+
   void enable(List<String> units) throws IOException;
+
+  void disable(List<String> units) throws IOException;
 }

@@ -4,7 +4,9 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cartwheel.server.setup.PlannedNode.Role;
+import io.cartwheel.server.support.Address;
 import io.cartwheel.server.support.UserError;
+import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
@@ -13,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
@@ -77,6 +80,28 @@ final class Systemd implements ServiceManager {
     }
   }
 
+  /** Goes by the sockets' owner, which also shows where a process's descriptors are hidden. */
+  @Override
+  public boolean listensAt(Role role, InetSocketAddress address) throws IOException {
+    long process = Long.parseLong(mainProcess(Units.service(role)));
+    if (process == 0) {
+      return false;
+    }
+    Set<Long> owners = ProcessSockets.ownersOfListeners(process, address);
+    return owners.equals(Set.of(ProcessSockets.userOf(process)))
+        || (role == Role.GATEWAY && owners.equals(Set.of(0L)) && socketUnitHas(address));
+  }
+
+  private boolean socketUnitHas(InetSocketAddress address) throws IOException {
+    List<String> listed =
+        systemctl(List.of("show", "--value", "--property=Listen"), List.of(Units.SOCKET))
+            .lines()
+            .toList();
+    return isActive(Units.SOCKET)
+        && Stream.of(NetUtil.toAddressString(address.getAddress()), "0.0.0.0", "::")
+            .anyMatch(host -> listed.contains(new Address(host, address.getPort()) + " (Stream)"));
+  }
+
   @Override
   public void reload() throws IOException {
     systemctl(List.of("daemon-reload"), List.of());
@@ -136,6 +161,16 @@ final class Systemd implements ServiceManager {
   @Override
   public void enable(List<String> units) throws IOException {
     systemctl(List.of("enable", "--quiet"), units);
+  }
+
+  @Override
+  public boolean isEnabled(String unit) throws IOException {
+    return run(List.of("systemctl", "is-enabled", "--quiet", unit)).code == 0;
+  }
+
+  @Override
+  public void disable(List<String> units) throws IOException {
+    systemctl(List.of("disable", "--quiet"), units);
   }
 
   private static String systemctl(List<String> words, List<String> units) throws IOException {

@@ -77,6 +77,12 @@ public final class ConfigFile {
     replace(real, bytes, sync);
   }
 
+  /** The part of a file's text that {@link #rewrite} has put there; empty if there is none. */
+  public static String savedPart(String text) {
+    int mark = text.indexOf(MARK);
+    return mark < 0 ? "" : text.substring(mark);
+  }
+
   private static void replace(Path file, byte[] bytes, DirectorySync sync) throws IOException {
     Path parent = Objects.requireNonNull(file.getParent());
     Path next = Files.createTempFile(parent, file.getFileName() + ".", ".tmp");

@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SecuritySettings {
   public static final String SECRET = "cluster.secret";
-  static final String OLD_SECRET = "cluster.old-secret";
+  public static final String OLD_SECRET = "cluster.old-secret";
+
+  /** With CONFIG SET, the permission to disconnect the peers that lack the secret. */
+  public static final String LOCK_OUT = "cluster.lock-out";
 
   public static final List<String> NAMES =
       List.of(

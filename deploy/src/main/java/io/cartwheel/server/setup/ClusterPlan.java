@@ -1,8 +1,7 @@
 package io.cartwheel.server.setup;
 
+import io.cartwheel.server.setup.History.Topic;
 import io.cartwheel.server.support.UserError;
-import java.security.SecureRandom;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -12,11 +11,10 @@ import java.util.stream.Stream;
  * UserError} for nodes that could not form a cluster.
  */
 public record ClusterPlan(
-    String name, String secret, String password, KeyspacePlan keyspaces, List<PlannedNode> nodes) {
+    String name, Credentials credentials, KeyspacePlan keyspaces, List<PlannedNode> nodes) {
   private static final int MIN_MEMBERS = 3;
   private static final int MAX_OF_A_ROLE = 100;
   private static final Pattern NAME = Pattern.compile("\\w[\\w.-]{0,47}");
-  private static final SecureRandom RANDOM = new SecureRandom();
 
   public ClusterPlan {
     nodes = List.copyOf(nodes);
@@ -42,15 +40,44 @@ public record ClusterPlan(
       throw UserError.usage(
           "a cluster needs at least 3 members to outlast a failure; give --members HOST,HOST,HOST");
     }
-    return new ClusterPlan(name, randomHex(32), randomHex(24), keyspaces, nodes);
+    return new ClusterPlan(name, Credentials.random(), keyspaces, nodes);
   }
 
   ClusterPlan with(List<PlannedNode> added) {
+    History history = credentials.history().minus(Topic.REMOVED_SEEDS, seedsOf(added));
     return new ClusterPlan(
-        name, secret, password, keyspaces, Stream.concat(nodes.stream(), added.stream()).toList());
+        name,
+        credentials.with(history),
+        keyspaces,
+        Stream.concat(nodes.stream(), added.stream()).toList());
   }
 
-  List<PlannedNode> members() {
+  ClusterPlan without(List<PlannedNode> removed) {
+    History history = credentials.history().plus(Topic.REMOVED_SEEDS, seedsOf(removed));
+    return new ClusterPlan(
+        name,
+        credentials.with(history).revised(),
+        keyspaces,
+        nodes.stream().filter(node -> !removed.contains(node)).toList());
+  }
+
+  ClusterPlan with(Credentials next) {
+    return new ClusterPlan(name, next, keyspaces, nodes);
+  }
+
+  /** The peer addresses of the members among some nodes. */
+  static List<String> seedsOf(List<PlannedNode> nodes) {
+    return nodes.stream()
+        .filter(PlannedNode::isMember)
+        .map(member -> member.peerAddress().toString())
+        .toList();
+  }
+
+  String password() {
+    return credentials.password().current();
+  }
+
+  public List<PlannedNode> members() {
     return nodes.stream().filter(PlannedNode::isMember).toList();
   }
 
@@ -66,12 +93,6 @@ public record ClusterPlan(
   boolean servesHttps(PlannedNode node) {
     return node.isMember()
         || (!node.isLoopback() && nodes.stream().noneMatch(other -> other.usesHttpPortOf(node)));
-  }
-
-  private static String randomHex(int bytes) {
-    byte[] random = new byte[bytes];
-    RANDOM.nextBytes(random);
-    return HexFormat.of().formatHex(random);
   }
 
   private static void checkName(String subject, String text) {

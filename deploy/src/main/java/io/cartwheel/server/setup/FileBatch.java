@@ -1,9 +1,11 @@
 package io.cartwheel.server.setup;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.util.Objects.requireNonNull;
 
 import io.cartwheel.server.support.UserError;
+import io.cartwheel.storage.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,17 +14,19 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
  * Writes files that only their owner can read. If one cannot be written, the others are removed
- * again. Existing files are replaced last, each by an atomic rename. All paths are absolute.
+ * again. Existing files are replaced last, in the order given, each by an atomic and durable
+ * rename. All paths are absolute.
  */
 final class FileBatch {
   private final Map<Path, String> creations = new LinkedHashMap<>();
-  private final Map<Path, String> replacements = new LinkedHashMap<>();
+  private final Map<Path, byte[]> replacements = new LinkedHashMap<>();
 
   /** The files and directories to remove after a failure, newest first. */
   private final Deque<Path> made = new ArrayDeque<>();
@@ -37,24 +41,34 @@ final class FileBatch {
     creations.put(file, text);
   }
 
-  void replace(Path file, String text) {
-    replacements.put(file, text);
+  void replace(Path file, String text) throws IOException {
+    replace(file, text.getBytes(UTF_8));
+  }
+
+  /** Leaves a file alone that has these contents. */
+  void replace(Path file, byte[] bytes) throws IOException {
+    if (!Files.isRegularFile(file) || !Arrays.equals(Files.readAllBytes(file), bytes)) {
+      replacements.put(file, bytes);
+    }
   }
 
   void commit() throws IOException {
     try {
       for (Map.Entry<Path, String> file : creations.entrySet()) {
         makeParent(file.getKey());
-        fill(Files.createFile(file.getKey(), mode("rw-------")), file.getValue());
+        fill(Files.createFile(file.getKey(), mode("rw-------")), file.getValue().getBytes(UTF_8));
       }
       Map<Path, Path> staged = new LinkedHashMap<>();
-      for (Map.Entry<Path, String> file : replacements.entrySet()) {
-        Path next = Files.createTempFile(makeParent(file.getKey()), ".", ".tmp", mode("rw-------"));
-        fill(next, file.getValue());
+      for (Map.Entry<Path, byte[]> file : replacements.entrySet()) {
+        // A fixed name, so that the next run removes what a killed one has left.
+        Path next = makeParent(file.getKey()).resolve("." + file.getKey().getFileName() + ".new");
+        Files.deleteIfExists(next);
+        fill(Files.createFile(next, mode("rw-------")), file.getValue());
         staged.put(next, file.getKey());
       }
       for (Map.Entry<Path, Path> move : staged.entrySet()) {
         Files.move(move.getKey(), move.getValue(), StandardCopyOption.ATOMIC_MOVE);
+        DataDirectory.syncDirectory(requireNonNull(move.getValue().getParent()));
       }
     } catch (IOException failure) {
       rollBack(failure);
@@ -74,9 +88,9 @@ final class FileBatch {
     return parent;
   }
 
-  private void fill(Path created, String text) throws IOException {
+  private void fill(Path created, byte[] bytes) throws IOException {
     made.push(created);
-    Files.writeString(created, text, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+    Files.write(created, bytes, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
   }
 
   private void rollBack(IOException failure) {

@@ -4,8 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.typesafe.config.ConfigUtil;
 import io.cartwheel.cluster.ring.Consistency;
+import io.cartwheel.cluster.ring.Database;
+import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.KeyspaceEdit;
 import io.cartwheel.cluster.ring.KeyspaceOptions;
+import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.server.support.UserError;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -22,6 +25,36 @@ import java.util.Set;
 public record KeyspacePlan(
     String level, List<String> caches, List<String> eventual, List<String> linearizable) {
   private static final long MIB = 1 << 20;
+
+  /** The options that come closest to a member's keyspaces; the cluster itself keeps the rest. */
+  static KeyspacePlan of(Keyspaces keyspaces) {
+    List<String> caches = new ArrayList<>();
+    List<String> eventual = new ArrayList<>();
+    List<String> linearizable = new ArrayList<>();
+    for (Keyspace one : keyspaces.all()) {
+      if (one.database() != Database.ALL || !isOption(one.prefix())) {
+        continue;
+      }
+      if (one.isCache()) {
+        caches.add(one.prefix() + "=" + Math.max(MIB, one.options().maxSizeBytes()));
+      } else if (one.consistency() == Consistency.EVENTUAL) {
+        eventual.add(one.prefix());
+      } else if (one.isLinearizable()) {
+        linearizable.add(one.prefix());
+      }
+    }
+    String level = keyspaces.at(Database.ALL, "").consistency().word();
+    return new KeyspacePlan(level, caches, eventual, linearizable);
+  }
+
+  private static boolean isOption(String prefix) {
+    try {
+      key("", prefix, new HashSet<>());
+      return true;
+    } catch (UserError writtenByHand) {
+      return false;
+    }
+  }
 
   /**
    * A line of HOCON for each keyspace.

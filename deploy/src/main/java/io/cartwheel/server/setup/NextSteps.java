@@ -15,12 +15,10 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Writes the numbered steps that follow one run of {@code cartwheel init}. They show no secret,
- * because terminals and build logs are kept.
+ * Writes the numbered steps that follow one run of {@code cartwheel init} or {@code rotate}. They
+ * show no secret, because terminals and build logs are kept.
  */
 final class NextSteps {
-  static final String ENVIRONMENT_FILE = "admin.env";
-
   private final Path root;
   private final ClusterPlan plan;
   private final String launcher =
@@ -66,12 +64,49 @@ final class NextSteps {
   String afterRenewing(Instant expiry) {
     paragraph("Renewed %s in each folder, until %s.".formatted(IDENTITY_FILE, date(expiry)));
     if (!plan.isLocal()) {
-      step("Copy the folders:", plan.nodes().stream().map(this::copy));
-      install(plan.nodes());
+      update(plan.nodes());
       remark("Without the Debian package, replace the node's %s.".formatted(IDENTITY_FILE));
     }
     check("The nodes load the files within seconds, without a restart. Then check the cluster:");
     return text.toString();
+  }
+
+  String afterRemoving(List<PlannedNode> removed) {
+    paragraph("Removed from %s: %s".formatted(root, listed(removed.stream(), node -> node)));
+    if (removed.stream().anyMatch(PlannedNode::isMember) && !plan.isLocal()) {
+      paragraph("The folders have the current seeds, which each node needs at its next start.");
+      update(plan.nodes());
+    }
+    paragraph(
+        "A removed machine still has the secret, the password and a certificate. Erase its disk, or"
+            + " change\nall three with cartwheel rotate.");
+    return text.toString();
+  }
+
+  String afterRecovering() {
+    wrote(plan.nodes());
+    paragraph(
+        """
+        The CA's key cannot be recovered, so the folders have no certificates yet.
+        If others may have the lost directory, first rotate the secret, and then the password.""");
+    step(
+        "Move this directory off the cluster's machines. Then change the CA, which begins with:",
+        Stream.of(launcher + " rotate ca " + path("")));
+    return text.toString();
+  }
+
+  String forInstalling(List<PlannedNode> nodes) {
+    if (plan.isLocal()) {
+      paragraph("The nodes load certificates by themselves. For the rest, restart those named.");
+    } else {
+      update(nodes);
+    }
+    return text.toString();
+  }
+
+  private void update(List<PlannedNode> nodes) {
+    step("Copy the folders:", nodes.stream().map(this::copy));
+    install(nodes);
   }
 
   private void wrote(List<PlannedNode> nodes) {
@@ -146,7 +181,8 @@ final class NextSteps {
 
   private Stream<String> withTools(Stream<String> subcommands) {
     return Stream.concat(
-        Stream.of(". " + path(ENVIRONMENT_FILE)), subcommands.map(words -> launcher + " " + words));
+        Stream.of(". " + path(AdminEnvironment.FILE)),
+        subcommands.map(words -> launcher + " " + words));
   }
 
   private void urls(List<PlannedNode> nodes) {
@@ -160,7 +196,7 @@ final class NextSteps {
     if (!urls.isEmpty()) {
       paragraph(
           "Applications use the gateway on their machine, with the password from %s:%s"
-              .formatted(ENVIRONMENT_FILE, urls));
+              .formatted(AdminEnvironment.FILE, urls));
     }
   }
 

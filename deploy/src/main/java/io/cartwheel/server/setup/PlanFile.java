@@ -19,12 +19,9 @@ final class PlanFile {
 
   static String render(ClusterPlan plan) {
     return """
-        # cartwheel init --add and --renew read this file; no node does.
-        # Edit it when you change the secret or the password, or remove a machine.
+        # cartwheel init and rotate keep this file, and make the others from it. No node reads it.
         name = %s
-        secret = %s
-        password = %s
-        consistency = %s
+        %sconsistency = %s
         caches = %s
         eventual = %s
         linearizable = %s
@@ -33,13 +30,32 @@ final class PlanFile {
         """
         .formatted(
             quoteString(plan.name()),
-            quoteString(plan.secret()),
-            quoteString(plan.password()),
+            credentials(plan.credentials()),
             quoteString(plan.keyspaces().level()),
             SettingsText.list(plan.keyspaces().caches()),
             SettingsText.list(plan.keyspaces().eventual()),
             SettingsText.list(plan.keyspaces().linearizable()),
             plan.nodes().stream().map(PlanFile::line).collect(joining()));
+  }
+
+  /** What no routine has touched is left out, as in the files of earlier releases. */
+  private static String credentials(Credentials credentials) {
+    History history = credentials.history();
+    return rotating("secret", credentials.secret())
+        + rotating("password", credentials.password())
+        + stage("ca", credentials.ca())
+        + (history.equals(History.NONE) ? "" : "history {\n" + history.entries().indent(2) + "}\n");
+  }
+
+  private static String rotating(String name, Rotating value) {
+    return name
+        + (" = " + quoteString(value.current()) + "\n")
+        + (value.old().isEmpty() ? "" : "old-" + name + " = " + quoteString(value.old()) + "\n")
+        + stage(name, value.stage());
+  }
+
+  private static String stage(String name, Stage stage) {
+    return stage == Stage.SETTLED ? "" : name + "-stage = " + stage + "\n";
   }
 
   private static String line(PlannedNode node) {
@@ -50,15 +66,13 @@ final class PlanFile {
   static ClusterPlan read(Path file) throws IOException {
     try {
       Config stored = ConfigFactory.parseString(Files.readString(file));
-      for (String secret : List.of("secret", "password")) {
-        if (stored.getString(secret).isEmpty()) {
-          throw UserError.usage("the " + secret + " is empty");
-        }
-      }
       return new ClusterPlan(
           stored.getString("name"),
-          stored.getString("secret"),
-          stored.getString("password"),
+          new Credentials(
+              rotating(stored, "secret"),
+              rotating(stored, "password"),
+              stage(stored, "ca"),
+              stored.hasPath("history") ? History.of(stored.getConfig("history")) : History.NONE),
           new KeyspacePlan(
               stored.getString("consistency"),
               stored.getStringList("caches"),
@@ -73,6 +87,22 @@ final class PlanFile {
       String line = e.origin() == null ? "" : " at line " + e.origin().lineNumber();
       throw UserError.usage(file + " is malformed" + line + "; put each text in double quotes");
     }
+  }
+
+  private static Rotating rotating(Config stored, String name) {
+    if (stored.getString(name).isEmpty()) {
+      throw UserError.usage("the " + name + " is empty");
+    }
+    Stage stage = stage(stored, name);
+    return new Rotating(
+        stored.getString(name),
+        stage == Stage.SETTLED ? "" : stored.getString("old-" + name),
+        stage);
+  }
+
+  private static Stage stage(Config stored, String name) {
+    String path = name + "-stage";
+    return stored.hasPath(path) ? stored.getEnum(Stage.class, path) : Stage.SETTLED;
   }
 
   private static PlannedNode node(Config stored) {

@@ -113,7 +113,7 @@ public record PlannedNode(Role role, String host, int port, String rack) {
     return UserError.usage("a %s is '%s'; allowed: %s".formatted(role.word(), shown, allowed));
   }
 
-  boolean isMember() {
+  public boolean isMember() {
     return role == Role.MEMBER;
   }
 
@@ -132,7 +132,7 @@ public record PlannedNode(Role role, String host, int port, String rack) {
   }
 
   /** The name of the machine's folder. On loopback, each port stands for a machine. */
-  String folder() {
+  public String folder() {
     if (equals(ANY_GATEWAY)) {
       return "any-gateway";
     }
@@ -155,12 +155,18 @@ public record PlannedNode(Role role, String host, int port, String rack) {
     return !isMember() && bind().equals(LOOPBACK) ? List.of(LOOPBACK, "-::1") : List.of(bind());
   }
 
-  Address address() {
+  public Address address() {
     return new Address(host, port);
   }
 
-  Address peerAddress() {
+  public Address peerAddress() {
     return new Address(host, port + PEER_OFFSET);
+  }
+
+  /** The peer address of the member that serves tools at an address; empty for another text. */
+  static String seedOf(String address) {
+    Address parsed = Address.parse(address);
+    return parsed == null ? "" : new Address(parsed.host(), parsed.port() + PEER_OFFSET).toString();
   }
 
   int httpPort() {

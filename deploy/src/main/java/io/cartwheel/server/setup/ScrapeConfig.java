@@ -23,7 +23,7 @@ final class ScrapeConfig {
     String text =
         """
         # Copy this file and %s to Prometheus. It holds the cluster's password.
-        # cartwheel init --add writes it again, so edit only your copy.
+        # cartwheel init and rotate write it again, so edit only your copy.
         scrape_configs:
           - job_name: cartwheel
             scheme: https

@@ -26,7 +26,7 @@ public final class SettingsText {
         %s
         %s}
         """
-        .formatted(heading(node.role()), indented(own), indented(common(plan, seeds)));
+        .formatted(heading(node.role()), indented(own), indented(common(node.role(), plan, seeds)));
   }
 
   /** The tools recognize an installed file by this line, so it must stay as it is. */
@@ -95,12 +95,13 @@ public final class SettingsText {
         : "";
   }
 
-  private static String common(ClusterPlan plan, List<PlannedNode> seeds) {
+  private static String common(PlannedNode.Role role, ClusterPlan plan, List<PlannedNode> seeds) {
+    String oldSecret = plan.credentials().oldSecretOf(role);
     return """
         cluster.name = %s
         cluster.seeds = %s
         cluster.secret = %s
-        requirepass = %s
+        %srequirepass = %s
         resp.client-list-scope = cluster
 
         tls-cluster = yes
@@ -110,8 +111,9 @@ public final class SettingsText {
         """
         .formatted(
             quoteString(plan.name()),
-            list(seeds.stream().map(seed -> seed.peerAddress().toString()).toList()),
-            quoteString(plan.secret()),
+            list(ClusterPlan.seedsOf(seeds)),
+            quoteString(plan.credentials().secret().current()),
+            oldSecret.isEmpty() ? "" : line("cluster.old-secret", oldSecret),
             quoteString(plan.password()),
             beside(IDENTITY_FILE),
             beside(IDENTITY_FILE),

@@ -1,21 +1,21 @@
 package io.cartwheel.server.setup;
 
-import static io.cartwheel.server.setup.SettingsText.CA_FILE;
-import static io.cartwheel.server.setup.SettingsText.IDENTITY_FILE;
+import static io.cartwheel.server.setup.OpenDirectory.PLAN_FILE;
 
-import io.cartwheel.server.support.Shell;
+import io.cartwheel.server.setup.AuthorityFiles.Signer;
 import io.cartwheel.server.support.UserError;
-import io.cartwheel.server.tls.CertificateAuthority;
+import io.cartwheel.server.tls.CaBundle;
 import io.cartwheel.server.tls.CertificateAuthority.Issued;
-import io.cartwheel.server.tls.PemFile;
 import java.io.IOException;
+import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.stream.Collectors;
+import java.util.Locale;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The directory that {@code cartwheel init} writes. It has a folder for each machine; the files at
@@ -23,12 +23,6 @@ import java.util.stream.Stream;
  * everything before it writes, and returns the operator's next steps.
  */
 public final class SetupDirectory {
-  private static final String PLAN_FILE = "cluster.conf";
-  private static final String CA_KEY_FILE = "ca.key";
-
-  /** Changing a CA takes three rounds over all machines, so it should outlive the cluster. */
-  private static final Duration CA_LIFETIME = Duration.ofDays(20 * 365);
-
   private final Path root;
   private final Duration lifetime;
 
@@ -45,98 +39,120 @@ public final class SetupDirectory {
     return Files.exists(directory.resolve(PLAN_FILE));
   }
 
+  /**
+   * @throws UserError if it is no directory of {@code init}, or another command has it open
+   */
+  public OpenDirectory open() throws IOException {
+    return OpenDirectory.open(root, lifetime);
+  }
+
   /** Writes the files of a new cluster. */
   public String create(ClusterPlan plan) throws IOException {
-    requireEmpty();
-    Issued ca = CertificateAuthority.newRoot("Cartwheel CA " + plan.name(), CA_LIFETIME);
-    FileBatch files = new FileBatch();
-    files.create(root.resolve(CA_KEY_FILE), ca.key());
-    files.create(root.resolve(CA_FILE), ca.certificate());
-    files.create(root.resolve(NextSteps.ENVIRONMENT_FILE), environment(plan));
-    files.create(root.resolve(ScrapeConfig.FILE), ScrapeConfig.of(plan));
-    addSettings(files, plan.nodes(), plan, plan.members());
-    addCertificates(files, plan.nodes(), CertificateAuthority.of(ca), ca.certificate());
-    // Written last, so that a directory with a plan is complete.
-    files.create(root.resolve(PLAN_FILE), PlanFile.render(plan));
-    files.commit();
+    Issued ca = AuthorityFiles.newRoot(plan.name());
+    writeAll(plan, CaBundle.parse(ca.certificate()), ca);
     return new NextSteps(root, plan).afterCreating(expiry());
   }
 
-  /** Writes the files of further nodes, and changes none of another node. */
-  public String add(List<PlannedNode> added) throws IOException {
-    ClusterPlan before = readPlan();
-    ClusterPlan plan = before.with(added);
+  /** Writes the files of a running cluster again, except for its CA's key and its certificates. */
+  public String recover(ClusterPlan plan, CaBundle trusted) throws IOException {
+    writeAll(plan, trusted, null);
+    return new NextSteps(root, plan).afterRecovering();
+  }
+
+  private void writeAll(ClusterPlan plan, CaBundle trusted, @Nullable Issued ca)
+      throws IOException {
+    requireEmpty();
     FileBatch files = new FileBatch();
-    // New members are not among their own seeds, so they cannot found a second cluster.
-    addSettings(files, added, plan, before.members());
-    addCertificates(files, added, readAuthority(), Files.readString(root.resolve(CA_FILE)));
-    files.replace(root.resolve(ScrapeConfig.FILE), ScrapeConfig.of(plan));
+    files.create(root.resolve(OpenDirectory.LOCK_FILE), "");
+    if (ca != null) {
+      files.create(root.resolve(AuthorityFiles.KEY_FILE), ca.key());
+    }
+    new DerivedFiles(root, plan, trusted, ca == null ? null : Signer.of(ca), lifetime)
+        .addTo(files, List.of(), true);
+    // Written last, so that a directory with a plan is complete.
     files.replace(root.resolve(PLAN_FILE), PlanFile.render(plan));
     files.commit();
-    return new NextSteps(root, plan).afterAdding(added);
+  }
+
+  /** Writes the files of further nodes. */
+  public String add(List<PlannedNode> added) throws IOException {
+    try (OpenDirectory directory = open()) {
+      ClusterPlan plan = directory.plan().with(added);
+      directory.requireKey();
+      directory.save(plan, added, false);
+      return new NextSteps(root, plan).afterAdding(added);
+    }
   }
 
   /** Replaces the key and the certificate of every machine. */
   public String renew() throws IOException {
-    ClusterPlan plan = readPlan();
-    CertificateAuthority authority = readAuthority();
-    FileBatch files = new FileBatch();
-    for (PlannedNode node : plan.nodes()) {
-      files.replace(fileOf(node, IDENTITY_FILE), identity(node, authority));
-    }
-    files.commit();
-    return new NextSteps(root, plan).afterRenewing(expiry());
-  }
-
-  private void addSettings(
-      FileBatch files, List<PlannedNode> nodes, ClusterPlan plan, List<PlannedNode> seeds) {
-    for (PlannedNode node : nodes) {
-      files.create(fileOf(node, node.role().settingsFile), SettingsText.of(node, plan, seeds));
+    try (OpenDirectory directory = open()) {
+      directory.requireKey();
+      directory.save(directory.plan(), List.of(), true);
+      return new NextSteps(root, directory.plan()).afterRenewing(expiry());
     }
   }
 
-  /** A member and a gateway on one machine share these files. */
-  private void addCertificates(
-      FileBatch files, List<PlannedNode> nodes, CertificateAuthority authority, String trusted)
-      throws IOException {
-    for (PlannedNode node : nodes) {
-      if (!Files.exists(fileOf(node, IDENTITY_FILE))) {
-        files.create(fileOf(node, IDENTITY_FILE), identity(node, authority));
+  /**
+   * Deletes the files of some nodes, and takes the members among them out of all seeds.
+   *
+   * @param names each a machine's host or folder, or the HOST:PORT of one node
+   */
+  public String remove(List<String> names) throws IOException {
+    try (OpenDirectory directory = open()) {
+      ClusterPlan before = directory.plan();
+      List<PlannedNode> removed =
+          names.stream().flatMap(name -> named(before, name).stream()).distinct().toList();
+      ClusterPlan plan = before.without(removed);
+      // First, because a run that ends here can be repeated only while the plan has the nodes.
+      for (PlannedNode node : removed) {
+        deleteFiles(node, plan);
       }
-      if (!Files.exists(fileOf(node, CA_FILE))) {
-        files.create(fileOf(node, CA_FILE), trusted);
-      }
+      directory.save(plan, List.of(), false);
+      return new NextSteps(root, plan).afterRemoving(removed);
     }
   }
 
-  private String identity(PlannedNode node, CertificateAuthority authority) throws IOException {
-    Issued issued = authority.issue("Cartwheel node", List.of(node.host()), lifetime);
-    return issued.certificate() + issued.key();
+  private List<PlannedNode> named(ClusterPlan plan, String name) {
+    String wanted = name.toLowerCase(Locale.ROOT);
+    List<PlannedNode> nodes =
+        plan.nodes().stream()
+            .filter(
+                node ->
+                    List.of(node.folder(), node.address().toString()).contains(wanted)
+                        || (!node.isLoopback()
+                            && List.of(node.host(), "[" + node.host() + "]").contains(wanted)))
+            .toList();
+    if (nodes.isEmpty()) {
+      throw UserError.usage(
+          "option --remove names a machine that %s lacks; allowed: %s"
+              .formatted(
+                  root,
+                  String.join(
+                      ", ", plan.nodes().stream().map(PlannedNode::folder).distinct().toList())));
+    }
+    return nodes;
   }
 
-  private String environment(ClusterPlan plan) {
-    return """
-        # Source this file, and cartwheel doctor, ring, backup and import need no options.
-        # While the URL's member is down, they use another. If you move the directory, edit the path.
-        export CARTWHEEL_CLI_URL=%s
-        export CARTWHEEL_CLI_MEMBERS=%s
-        export CARTWHEEL_CLI_CACERT=%s
-        export REDISCLI_AUTH=%s
-        """
-        .formatted(
-            Shell.quote("rediss://" + plan.members().get(0).address()),
-            Shell.quote(
-                plan.members().stream()
-                    .map(member -> member.address().toString())
-                    .collect(Collectors.joining(","))),
-            Shell.quote(root.resolve(CA_FILE).toString()),
-            Shell.quote(plan.password()));
+  private void deleteFiles(PlannedNode node, ClusterPlan rest) throws IOException {
+    Path folder = root.resolve(node.folder());
+    Files.deleteIfExists(folder.resolve(node.role().settingsFile));
+    if (rest.nodes().stream().noneMatch(other -> other.folder().equals(node.folder()))) {
+      for (String name : List.of(SettingsText.IDENTITY_FILE, SettingsText.CA_FILE, History.FILE)) {
+        Files.deleteIfExists(folder.resolve(name));
+      }
+      try {
+        Files.deleteIfExists(folder);
+      } catch (DirectoryNotEmptyException kept) {
+        // What init has not written, such as the data of a trial, is the operator's to delete.
+      }
+    }
   }
 
   private void requireEmpty() throws IOException {
     if (existsAt(root)) {
       throw UserError.usage(
-          root + " holds a cluster already; allowed: --add, --renew, or another --out");
+          root + " holds a cluster already; allowed: --add, --remove, --renew, or another --out");
     } else if (Files.isDirectory(root)) {
       try (Stream<Path> entries = Files.list(root)) {
         if (entries.findAny().isPresent()) {
@@ -148,31 +164,7 @@ public final class SetupDirectory {
     }
   }
 
-  private ClusterPlan readPlan() throws IOException {
-    if (Files.notExists(root.resolve(PLAN_FILE))) {
-      throw UserError.usage(
-          root + " has no " + PLAN_FILE + "; allowed: a directory that cartwheel init has written");
-    }
-    return PlanFile.read(root.resolve(PLAN_FILE));
-  }
-
-  private CertificateAuthority readAuthority() throws IOException {
-    CertificateAuthority authority =
-        CertificateAuthority.of(
-            PemFile.read("the CA's certificate", root.resolve(CA_FILE).toString()),
-            PemFile.read("the CA's key", root.resolve(CA_KEY_FILE).toString()));
-    if (authority.expiry().isBefore(expiry())) {
-      throw UserError.usage(
-          "the CA expires at " + authority.expiry() + "; give fewer --days, and change the CA");
-    }
-    return authority;
-  }
-
   private Instant expiry() {
     return Instant.now().plus(lifetime);
-  }
-
-  private Path fileOf(PlannedNode node, String name) {
-    return root.resolve(node.folder()).resolve(name);
   }
 }

@@ -16,8 +16,11 @@ public record TlsFiles(PemFile certificates, PemFile key, @Nullable PemFile auth
 
   /**
    * @param expiryMillis when the node's certificate or one of its issuers expires, since 1970
+   * @param trusted the fingerprints of the CAs
+   * @param issuer that of the one which has signed the node's certificate; empty if none has
    */
-  public record Loaded(TlsContext context, long expiryMillis) {}
+  public record Loaded(
+      TlsContext context, long expiryMillis, List<String> trusted, String issuer) {}
 
   /**
    * @param password of the key; empty for none
@@ -36,8 +39,13 @@ public record TlsFiles(PemFile certificates, PemFile key, @Nullable PemFile auth
             .orElse(Long.MAX_VALUE);
     long expiry =
         identity.chain().stream().mapToLong(TlsFiles::expiryOf).reduce(rootExpiry, Math::min);
+    CaBundle bundle = new CaBundle(trusted);
     try {
-      return new Loaded(new TlsContext(identity, trusted, protocols), expiry);
+      return new Loaded(
+          new TlsContext(identity, trusted, protocols),
+          expiry,
+          bundle.fingerprints(),
+          bundle.issuerOf(certificates.text()).orElse(""));
     } catch (GeneralSecurityException e) {
       throw certificates.problem("cannot be used: " + e.getMessage());
     }

@@ -147,6 +147,11 @@ public interface ServerConfig {
   /** Whether a restart would undo a change of {@code cluster.secret}. */
   boolean hasUnsavedSecret();
 
+  /** Fields of INFO that tell which credentials and seeds the node has, but reveal no secret. */
+  default Map<String, String> setupFields() {
+    return Map.of();
+  }
+
   /** After this long without a command a connection is closed; 0 for never. */
   long idleTimeoutMillis();
 }

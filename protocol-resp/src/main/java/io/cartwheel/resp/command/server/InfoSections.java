@@ -226,6 +226,7 @@ public final class InfoSections {
     fields.put("unsaved_keyspace_events", services.config().hasUnsavedEvents() ? 1 : 0);
     fields.put("backup_age_seconds", Math.floorDiv(LatestBackup.ageMillis(services), 1000));
     fields.put("overridden_settings", String.join(",", services.config().overridden()));
+    fields.putAll(services.config().setupFields());
     Migrations.ImportHealth imported = services.process().migrations().importHealth();
     fields.put("import_state", imported.state());
     fields.put("import_stalled", imported.isStalled() ? 1 : 0);

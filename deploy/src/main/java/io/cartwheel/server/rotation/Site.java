@@ -1,0 +1,69 @@
+package io.cartwheel.server.rotation;
+
+import static java.util.Objects.requireNonNull;
+
+import io.cartwheel.server.client.Logins;
+import io.cartwheel.server.client.NodeClient;
+import io.cartwheel.server.client.ServerUrl;
+import io.cartwheel.server.setup.Credentials;
+import io.cartwheel.server.setup.OpenDirectory;
+import io.cartwheel.server.setup.PlannedNode;
+import io.cartwheel.server.setup.Rotating;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** One directory and its cluster. Only the directory's members are contacted, and only with TLS. */
+record Site(OpenDirectory directory, Logins logins) {
+  Credentials credentials() {
+    return directory.credentials();
+  }
+
+  /** Asks all members at once, so that those which are down cost one timeout together. */
+  Survey survey() {
+    Map<PlannedNode, MemberReport> reports = new ConcurrentHashMap<>();
+    Map<PlannedNode, IOException> failures = new ConcurrentHashMap<>();
+    directory.plan().members().stream()
+        .map(
+            member ->
+                CompletableFuture.runAsync(
+                    () -> {
+                      try (NodeClient client = connect(member)) {
+                        reports.put(member, MemberReport.read(client));
+                      } catch (IOException e) {
+                        failures.put(member, e);
+                      }
+                    },
+                    task -> new Thread(task, "survey").start()))
+        .toList()
+        .forEach(CompletableFuture::join);
+    return Survey.of(directory.plan(), reports, failures);
+  }
+
+  /**
+   * Sends commands to a member, up to the first that fails.
+   *
+   * @return null, or a sentence about the failure
+   */
+  @Nullable String send(NodeView member, List<List<String>> commands) {
+    try (NodeClient client = connect(requireNonNull(member.planned()))) {
+      for (List<String> words : commands) {
+        client.reply(words.toArray(String[]::new));
+      }
+      return null;
+    } catch (IOException e) {
+      return member + ": " + e.getMessage();
+    }
+  }
+
+  private NodeClient connect(PlannedNode member) throws IOException {
+    Rotating password = credentials().password();
+    return logins.connect(
+        new ServerUrl(member.host(), member.port(), null).withTls(directory.tls()),
+        Stream.of(password.old(), password.current()).filter(one -> !one.isEmpty()).toList());
+  }
+}

@@ -1,0 +1,125 @@
+package io.cartwheel.server.rotation;
+
+import io.cartwheel.server.client.ErrorReplyException;
+import io.cartwheel.server.rotation.MemberReport.Gateway;
+import io.cartwheel.server.setup.ClusterPlan;
+import io.cartwheel.server.setup.PlannedNode;
+import io.cartwheel.server.setup.PlannedNode.Role;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The nodes of one cluster: those of its directory, and those that only the members know of.
+ *
+ * @param sites how many sites are linked, with this one
+ * @param rejection why a member has not let the tool in, if none has; otherwise null
+ */
+record Survey(List<NodeView> nodes, long sites, @Nullable String rejection) {
+  /** A gateway's name has a random suffix for each start. */
+  private static final String SUFFIX = "-\\p{XDigit}{8}$";
+
+  /** Each of the plan's members is in one of the two maps. */
+  static Survey of(
+      ClusterPlan plan,
+      Map<PlannedNode, MemberReport> reports,
+      Map<PlannedNode, IOException> failures) {
+    List<NodeView> nodes = new ArrayList<>();
+    String rejection = null;
+    for (PlannedNode member : plan.members()) {
+      MemberReport report = reports.get(member);
+      IOException failure = failures.get(member);
+      String silence = failure == null ? "" : "was not reached (" + failure.getMessage() + ")";
+      nodes.add(
+          new NodeView(
+              Role.MEMBER,
+              member.folder(),
+              member,
+              report == null ? Map.of() : report.info(),
+              silence));
+      if (failure instanceof ErrorReplyException || failure instanceof SSLException) {
+        rejection = "member " + member.folder() + " " + silence;
+      }
+    }
+    nodes.addAll(unplannedMembers(plan, reports.values()));
+    nodes.addAll(gateways(plan, reports.values()));
+    long sites = reports.values().stream().mapToLong(MemberReport::sites).max().orElse(0);
+    return new Survey(nodes, sites, reports.isEmpty() ? rejection : null);
+  }
+
+  /** The tool never connects to these: a machine may have been removed because it is stolen. */
+  private static List<NodeView> unplannedMembers(
+      ClusterPlan plan, Collection<MemberReport> reports) {
+    Set<String> planned = new TreeSet<>();
+    plan.members().forEach(member -> planned.add(member.folder()));
+    reports.forEach(report -> planned.add(report.info().getOrDefault("node_name", "")));
+    return reports.stream()
+        .flatMap(report -> report.ring().stream())
+        .map(line -> line.get("name"))
+        .filter(Objects::nonNull)
+        .filter(name -> !planned.contains(name))
+        .distinct()
+        .map(name -> new NodeView(Role.MEMBER, name, null, Map.of(), "is not in the directory"))
+        .toList();
+  }
+
+  static Map<String, Gateway> connectedGateways(Collection<MemberReport> reports) {
+    Map<String, Gateway> connected = new TreeMap<>();
+    for (MemberReport report : reports) {
+      report
+          .gateways()
+          .forEach(
+              (name, gateway) ->
+                  connected.merge(
+                      name, gateway, (one, other) -> one.info().isEmpty() ? other : one));
+    }
+    return connected;
+  }
+
+  private static List<NodeView> gateways(ClusterPlan plan, Collection<MemberReport> reports) {
+    List<PlannedNode> planned = plan.nodes().stream().filter(node -> !node.isMember()).toList();
+    List<NodeView> views = new ArrayList<>();
+    connectedGateways(reports)
+        .forEach(
+            (name, gateway) -> {
+              String machine = name.replaceFirst(SUFFIX, "");
+              PlannedNode entry =
+                  planned.stream()
+                      .filter(
+                          node ->
+                              gateway.address().isEmpty()
+                                  ? node.folder().equals(machine)
+                                  : node.address().toString().equals(gateway.address()))
+                      .findFirst()
+                      .orElse(null);
+              views.add(
+                  new NodeView(Role.GATEWAY, machine, entry, gateway.info(), "does not answer"));
+            });
+    for (PlannedNode gateway : planned) {
+      // Nobody knows on which machines the shared folder is, or whether on any.
+      boolean isExpected = !gateway.equals(PlannedNode.ANY_GATEWAY) || reports.isEmpty();
+      if (isExpected && views.stream().noneMatch(view -> gateway.equals(view.planned()))) {
+        views.add(
+            new NodeView(Role.GATEWAY, gateway.folder(), gateway, Map.of(), "is not connected"));
+      }
+    }
+    return views;
+  }
+
+  List<NodeView> members() {
+    return nodes.stream().filter(node -> node.role() == Role.MEMBER).toList();
+  }
+
+  /** The members that have answered. */
+  List<NodeView> reached() {
+    return members().stream().filter(NodeView::hasAnswered).toList();
+  }
+}
