@@ -19,14 +19,10 @@ import io.cartwheel.cluster.version.Lifetimes;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.cluster.version.StoredRow;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -46,32 +42,6 @@ public final class RemoteKey implements StoredKey {
 
   /** The same for a key. Its lock and snapshot are counted at its coordinator. */
   private static final int KEY_OVERHEAD_BYTES = 1_536;
-
-  /**
-   * A round trip costs about as much as sending this many elements. Once the round trips for a key
-   * have cost as much as sending all of it, the rest is loaded in bulk.
-   */
-  private static final int ITEMS_PER_FETCH = 64;
-
-  /**
-   * Pages are sent as they are stored, so a round trip costs as much as the pages of this many
-   * items.
-   */
-  private static final int PAGE_ITEMS_PER_FETCH = 2_048;
-
-  /**
-   * One command may take so many fetches to descend a few paths of the index. That is no sign that
-   * other pages will be needed.
-   */
-  private static final int DESCENT_FETCHES = 32;
-
-  private static final int MAX_WANTED = 2_048;
-  private static final int MAX_WANTED_BYTES = 256 << 10;
-
-  /** Further descents, and those for longer keys, take a fetch for each level. */
-  private static final int MAX_SEEKS = 512;
-
-  private static final int MAX_SEEK_KEY_BYTES = 512;
 
   /**
    * What drafts of such keys take their dots from. It never begins an actor, and so never changes:
@@ -96,14 +66,9 @@ public final class RemoteKey implements StoredKey {
   private @Nullable SharedSnapshot shared;
   private final Map<EntryId, Row> rows = new LinkedHashMap<>();
 
-  /** The changed elements, each with whether it had no row before the transaction. */
-  private final Map<EntryId, Boolean> changed = new LinkedHashMap<>();
-
-  private final ArrayDeque<Draft.Made> unindexed = new ArrayDeque<>(0);
-  private final Set<Long> wantedPages = new LinkedHashSet<>();
-  private final Set<EntryId> wantedRows = new LinkedHashSet<>();
-  private final List<Seek> seeks = new ArrayList<>(0);
-  private final DiskNeeds needs = new DiskNeeds();
+  private final ChangedElements changed = new ChangedElements();
+  private final IndexBacklog unindexed = new IndexBacklog();
+  private final FetchPlanner fetches = new FetchPlanner();
   private StoredRow head;
 
   /** The head before the transaction's changes; null while there are none. */
@@ -111,9 +76,6 @@ public final class RemoteKey implements StoredKey {
 
   private boolean isChanged;
   private boolean hasMetWritesInTransit;
-  private int fetches;
-  private int fetchesOfCommand;
-  private int nextRank;
   private long sizeBytes;
   private long elementsRead;
 
@@ -189,7 +151,7 @@ public final class RemoteKey implements StoredKey {
     }
     row = shared == null ? null : shared.row(id);
     if (row == null) {
-      wantedRows.add(id);
+      fetches.wantRow(id);
       return null;
     }
     put(id, row);
@@ -208,7 +170,7 @@ public final class RemoteKey implements StoredKey {
     }
     page = shared == null ? null : shared.copyOfPage(number);
     if (page == null) {
-      wantedPages.add(number);
+      fetches.wantPage(number);
     } else {
       add(page);
     }
@@ -217,10 +179,7 @@ public final class RemoteKey implements StoredKey {
 
   @Override
   public void onMissed(Seek seek) {
-    byte[] target = seek.key();
-    if (seeks.size() < MAX_SEEKS && (target == null || target.length <= MAX_SEEK_KEY_BYTES)) {
-      seeks.add(seek);
-    }
+    fetches.onMissed(seek);
   }
 
   private void add(Page page) {
@@ -231,34 +190,11 @@ public final class RemoteKey implements StoredKey {
   /** It follows the changes only now: those of a transaction's last command need no pages. */
   @Override
   public ElementIndex index() {
-    follow();
+    unindexed.applyTo(index);
     if (index.doubtfulTime() != 0) {
       siftDoubtful();
     }
     return index;
-  }
-
-  private void follow() {
-    while (!unindexed.isEmpty()) {
-      List<RowChange> some = firstUnindexed(RowChange.TOGETHER);
-      if (!index.tryFollow(some)) {
-        index.canFollow(firstUnindexed(unindexed.size()));
-        throw new CacheMiss();
-      }
-      some.forEach(followed -> unindexed.remove());
-    }
-  }
-
-  private List<RowChange> firstUnindexed(int most) {
-    List<RowChange> changes = new ArrayList<>(Math.min(most, unindexed.size()));
-    for (Draft.Made one : unindexed) {
-      if (changes.size() == most) {
-        break;
-      }
-      Row after = one.after().row().siftedBy(index.context());
-      changes.add(new RowChange(one.id().element(), one.before().row(), after));
-    }
-    return changes;
   }
 
   /** The floor has risen above some elements, and perhaps not above all. */
@@ -276,12 +212,12 @@ public final class RemoteKey implements StoredKey {
       unindexed.add(new Draft.Made(id, before, new StoredRow(rest, null)));
     }
     index.onSifted();
-    follow();
+    unindexed.applyTo(index);
   }
 
   @Override
   public int missing() {
-    return wantedPages.size() + wantedRows.size();
+    return fetches.missing();
   }
 
   /** Whether it has elements that may have to be fetched. */
@@ -316,13 +252,13 @@ public final class RemoteKey implements StoredKey {
 
   /** A command on the key has ended. */
   public void onExecuted() {
-    fetchesOfCommand = 0;
+    fetches.onCommandEnded();
   }
 
   /** This draft of the key is finished. */
   public void onFinished(Draft draft) {
     elementsRead = draft.elementsRead();
-    needs.onFinished(draft, grantedItems > 0);
+    needs().onFinished(draft, grantedItems > 0);
   }
 
   @Override
@@ -347,41 +283,25 @@ public final class RemoteKey implements StoredKey {
     if (mayReadAhead && shared == null) {
       readAhead();
     }
-    List<byte[]> elements = new ArrayList<>();
-    long bytes = 0;
-    for (EntryId id : wantedRows) {
-      if (elements.size() == MAX_WANTED || bytes > MAX_WANTED_BYTES) {
-        break;
-      }
-      elements.add(id.element());
-      bytes += id.element().length;
-    }
-    boolean readsAhead =
-        mayReadAhead && nextRank < grantedItems && (long) fetches * ITEMS_PER_FETCH >= grantedItems;
-    return new Excerpt.Request(
-        wantedPages.stream().limit(MAX_WANTED).toList(),
-        elements,
-        readsAhead ? nextRank : Excerpt.NO_RANGE,
-        List.copyOf(seeks));
+    return fetches.next(grantedItems, mayReadAhead);
   }
 
   private void readAhead() {
     try {
       // A shared draft may have moved the ends of a queue.
-      follow();
+      unindexed.applyTo(index);
     } catch (CacheMiss pagesWanted) {
       // This fetch brings them.
     }
-    int counted = fetches - Math.min(fetchesOfCommand, DESCENT_FETCHES);
-    if (!wantedPages.isEmpty() && (counted - 1L) * PAGE_ITEMS_PER_FETCH >= grantedItems) {
+    if (fetches.isWholeIndexCheaper(grantedItems)) {
       index.tree().prefetchPages();
     }
-    if (wantedRows.size() == 1) {
-      byte[] missed = wantedRows.iterator().next().element();
-      for (byte[] element : MemberReadAhead.near(missed, index, rows.size())) {
+    EntryId missed = fetches.onlyWantedRow();
+    if (missed != null) {
+      for (byte[] element : MemberReadAhead.near(missed.element(), index, rows.size())) {
         EntryId id = ElementId.of(key, element);
         if (!rows.containsKey(id)) {
-          wantedRows.add(id);
+          fetches.wantRow(id);
         }
       }
     }
@@ -389,21 +309,15 @@ public final class RemoteKey implements StoredKey {
 
   /** Takes in a part of the snapshot. What the transaction has changed stays as it is. */
   public void add(Excerpt excerpt) {
-    fetches++;
-    fetchesOfCommand++;
-    seeks.clear();
-    if (excerpt.nextRank() != Excerpt.NO_RANGE) {
-      nextRank = Math.max(nextRank, excerpt.nextRank());
-    }
+    fetches.onFetched(excerpt);
     for (Excerpt.StoredPage page : excerpt.pages()) {
-      wantedPages.remove(page.number());
       if (fetchedPages.get(page.number()) == null) {
         add(Page.of(page.number(), page.bytes()));
       }
     }
     for (Excerpt.ElementRow row : excerpt.rows()) {
       EntryId id = ElementId.of(key, row.element());
-      wantedRows.remove(id);
+      fetches.onRowFetched(id);
       if (!rows.containsKey(id)) {
         put(id, row.row());
       }
@@ -433,11 +347,9 @@ public final class RemoteKey implements StoredKey {
         index.onHead(after.elements());
       } else {
         put(one.id(), after);
-        needs.onElement(one, !changed.containsKey(one.id()));
-        sizeBytes +=
-            changed.putIfAbsent(one.id(), one.before().row().isEmpty()) == null
-                ? key.bytes().length + one.id().element().length + after.sizeBytes()
-                : 0;
+        if (changed.add(one)) {
+          sizeBytes += key.bytes().length + one.id().element().length + after.sizeBytes();
+        }
         unindexed.add(one);
       }
     }
@@ -520,31 +432,22 @@ public final class RemoteKey implements StoredKey {
   }
 
   public DiskNeeds needs() {
-    return needs;
+    return changed.needs();
   }
 
   /** What its changed rows store. */
   public DiskNeeds.Content content() {
-    DiskNeeds.Content most = DiskNeeds.ofHead(originalHead(), head());
-    for (EntryId id : changed.keySet()) {
-      if (most == DiskNeeds.Content.NEW_VALUES) {
-        break;
-      }
-      DiskNeeds.Content one =
-          needs.ofElement(id, Objects.requireNonNull(rows.get(id)).siftedBy(head().elements()));
-      most = one.compareTo(most) > 0 ? one : most;
-    }
-    return most;
+    return changed.content(originalHead(), head(), rows);
   }
 
   /** As {@link DiskNeeds#losesData}. */
   public boolean losesData() {
-    return needs.losesData(originalHead(), head());
+    return needs().losesData(originalHead(), head());
   }
 
   /** As {@link DiskNeeds#extraBytes}. */
   public long extraBytes() {
-    return needs.extraBytes(originalHead(), head());
+    return needs().extraBytes(originalHead(), head());
   }
 
   /** Shows the changed rows, the head first; none if nothing has changed. */
@@ -557,21 +460,7 @@ public final class RemoteKey implements StoredKey {
 
   /** The same without the head. */
   public void forEachElementChange(BiConsumer<EntryId, Row> action) {
-    changed.forEach(
-        (id, isNew) -> {
-          Row row = Objects.requireNonNull(rows.get(id)).siftedBy(head.row().elements());
-          if (!row.isEmpty() && !(isNew && isPlainTombstone(row))) {
-            action.accept(id, row);
-          }
-        });
-  }
-
-  /**
-   * No replica has seen an element that was added and removed here, so none needs its tombstone. A
-   * tombstone with a derivation is still sent: it also voids another site's renewal of the field.
-   */
-  private static boolean isPlainTombstone(Row row) {
-    return !Element.isIn(row) && row.count() == 1 && row.sibling(0).derivation() == null;
+    changed.forEach(head(), rows, action);
   }
 
   /** About what it takes on the heap, with its share of the commit record. */
