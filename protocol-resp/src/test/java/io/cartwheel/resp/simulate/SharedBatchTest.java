@@ -217,6 +217,25 @@ class SharedBatchTest extends GatewayFixture {
     assertEquals(1, executor.count("transaction.shared-on-several-keys"));
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {3, 3_000})
+  void shortScript_movesAndCombinesCollectionsAcrossSlots(int size) {
+    InlineClient client =
+        startExecutor(true)
+            .expect(
+                "EVAL \"for i = 1, %d do redis.call('SADD', KEYS[1], i) end\" 1 a".formatted(size),
+                "$-1");
+    String script =
+        "EVAL \"redis.call('COPY', KEYS[1], KEYS[2]) redis.call('SMOVE', KEYS[2], KEYS[3], 1)"
+            + " redis.call('SDIFFSTORE', KEYS[4], KEYS[1], KEYS[3])"
+            + " redis.call('RENAME', KEYS[4], KEYS[1]) return redis.call('SCARD', KEYS[1])\""
+            + " 4 a b c d";
+
+    assertEquals(":" + (size - 1), amongBystanders(script, 3).reply());
+
+    client.expect("SCARD b", ":" + (size - 1)).expect("SCARD c", ":1").expect("EXISTS d", ":0");
+  }
+
   private SimulatedNode startOther() {
     SimulatedNode other = startGateway();
     pass(1_000);

@@ -25,9 +25,6 @@ final class SharingWorkload implements Workload {
           "locked-keys-left",
           "late-keys-left");
 
-  private static final List<String> KEYS =
-      IntStream.range(0, 60).mapToObj(i -> "shared:" + i).toList();
-  private static final int TALLIES = 30;
   private static final String SCRIPT = "return redis.call('INCR', KEYS[1])";
   private static final String WITH_TALLY =
       "return {redis.call('INCR', KEYS[1]), redis.call('INCR', KEYS[2])}";
@@ -43,18 +40,22 @@ final class SharingWorkload implements Workload {
 
   private final Simulation simulation;
   private final int groupSize;
+  private final List<String> keys;
   private final Map<String, List<Increment>> increments = new TreeMap<>();
 
   SharingWorkload(Simulation simulation) {
     this.simulation = simulation;
     // Enough to meet several owner sets.
     this.groupSize = Math.max(5, simulation.nodes.size());
-    simulation.clients.add(3, this::incrementTogether);
+    // Each owner set needs its share of the load, and of the keys that are not contended.
+    int scale = simulation.nodes.size() >= 5 ? 4 : 1;
+    this.keys = IntStream.range(0, 60 * scale).mapToObj(i -> "shared:" + i).toList();
+    simulation.clients.add(3, (leader, done) -> incrementTogether(leader, scale, done));
   }
 
-  private void incrementTogether(Connection leader, Runnable done) {
+  private void incrementTogether(Connection leader, int rounds, Runnable done) {
     AtomicInteger left = new AtomicInteger(groupSize);
-    for (String key : simulation.some(groupSize, KEYS)) {
+    for (String key : simulation.some(groupSize, keys)) {
       Connection connection = leader.neighbour();
       connection.send(
           callsFor(key),
@@ -62,7 +63,12 @@ final class SharingWorkload implements Workload {
             if (connection != leader) {
               connection.reset();
             }
-            if (left.decrementAndGet() == 0) {
+            if (left.decrementAndGet() > 0) {
+              return;
+            }
+            if (rounds > 1 && leader.isOpen()) {
+              incrementTogether(leader, rounds - 1, done);
+            } else {
               done.run();
             }
           });
@@ -70,7 +76,7 @@ final class SharingWorkload implements Workload {
   }
 
   private List<Call> callsFor(String key) {
-    String tally = "tally:" + simulation.random.nextInt(TALLIES);
+    String tally = "tally:" + simulation.random.nextInt(keys.size() / 2);
     return switch (simulation.random.nextInt(6)) {
       case 0 -> note(List.of(new Call("EVAL", WITH_TALLY, 2, key, tally)), key, tally);
       case 1 ->

@@ -4,10 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.kit.VirtualNetwork;
+import io.cartwheel.cluster.message.TransactionMessages.StoreRecord;
+import io.cartwheel.cluster.ring.Consistency;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
@@ -146,6 +150,39 @@ class SpanningBatchTest extends GatewayFixture {
     assertEquals(1, gateway.count("transaction.spanning-batches"));
     // One script's keys have the same owners, so it keeps its two round trips.
     assertEquals(KEYS.size() - 1, gateway.count("transaction.shared-on-several-keys"));
+  }
+
+  /** An older cluster could not leave the keys of a late owner behind. */
+  @Test
+  void beforeKeysComeWithTheirLocks_nothingSpans() {
+    prepare(MEMBERS);
+    keepInactive(Feature.LOCK_AND_FETCH);
+    simulation.startSteadyAt(Consistency.TRANSACTIONAL);
+    gateway = startGateway();
+    pass(1_000);
+
+    assertAll(":1", transfer());
+
+    assertEquals(0, gateway.count("transaction.spanning-batches"));
+  }
+
+  @Test
+  void deletesBesideWritesOfOtherClients_costNoMoreThanWrites() {
+    startBusy();
+    assertAll(":1", increment(KEYS));
+    pass(1_000);
+    AtomicInteger records = new AtomicInteger();
+    simulation.observe(
+        (from, to, message, arrives) -> records.addAndGet(message instanceof StoreRecord ? 1 : 0));
+
+    assertAll(
+        ":1",
+        KEYS.stream()
+            .map(key -> at(gateway).send((key.length() == 2 ? "DEL " : "INCR new") + key))
+            .toList());
+
+    assertEquals(2, gateway.count("transaction.spanning-batches"));
+    assertEquals(2, records.get(), "copies of the record");
   }
 
   private List<InlineClient> transfer() {

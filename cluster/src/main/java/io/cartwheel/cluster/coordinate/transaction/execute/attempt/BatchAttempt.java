@@ -425,7 +425,7 @@ public final class BatchAttempt implements Run.Host {
       return;
     }
     CommitRecord rows = builder.build(isRemoval);
-    DataMove found = RecordStorage.findMove(keys, builder);
+    DataMove found = mayMoveData() ? RecordStorage.findMove(keys, builder) : null;
     boolean isSynced =
         RecordStorage.endangersOldData(keys, builder) || (found != null && !rows.isMergedAtOnce());
     boolean syncsSlices = shard.ring().isActive(Feature.SYNCED_SLICES);
@@ -444,6 +444,11 @@ public final class BatchAttempt implements Run.Host {
         new RecordSender(
             shard, attempt, record, merges, toDisk, decision -> onSent(record, decision));
     sender.start();
+  }
+
+  /** One client's DEL beside another's SET is no move. Only a thread writes undeclared keys. */
+  private boolean mayMoveData() {
+    return !plan.isShared() || members.stream().anyMatch(one -> one.request().keys().size() > 1);
   }
 
   private void onSent(CommitRecord record, RecordSender.Decision decision) {
