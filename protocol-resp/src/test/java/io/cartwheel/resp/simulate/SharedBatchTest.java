@@ -217,9 +217,17 @@ class SharedBatchTest extends GatewayFixture {
     assertEquals(1, executor.count("transaction.shared-on-several-keys"));
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {3, 3_000})
-  void shortScript_movesAndCombinesCollectionsAcrossSlots(int size) {
+  @Test
+  void scriptThatMovesSmallSetsAcrossSlots_waitsForTheDisksAlone() {
+    assertMovesSets(3);
+  }
+
+  @Test
+  void scriptThatMovesLargeSetsAcrossSlots_fetchesThemAlone() {
+    assertMovesSets(3_000);
+  }
+
+  private void assertMovesSets(int size) {
     InlineClient client =
         startExecutor(true)
             .expect(

@@ -430,7 +430,7 @@ public final class BatchAttempt implements Run.Host {
         RecordStorage.endangersOldData(keys, builder) || (found != null && !rows.isMergedAtOnce());
     boolean syncsSlices = shard.ring().isActive(Feature.SYNCED_SLICES);
     CommitRecord record = isSynced && syncsSlices ? rows.synced(shard.thresholds()) : rows;
-    if (record.hasRows() && !record.isSmall() && splitIfShared()) {
+    if (record.hasRows() && (isSynced || !record.isSmall()) && splitIfShared()) {
       return;
     }
     isRecordSent = true;
