@@ -25,9 +25,16 @@ record MemberReport(
 
   /** Both maps are empty for a gateway that has given no report. */
   record Gateway(Map<String, String> info, Map<String, String> settings) {
-    /** What {@code init} was given for it. */
+    /** The host that its certificate names. A gateway announces the port 0. */
+    String host() {
+      return settings.getOrDefault("peer.announce", "").replaceFirst("^\\[?(.*?)]?:0$", "$1");
+    }
+
+    /** What {@code init} was given for it, unless its port has been edited since. */
     String address() {
-      return settings.getOrDefault("peer.announce", "");
+      String plain = settings.getOrDefault("port", "0");
+      String port = plain.equals("0") ? settings.getOrDefault("tls-port", "0") : plain;
+      return (host().contains(":") ? "[" + host() + "]" : host()) + ":" + port;
     }
   }
 

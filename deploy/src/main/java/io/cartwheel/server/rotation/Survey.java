@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -91,15 +92,7 @@ record Survey(List<NodeView> nodes, long sites, @Nullable String rejection) {
         .forEach(
             (name, gateway) -> {
               String machine = name.replaceFirst(SUFFIX, "");
-              PlannedNode entry =
-                  planned.stream()
-                      .filter(
-                          node ->
-                              gateway.address().isEmpty()
-                                  ? node.folder().equals(machine)
-                                  : node.address().toString().equals(gateway.address()))
-                      .findFirst()
-                      .orElse(null);
+              PlannedNode entry = entryOf(planned, machine, gateway);
               views.add(
                   new NodeView(Role.GATEWAY, machine, entry, gateway.info(), "does not answer"));
             });
@@ -112,6 +105,20 @@ record Survey(List<NodeView> nodes, long sites, @Nullable String rejection) {
       }
     }
     return views;
+  }
+
+  /** An operator may have edited a gateway's port, and the shared folder sets no name. */
+  private static @Nullable PlannedNode entryOf(
+      List<PlannedNode> planned, String name, Gateway gateway) {
+    List<Predicate<PlannedNode>> matches =
+        List.of(
+            node -> node.address().toString().equals(gateway.address()),
+            node -> node.equals(PlannedNode.ANY_GATEWAY) && node.host().equals(gateway.host()),
+            node -> node.folder().equals(name));
+    return matches.stream()
+        .flatMap(match -> planned.stream().filter(match))
+        .findFirst()
+        .orElse(null);
   }
 
   List<NodeView> members() {
