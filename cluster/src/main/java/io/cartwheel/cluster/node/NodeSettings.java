@@ -11,7 +11,6 @@ import io.cartwheel.cluster.ring.SharedSettings;
 import io.cartwheel.cluster.transport.handshake.PeerSecurity;
 import io.cartwheel.cluster.version.BlockLayout;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /**
  * The settings of a node, checked. Immutable.
@@ -165,7 +164,6 @@ public record NodeSettings(
       int heartbeatInterval,
       int heartbeatTimeout,
       int clockStepDelay) {
-    public static final Timeouts DEFAULTS = new Timeouts(1_000, 150, 300, 200, 1_000);
 
     public Timeouts {
       if (request < 1 || replica < 1 || attempt < 1 || attempt * 2 >= request) {
@@ -179,12 +177,6 @@ public record NodeSettings(
                 + " ms: at least twice the interval "
                 + heartbeatInterval);
       }
-    }
-
-    /** With the usual delay for steps of the clocks. */
-    public Timeouts(
-        int request, int replica, int attempt, int heartbeatInterval, int heartbeatTimeout) {
-      this(request, replica, attempt, heartbeatInterval, heartbeatTimeout, 30_000);
     }
 
     /**
@@ -214,7 +206,6 @@ public record NodeSettings(
       long reapFloorMillis,
       long scrubIntervalMillis,
       int pageBytes) {
-    public static final Repair DEFAULTS = new Repair(256L << 20, 10_800_000L, 60_000, 60_000);
 
     /** With pages of 1 MiB. */
     public Repair(
@@ -241,20 +232,6 @@ public record NodeSettings(
           reapFloorMillis,
           scrubIntervalMillis,
           bytes);
-    }
-
-    /** With a scrub every 14 days. */
-    public Repair(
-        long hintsMaxBytes,
-        long hintsMaxAgeMillis,
-        int antiEntropyIntervalMillis,
-        long reapFloorMillis) {
-      this(
-          hintsMaxBytes,
-          hintsMaxAgeMillis,
-          antiEntropyIntervalMillis,
-          reapFloorMillis,
-          TimeUnit.DAYS.toMillis(14));
     }
 
     public Repair {
@@ -313,40 +290,11 @@ public record NodeSettings(
       long transactionBytes,
       Pack.Limits packing,
       BlockLayout blocks) {
-    private static final long DEFAULT_WAITING_BYTES = 256L << 20;
-
-    public static final Limits DEFAULTS =
-        new Limits(16 << 20, 10, 100, 86_400_000L, 5_000, 64L << 20);
 
     public Limits {
       if (maxValueSizeBytes < 1 || vectorEntries < 1 || liveSiblings < 1 || waitingBytes < 1) {
         throw new IllegalArgumentException("limits below 1");
       }
-    }
-
-    /** With the usual limits for packed collections. */
-    public Limits(
-        int maxValueSizeBytes,
-        int vectorEntries,
-        int liveSiblings,
-        long tombstoneGraceMillis,
-        long clockToleranceMillis,
-        long rowCacheBytes,
-        long versionCacheBytes,
-        long waitingBytes,
-        long transactionBytes) {
-      this(
-          maxValueSizeBytes,
-          vectorEntries,
-          liveSiblings,
-          tombstoneGraceMillis,
-          clockToleranceMillis,
-          rowCacheBytes,
-          versionCacheBytes,
-          waitingBytes,
-          transactionBytes,
-          Pack.Limits.DEFAULTS,
-          BlockLayout.DEFAULT);
     }
 
     public Limits withPacking(Pack.Limits other) {
@@ -370,47 +318,6 @@ public record NodeSettings(
           transactionBytes,
           newPacking,
           newBlocks);
-    }
-
-    /** With a limit for transactions in proportion to the memory for waiting data. */
-    public Limits(
-        int maxValueSizeBytes,
-        int vectorEntries,
-        int liveSiblings,
-        long tombstoneGraceMillis,
-        long clockToleranceMillis,
-        long rowCacheBytes,
-        long versionCacheBytes,
-        long waitingBytes) {
-      this(
-          maxValueSizeBytes,
-          vectorEntries,
-          liveSiblings,
-          tombstoneGraceMillis,
-          clockToleranceMillis,
-          rowCacheBytes,
-          versionCacheBytes,
-          waitingBytes,
-          waitingBytes);
-    }
-
-    /** With the usual room for versions, and for what waits. */
-    public Limits(
-        int maxValueSizeBytes,
-        int vectorEntries,
-        int liveSiblings,
-        long tombstoneGraceMillis,
-        long clockToleranceMillis,
-        long rowCacheBytes) {
-      this(
-          maxValueSizeBytes,
-          vectorEntries,
-          liveSiblings,
-          tombstoneGraceMillis,
-          clockToleranceMillis,
-          rowCacheBytes,
-          0,
-          DEFAULT_WAITING_BYTES);
     }
   }
 }

@@ -76,14 +76,10 @@ public interface RingAdmin {
   UpgradeAdmin upgrade();
 
   /** The links to other sites; null if this node has no site port. */
-  default @Nullable SiteAdmin sites() {
-    return null;
-  }
+  @Nullable SiteAdmin sites();
 
   /** Null at a member without a site port. */
-  default @Nullable SiteWait siteWait() {
-    return sites();
-  }
+  @Nullable SiteWait siteWait();
 
   /** This node's part in backups. */
   SnapshotAdmin snapshots();

@@ -68,10 +68,6 @@ public record TransactionRequest<R>(
     return body instanceof FixedBody<R> fixed ? fixed : null;
   }
 
-  public TransactionRequest(List<Key> keys, int w, Consumer<TransactionRun<R>> body) {
-    this(keys, w, body, ValueNeed.ALL);
-  }
-
   public TransactionRequest(
       List<Key> keys, int w, Consumer<TransactionRun<R>> body, ValueNeed values) {
     this(keys, w, body, values, Permit.NONE, true, null, Caller.NONE, false);

@@ -103,9 +103,7 @@ public interface Network {
      * The IP address from which a connected member talks, with the port that it announces, as
      * {@code ip:port}. Null unless it announces a host name. On the control loop.
      */
-    default @Nullable String observedAddress(NodeName peer) {
-      return null;
-    }
+    @Nullable String observedAddress(NodeName peer);
 
     /**
      * Closes the connections to a peer, as if they were lost; it is dialled again. From any thread.

@@ -105,7 +105,7 @@ public final class CoordinatorCluster {
   }
 
   public CoordinatorCluster(long seed, int size, int n, int r, int w) {
-    this(seed, size, CoordinatorSettings.DEFAULTS, keyspace(n, r, w));
+    this(seed, size, TestSettings.COORDINATOR, keyspace(n, r, w));
   }
 
   public CoordinatorCluster(

@@ -9,6 +9,7 @@ import io.cartwheel.cluster.collection.ListPosition;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.TransactionRequest;
 import io.cartwheel.cluster.request.TransactionRun;
+import io.cartwheel.cluster.request.ValueNeed;
 import io.cartwheel.cluster.ring.Key;
 import java.util.ArrayList;
 import java.util.List;
@@ -97,6 +98,6 @@ public final class TestLists {
   /** A transaction whose result has those of its steps. */
   public static TransactionRequest<List<String>> transaction(List<Key> declared, List<Step> steps) {
     return new TransactionRequest<>(
-        declared, 0, run -> execute(run, steps, new ArrayList<>(), run::commit));
+        declared, 0, run -> execute(run, steps, new ArrayList<>(), run::commit), ValueNeed.ALL);
   }
 }

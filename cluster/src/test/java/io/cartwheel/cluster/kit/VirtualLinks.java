@@ -22,6 +22,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A simulated process's end of the {@link VirtualNetwork}: shakes hands, connects and loses
@@ -409,5 +410,10 @@ final class VirtualLinks implements Network.Links {
       network.listening.remove(self.peerAddress());
       List.copyOf(peers.values()).forEach(this::unlink);
     }
+  }
+
+  @Override
+  public @Nullable String observedAddress(NodeName peer) {
+    return null;
   }
 }

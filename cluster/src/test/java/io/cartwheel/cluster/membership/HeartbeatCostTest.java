@@ -190,5 +190,10 @@ class HeartbeatCostTest {
     public @Nullable NodeName soleTarget() {
       return null;
     }
+
+    @Override
+    public @Nullable String observedAddress(NodeName peer) {
+      return null;
+    }
   }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.antientropy.RepairView;
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.kit.Wire;
 import io.cartwheel.cluster.message.Control;
@@ -42,10 +43,9 @@ class AntiEntropyClusterTest {
   }
 
   private static SimulatedCluster withoutHints(SimulatedCluster cluster) {
-    NodeSettings.Repair usual = NodeSettings.Repair.DEFAULTS;
+    NodeSettings.Repair usual = TestSettings.REPAIR;
     cluster.repair =
-        new NodeSettings.Repair(
-            0, usual.hintsMaxAgeMillis(), INTERVAL_MILLIS, usual.reapFloorMillis());
+        TestSettings.repair(0, usual.hintsMaxAgeMillis(), INTERVAL_MILLIS, usual.reapFloorMillis());
     cluster.startAll();
     return cluster;
   }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.codahale.metrics.Gauge;
 import io.cartwheel.cluster.kit.CacheWrite;
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.membership.stored.Restore;
@@ -57,8 +58,8 @@ class CacheClusterTest {
     cluster = new SimulatedCluster(directory, 1, nodes, 2);
     cluster.decoder = CacheWrite.besides(new TestUpdates());
     // Most rows are in memory without their values.
-    cluster.limits = new NodeSettings.Limits(1 << 20, 10, 100, 86_400_000, 500, 128 << 10);
-    cluster.repair = new NodeSettings.Repair(64 << 20, 60_000, 2_000, floorMillis);
+    cluster.limits = TestSettings.limits(1 << 20, 10, 100, 86_400_000, 500, 128 << 10);
+    cluster.repair = TestSettings.repair(64 << 20, 60_000, 2_000, floorMillis);
     cluster.startAll();
     cluster.time.advanceMillis(1_000);
     limit("c:", LIMIT);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.ring.Position;
 import java.nio.file.Path;
@@ -44,7 +45,7 @@ class CatchUpCostTest {
   private void missOnePercent(long seed, int partitions) {
     cluster = new SimulatedCluster(directory, seed, 3, 1);
     cluster.partitions = partitions;
-    cluster.repair = new NodeSettings.Repair(0, 3_600_000, 3_600_000, 3_600_000);
+    cluster.repair = TestSettings.repair(0, 3_600_000, 3_600_000, 3_600_000);
     cluster.startAll();
     cluster.time.advanceMillis(2_000);
     machines = IntStream.range(0, 3).mapToObj(cluster::machine).toList();

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.format.VersionRange;
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.message.ForwardMessages.Write.Kind;
 import io.cartwheel.cluster.node.SimulatedCluster.Machine;
@@ -33,7 +34,7 @@ class ClusterTimeTest {
   private static final long HOUR = 3_600_000;
   private static final long MONTH = 30 * 24 * HOUR;
   private static final long YEAR = 365 * 24 * HOUR;
-  private static final long STEP_DELAY = NodeSettings.Timeouts.DEFAULTS.clockStepDelay();
+  private static final long STEP_DELAY = TestSettings.TIMEOUTS.clockStepDelay();
   private static final long NEAR_MILLIS = 100;
 
   @TempDir private Path directory;

@@ -3,6 +3,7 @@ package io.cartwheel.cluster.node;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.cartwheel.cluster.kit.CacheWrite;
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.message.ForwardMessages.Write.Kind;
@@ -37,7 +38,7 @@ abstract class ClusterWithRows {
   void create() {
     cluster = new SimulatedCluster(directory, 1, 3, 2);
     cluster.decoder = CacheWrite.besides(new TestUpdates());
-    cluster.limits = new NodeSettings.Limits(1 << 20, 10, 100, 86_400_000, 500, 1 << 20);
+    cluster.limits = TestSettings.limits(1 << 20, 10, 100, 86_400_000, 500, 1 << 20);
     first = cluster.machine(0);
   }
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Pack;
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import org.junit.jupiter.api.Test;
 
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.Test;
  */
 class CollectionSpaceTest extends OneCollection {
   private static final int FIELDS = Pack.Limits.DEFAULTS.elements() + 1;
-  private static final long TOLERANCE_MILLIS = NodeSettings.Limits.DEFAULTS.clockToleranceMillis();
+  private static final long TOLERANCE_MILLIS = TestSettings.LIMITS.clockToleranceMillis();
 
   @Test
   void delete_removesTheElementsAtOnce() {

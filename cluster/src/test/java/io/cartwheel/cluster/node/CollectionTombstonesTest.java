@@ -3,6 +3,7 @@ package io.cartwheel.cluster.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.kit.TestSettings;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -19,8 +20,8 @@ class CollectionTombstonesTest extends OneCollection {
   void startWithShortGrace() {
     SimulatedCluster unstarted = new SimulatedCluster(directory, 1, 3, 1);
     unstarted.limits =
-        new NodeSettings.Limits(1 << 20, 10, 100, GRACE_SECONDS * 1_000L, 1_000, 16 << 20);
-    unstarted.repair = new NodeSettings.Repair(1 << 20, 60_000, 60_000, 6_000);
+        TestSettings.limits(1 << 20, 10, 100, GRACE_SECONDS * 1_000L, 1_000, 16 << 20);
+    unstarted.repair = TestSettings.repair(1 << 20, 60_000, 60_000, 6_000);
     start(unstarted);
   }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.CacheWrite;
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.message.Message;
@@ -95,7 +96,7 @@ class DeadRowCostTest extends ClusterWithRows {
   @Test
   void idleNodes_readNoRows_afterCollectionsWereWritten_andAfterAllKeysWereDeleted() {
     create();
-    cluster.repair = new NodeSettings.Repair(1 << 20, 60_000, 4_000, FLOOR_MILLIS);
+    cluster.repair = TestSettings.repair(1 << 20, 60_000, 4_000, FLOOR_MILLIS);
     start();
     fill();
     write("unpacked", new CacheWrite(100, 100));

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.kit.Tier;
 import io.cartwheel.cluster.kit.VirtualNetwork.Passage;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.Test;
 @Tag("simulation")
 class DrainTest extends ClusterWithClients {
   private static final int SEEDS = Tier.size(1, 3, 10);
-  private static final long SLOW_NANOS = NodeSettings.Timeouts.DEFAULTS.request() * 1_500_000L;
+  private static final long SLOW_NANOS = TestSettings.TIMEOUTS.request() * 1_500_000L;
   private static final NodeName FIRST = new NodeName("n0");
 
   private void drainKillAndRestart() {
@@ -66,7 +67,7 @@ class DrainTest extends ClusterWithClients {
       startWithClients(seed, false);
       restartDrainedWithoutALink(1);
       // Longer than a request can wait.
-      cluster.time.advanceMillis(NodeSettings.Timeouts.DEFAULTS.request() * 3L / 2);
+      cluster.time.advanceMillis(TestSettings.TIMEOUTS.request() * 3L / 2);
       cluster.network.heal();
       cluster.await(cluster::allSeeEachOther, "connections");
       cluster.time.advanceMillis(20);

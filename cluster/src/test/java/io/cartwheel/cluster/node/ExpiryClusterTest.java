@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.message.ForwardMessages.Write.Kind;
@@ -41,7 +42,7 @@ class ExpiryClusterTest {
   private void start(int size, long rowCacheBytes) {
     cluster = new SimulatedCluster(directory, 1, size, 2);
     cluster.limits =
-        new NodeSettings.Limits(1 << 20, 10, 100, DAY_MILLIS, TOLERANCE_MILLIS, rowCacheBytes);
+        TestSettings.limits(1 << 20, 10, 100, DAY_MILLIS, TOLERANCE_MILLIS, rowCacheBytes);
     cluster.startAll();
     cluster.time.advanceMillis(1_000);
     node = cluster.machine(0);
@@ -212,7 +213,7 @@ class ExpiryClusterTest {
     writeMany("k", 150_000, TestUpdates.set("v"));
     writeMany("k", 150_000, TestUpdates.setUntil(now() + 30_000, "v"));
 
-    long floorMillis = NodeSettings.Repair.DEFAULTS.reapFloorMillis();
+    long floorMillis = TestSettings.REPAIR.reapFloorMillis();
 
     cluster.time.advanceMillis(30_000 + 3 * floorMillis);
     assertTrue(node.storedKeys().size() < 15_000, node.storedKeys().size() + " rows");

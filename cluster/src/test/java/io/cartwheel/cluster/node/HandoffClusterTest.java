@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.handoff.HintsView.Held;
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.message.MergeMessages;
 import io.cartwheel.cluster.ring.NodeName;
@@ -279,7 +280,7 @@ class HandoffClusterTest {
   @Test
   void pastTheBound_noHintsAreMade_andWritesGoOn() {
     try (SimulatedCluster cluster = cluster(3)) {
-      cluster.repair = new NodeSettings.Repair(2_000, 10_800_000, 60_000, 60_000);
+      cluster.repair = TestSettings.repair(2_000, 10_800_000, 60_000, 60_000);
       cluster.startAll();
       kill(cluster, 2);
       write(cluster, 0, KEYS, "v");
@@ -296,7 +297,7 @@ class HandoffClusterTest {
   @Test
   void fallbackWithoutRoom_doesNotStandIn() {
     try (SimulatedCluster cluster = cluster(5)) {
-      cluster.repair = new NodeSettings.Repair(0, 10_800_000, 60_000, 60_000);
+      cluster.repair = TestSettings.repair(0, 10_800_000, 60_000, 60_000);
       cluster.startAll();
       String key = key(0);
       List<Integer> owners = owners(cluster, key);
@@ -313,7 +314,7 @@ class HandoffClusterTest {
   @Test
   void hintsThatAreTooOld_areGivenUp() {
     try (SimulatedCluster cluster = cluster(3)) {
-      cluster.repair = new NodeSettings.Repair(1 << 20, 20_000, 60_000, 60_000);
+      cluster.repair = TestSettings.repair(1 << 20, 20_000, 60_000, 60_000);
       cluster.startAll();
       kill(cluster, 2);
       write(cluster, 0, KEYS, "v");
@@ -330,7 +331,7 @@ class HandoffClusterTest {
   @Test
   void foreignRowWhoseHintIsTooOld_isKeptForAllOwners() {
     try (SimulatedCluster cluster = cluster(5)) {
-      cluster.repair = new NodeSettings.Repair(1 << 20, 20_000, 60_000, 60_000);
+      cluster.repair = TestSettings.repair(1 << 20, 20_000, 60_000, 60_000);
       cluster.startAll();
       String key = key(0);
       List<Integer> owners = owners(cluster, key);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.message.ForwardMessages.Write.Kind;
@@ -25,8 +26,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Nodes that are alive but cannot go on: engines that take no writes, turns that last, pauses. */
 @Tag("slow")
 class HeldUpNodesTest {
-  private static final int INTERVAL = NodeSettings.Timeouts.DEFAULTS.heartbeatInterval();
-  private static final int TIMEOUT = NodeSettings.Timeouts.DEFAULTS.heartbeatTimeout();
+  private static final int INTERVAL = TestSettings.TIMEOUTS.heartbeatInterval();
+  private static final int TIMEOUT = TestSettings.TIMEOUTS.heartbeatTimeout();
   private static final int KEYS = 40;
 
   @TempDir private Path directory;

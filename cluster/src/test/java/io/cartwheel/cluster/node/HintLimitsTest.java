@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.environment.Footprint;
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.memory.MemoryUse;
 import io.cartwheel.cluster.memory.NodeMemory;
 import java.nio.file.Path;
@@ -35,7 +36,7 @@ class HintLimitsTest {
   @Test
   void ownersHint_countsByItsKey() {
     try (SimulatedCluster cluster = new SimulatedCluster(directory, 1, 3, 1)) {
-      cluster.repair = new NodeSettings.Repair(2L * VALUE.length(), 3_600_000, 60_000, 60_000);
+      cluster.repair = TestSettings.repair(2L * VALUE.length(), 3_600_000, 60_000, 60_000);
       startWithOneNodeDown(cluster);
 
       IntStream.range(0, 100).forEach(i -> assertNull(cluster.set(0, "k" + i, VALUE).failure()));

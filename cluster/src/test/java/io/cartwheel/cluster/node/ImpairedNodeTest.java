@@ -10,6 +10,7 @@ import io.cartwheel.cluster.environment.DiskSpace;
 import io.cartwheel.cluster.eviction.EvictionMetrics;
 import io.cartwheel.cluster.kit.CacheWrite;
 import io.cartwheel.cluster.kit.LastingFault;
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.message.ForwardMessages.Write.Kind;
@@ -240,7 +241,7 @@ class ImpairedNodeTest {
       assertEquals(2 * KEYS, cluster.call(scan, "scan").value().keys().size());
 
       long tookMillis = cluster.time.wallMillis() - begunMillis;
-      assertTrue(tookMillis < NodeSettings.Timeouts.DEFAULTS.replica(), tookMillis + " ms");
+      assertTrue(tookMillis < TestSettings.TIMEOUTS.replica(), tookMillis + " ms");
     }
   }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.inspect.KeyCopy;
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.message.ForwardMessages.Write.Kind;
@@ -178,7 +179,7 @@ class InspectorTest {
     cluster = new SimulatedCluster(directory, 1, 1, 1, KEYSPACES);
     NodeSettings.Limits usual = cluster.limits;
     cluster.limits =
-        new NodeSettings.Limits(
+        TestSettings.limits(
             usual.maxValueSizeBytes(),
             usual.vectorEntries(),
             usual.liveSiblings(),

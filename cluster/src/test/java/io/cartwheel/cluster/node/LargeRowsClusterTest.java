@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.kit.Wire;
@@ -42,9 +43,9 @@ class LargeRowsClusterTest {
     SimulatedCluster cluster =
         new SimulatedCluster(
             directory, 11, 3, 2, new Keyspaces(List.of(SimulatedCluster.keyspace("", 3, 2, 1))));
-    NodeSettings.Repair usual = NodeSettings.Repair.DEFAULTS;
+    NodeSettings.Repair usual = TestSettings.REPAIR;
     cluster.repair =
-        new NodeSettings.Repair(
+        TestSettings.repair(
             hintBytes, usual.hintsMaxAgeMillis(), INTERVAL_MILLIS, usual.reapFloorMillis());
     cluster.startAll();
     return cluster;

@@ -6,6 +6,7 @@ import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Elements;
 import io.cartwheel.cluster.kit.TestLists.Step;
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.message.TransactionMessages.StoreRecord;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -21,7 +22,7 @@ class LargeTransactionsTest extends TransactionCluster {
   void start() {
     SimulatedCluster unstarted = new SimulatedCluster(directory, 1, 3, 2);
     unstarted.limits =
-        new NodeSettings.Limits(
+        TestSettings.limits(
             1 << 20, 10, 100, 86_400_000L, 5_000, 16 << 20, 0, 128 << 20, (512 << 20) / 5);
     start(unstarted);
   }

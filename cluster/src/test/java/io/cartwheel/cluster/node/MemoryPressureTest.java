@@ -7,11 +7,13 @@ import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.environment.Footprint;
 import io.cartwheel.cluster.kit.TestLists;
 import io.cartwheel.cluster.kit.TestLists.Step;
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.memory.MemoryUse;
 import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.TransactionRequest;
 import io.cartwheel.cluster.request.TransactionRun;
+import io.cartwheel.cluster.request.ValueNeed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -28,7 +30,7 @@ class MemoryPressureTest extends TransactionCluster {
   private void start(int size, long seed) {
     SimulatedCluster small = new SimulatedCluster(directory, seed, size, 2);
     small.limits =
-        new NodeSettings.Limits(
+        TestSettings.limits(
             1 << 20, 10, 100, 86_400_000L, 5_000, 512 << 10, 0, 64 << 20, TRANSACTION_BYTES);
     small.newMemory = () -> new NodeMemory(TOTAL_BYTES, TOTAL_BYTES, Footprint.NO_WASTE);
     start(small);
@@ -82,7 +84,8 @@ class MemoryPressureTest extends TransactionCluster {
                         results -> {
                           run.reserve(TRANSACTION_BYTES);
                           run.commit(results);
-                        })));
+                        }),
+                ValueNeed.ALL));
     cluster.time.advanceMillis(3_000);
     assertEquals("", list(1, "b"));
     run(0, push("small", "z"));

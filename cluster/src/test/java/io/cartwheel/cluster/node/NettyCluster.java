@@ -3,6 +3,7 @@ package io.cartwheel.cluster.node;
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.environment.DiskSpace;
 import io.cartwheel.cluster.kit.PlainPeers;
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.kit.Unbounded;
 import io.cartwheel.cluster.membership.stored.Build;
@@ -59,9 +60,9 @@ final class NettyCluster implements AutoCloseable {
   final MetricRegistry[] metrics = new MetricRegistry[SIZE];
 
   /** Those of all nodes that are opened from now on. */
-  NodeSettings.Limits limits = NodeSettings.Limits.DEFAULTS;
+  NodeSettings.Limits limits = TestSettings.LIMITS;
 
-  NodeSettings.Timeouts timeouts = NodeSettings.Timeouts.DEFAULTS;
+  NodeSettings.Timeouts timeouts = TestSettings.TIMEOUTS;
   Map<String, String> engineSettings = Map.of();
 
   /**
@@ -117,7 +118,7 @@ final class NettyCluster implements AutoCloseable {
                     List.of("127.0.0.1"), port(i), addresses, false, PlainPeers.security(secret)),
                 timeouts,
                 limits,
-                NodeSettings.Repair.DEFAULTS),
+                TestSettings.REPAIR),
             tables -> openEngine(i, tables),
             new TestUpdates(),
             new NettyNode.Host(

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.membership.stored.StartRefusedException;
@@ -152,8 +153,7 @@ class NettyNodeTest {
   @Test
   void rowOfSixLargestValues_reachesAllOwnersAndIsReadAndOverwritten() {
     int largest = 1 << 20;
-    cluster.limits =
-        new NodeSettings.Limits(largest, 10, 100, 86_400_000L, 5_000, 0, 0, 16L * largest);
+    cluster.limits = TestSettings.limits(largest, 10, 100, 86_400_000L, 5_000, 0, 0, 16L * largest);
     cluster.startAll();
     for (int i = 0; i < NODES; i++) {
       cluster.stop(i);

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.message.EventMessages;
@@ -65,7 +66,7 @@ class NoticesTest {
   private void start(long waitingBytes) {
     cluster = new SimulatedCluster(directory, 1, 4, 2);
     cluster.limits =
-        new NodeSettings.Limits(1 << 10, 10, 100, 86_400_000L, 5_000, 1 << 20, 0, waitingBytes);
+        TestSettings.limits(1 << 10, 10, 100, 86_400_000L, 5_000, 1 << 20, 0, waitingBytes);
     cluster.startAll();
     cluster.time.advanceMillis(2_000);
     at(0).listen(new Ear());

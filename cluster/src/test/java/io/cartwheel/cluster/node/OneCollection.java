@@ -6,6 +6,7 @@ import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Elements;
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.message.ForwardMessages.Write.Kind;
@@ -51,8 +52,7 @@ abstract class OneCollection {
   void start(int size, long rowCacheBytes, long waitingBytes) {
     SimulatedCluster small = new SimulatedCluster(directory, 1, size, 1);
     small.limits =
-        new NodeSettings.Limits(
-            1 << 20, 10, 100, 86_400_000L, 5_000, rowCacheBytes, 0, waitingBytes);
+        TestSettings.limits(1 << 20, 10, 100, 86_400_000L, 5_000, rowCacheBytes, 0, waitingBytes);
     start(small);
   }
 

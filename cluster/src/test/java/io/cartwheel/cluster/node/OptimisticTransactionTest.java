@@ -16,6 +16,7 @@ import io.cartwheel.cluster.node.SimulatedCluster.Machine;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.TransactionRequest;
 import io.cartwheel.cluster.request.TransactionRun;
+import io.cartwheel.cluster.request.ValueNeed;
 import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.Row;
 import java.util.ArrayList;
@@ -87,7 +88,8 @@ class OptimisticTransactionTest extends TransactionCluster {
                     end.run();
                   }
                 });
-    List<Result<List<String>>> answer = begin(at, new TransactionRequest<>(List.of(), 0, body));
+    List<Result<List<String>>> answer =
+        begin(at, new TransactionRequest<>(List.of(), 0, body, ValueNeed.ALL));
     cluster.await(() -> endFirstRun != null, "first run");
     return answer;
   }

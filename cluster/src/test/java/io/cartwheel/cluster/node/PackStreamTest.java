@@ -10,6 +10,7 @@ import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.collection.PackCodec;
 import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.format.VersionRange;
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.message.ForwardMessages.Write.Kind;
 import io.cartwheel.cluster.message.StreamMessages.FetchedPage;
@@ -153,9 +154,9 @@ class PackStreamTest extends OneCollection {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void nodesWithOtherPackingLimits_getTheSameRows(boolean doSourcesPack) {
-    NodeSettings.Limits unpacked = NodeSettings.Limits.DEFAULTS.withPacking(Pack.Limits.NONE);
+    NodeSettings.Limits unpacked = TestSettings.LIMITS.withPacking(Pack.Limits.NONE);
     startFilled(at -> at.limits = doSourcesPack ? at.limits : unpacked);
-    cluster.limits = doSourcesPack ? unpacked : NodeSettings.Limits.DEFAULTS;
+    cluster.limits = doSourcesPack ? unpacked : TestSettings.LIMITS;
 
     Machine emptied = loseDisk();
 

@@ -11,6 +11,7 @@ import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.collection.PackSummary;
 import io.cartwheel.cluster.format.VersionRange;
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.message.ForwardMessages;
 import io.cartwheel.cluster.message.Message;
@@ -325,8 +326,8 @@ class PackSwapTest extends OneCollection {
   }
 
   private void startFilled(SimulatedCluster unstarted) {
-    unstarted.limits = new NodeSettings.Limits(1 << 20, 10, 100, GRACE_MILLIS, 1_000, CACHE_BYTES);
-    unstarted.repair = new NodeSettings.Repair(1 << 20, 60_000, 60_000, 6_000);
+    unstarted.limits = TestSettings.limits(1 << 20, 10, 100, GRACE_MILLIS, 1_000, CACHE_BYTES);
+    unstarted.repair = TestSettings.repair(1 << 20, 60_000, 60_000, 6_000);
     start(unstarted);
     fill(0, 3);
     cluster.time.advanceMillis(20);

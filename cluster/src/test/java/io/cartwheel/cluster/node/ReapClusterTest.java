@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.message.Control;
@@ -43,8 +44,8 @@ class ReapClusterTest {
   @BeforeEach
   void start() {
     cluster = new SimulatedCluster(directory, 5, 3, 2);
-    cluster.limits = new NodeSettings.Limits(1 << 20, 10, 100, GRACE_MILLIS, TOLERANCE_MILLIS, 0);
-    cluster.repair = new NodeSettings.Repair(1 << 20, 60_000, 60_000, FLOOR_MILLIS);
+    cluster.limits = TestSettings.limits(1 << 20, 10, 100, GRACE_MILLIS, TOLERANCE_MILLIS, 0);
+    cluster.repair = TestSettings.repair(1 << 20, 60_000, 60_000, FLOOR_MILLIS);
     cluster.onMessage = sent::add;
     cluster.startAll();
   }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.TestLists.Step;
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.message.BulkMessages.ApplyAll;
 import io.cartwheel.cluster.message.Message.Overloaded;
 import io.cartwheel.cluster.message.TransactionMessages.Apply;
@@ -37,7 +38,7 @@ class RecordBackPressureTest extends TransactionCluster {
     long limitBytes = 5L * values * valueBytes / 2;
     SimulatedCluster unstarted = new SimulatedCluster(directory, 1, 3, 2);
     unstarted.limits =
-        new NodeSettings.Limits(
+        TestSettings.limits(
             16 << 20, 10, 100, 86_400_000L, 5_000, 16 << 20, 0, 128 << 20, limitBytes);
     start(unstarted);
   }

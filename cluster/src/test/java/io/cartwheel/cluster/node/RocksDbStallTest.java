@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.message.ForwardMessages.Write.Kind;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.storage.StorageEngine;
@@ -40,7 +41,7 @@ class RocksDbStallTest {
   void start() throws IOException {
     cluster = new NettyCluster(directory);
     // For busy machines.
-    cluster.timeouts = new NodeSettings.Timeouts(5_000, 500, 1_000, 200, 3_000);
+    cluster.timeouts = TestSettings.timeouts(5_000, 500, 1_000, 200, 3_000);
     cluster.engineSettings = Map.of("log", "no", "memtable-size", "1 MiB", "memtables", "2");
     cluster.startAll();
   }

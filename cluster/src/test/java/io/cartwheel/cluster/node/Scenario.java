@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.node;
 
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.kit.VirtualNetwork;
@@ -186,18 +187,17 @@ final class Scenario implements AutoCloseable {
                       SimulatedCluster.keyspace("", 3, 2, 2)
                           .atLevel(Consistency.valueOf(parts[1].toUpperCase(Locale.ROOT)))));
       case "grace" ->
-          cluster.limits =
-              new NodeSettings.Limits(1 << 20, 10, 100, Long.parseLong(parts[1]), 300, 0);
+          cluster.limits = TestSettings.limits(1 << 20, 10, 100, Long.parseLong(parts[1]), 300, 0);
       case "floor" ->
           cluster.repair =
-              new NodeSettings.Repair(
+              TestSettings.repair(
                   repair.hintsMaxBytes(),
                   repair.hintsMaxAgeMillis(),
                   repair.antiEntropyIntervalMillis(),
                   Long.parseLong(parts[1]));
       case "hints" ->
           cluster.repair =
-              new NodeSettings.Repair(
+              TestSettings.repair(
                   0,
                   repair.hintsMaxAgeMillis(),
                   repair.antiEntropyIntervalMillis(),

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.environment.DiskSpace;
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.kit.VirtualNetwork;
@@ -54,7 +55,7 @@ class SeveralKeysTest {
                 SimulatedCluster.keyspace("two:", 2, 1, 2)));
     cluster = new SimulatedCluster(directory, 1, size, 1, keyspaces);
     // Without a cache of rows.
-    cluster.limits = new NodeSettings.Limits(1 << 20, 10, 100, 86_400_000, 5_000, 0);
+    cluster.limits = TestSettings.limits(1 << 20, 10, 100, 86_400_000, 5_000, 0);
     for (int i = 0; i < size; i++) {
       SimulatedCluster.Machine machine = cluster.machine(i);
       machine.space = () -> new DiskSpace.Reading(machine == lowOnSpace ? 0 : 1_000, 100);

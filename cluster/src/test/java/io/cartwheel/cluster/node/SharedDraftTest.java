@@ -119,7 +119,8 @@ class SharedDraftTest extends TransactionCluster {
             run -> {
               String result = call(run, step);
               cluster.time.after(10_000_000, () -> run.commit(result));
-            }));
+            },
+            ValueNeed.ALL));
   }
 
   @Test
@@ -242,7 +243,8 @@ class SharedDraftTest extends TransactionCluster {
         run -> {
           runs++;
           proceed(run, steps, new ArrayList<>());
-        });
+        },
+        ValueNeed.ALL);
   }
 
   private static void proceed(

@@ -13,6 +13,7 @@ import io.cartwheel.cluster.kit.MachineClock;
 import io.cartwheel.cluster.kit.MillisClock;
 import io.cartwheel.cluster.kit.PlainPeers;
 import io.cartwheel.cluster.kit.SimulatedTime;
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.kit.Unbounded;
@@ -74,9 +75,9 @@ final class SimulatedCluster implements AutoCloseable {
   static final int PARTITIONS = 32;
 
   /** Those of all nodes that start from now on. */
-  NodeSettings.Limits limits = NodeSettings.Limits.DEFAULTS;
+  NodeSettings.Limits limits = TestSettings.LIMITS;
 
-  NodeSettings.Repair repair = NodeSettings.Repair.DEFAULTS;
+  NodeSettings.Repair repair = TestSettings.REPAIR;
   Keyspaces keyspaces;
   int partitions = PARTITIONS;
 
@@ -271,7 +272,7 @@ final class SimulatedCluster implements AutoCloseable {
                       Member.TlsAddresses.NONE,
                       MachineIdentity.of(machine)),
                   new NodeSettings.Peering(List.of(), 0, seeds, false, PlainPeers.security("")),
-                  NodeSettings.Timeouts.DEFAULTS,
+                  TestSettings.TIMEOUTS,
                   limits,
                   repair,
                   restore,

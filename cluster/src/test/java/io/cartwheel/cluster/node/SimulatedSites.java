@@ -9,6 +9,7 @@ import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.format.VersionRange;
 import io.cartwheel.cluster.kit.LastingFault;
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.kit.VirtualNetwork;
@@ -106,9 +107,9 @@ final class SimulatedSites implements AutoCloseable {
     site.siteName = "s" + all.size();
     site.partitions = partitions;
     site.limits =
-        new NodeSettings.Limits(1 << 20, 10, 100, graceMillis, 1_000, 1 << 20, 0, waitingBytes)
+        TestSettings.limits(1 << 20, 10, 100, graceMillis, 1_000, 1 << 20, 0, waitingBytes)
             .withPacking(packing);
-    site.repair = new NodeSettings.Repair(1 << 20, 3_600_000, antiEntropyMillis, FLOOR_MILLIS);
+    site.repair = TestSettings.repair(1 << 20, 3_600_000, antiEntropyMillis, FLOOR_MILLIS);
     site.repair = pageBytes == 0 ? site.repair : site.repair.withPageBytes(pageBytes);
     site.decoder =
         bytes ->

@@ -10,6 +10,7 @@ import com.codahale.metrics.Gauge;
 import io.cartwheel.cluster.environment.Footprint;
 import io.cartwheel.cluster.format.Feature;
 import io.cartwheel.cluster.format.VersionRange;
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.memory.MemoryUse;
 import io.cartwheel.cluster.memory.NodeMemory;
@@ -197,7 +198,7 @@ class SliceReadsTest {
 
   private void start(SimulatedCluster unstarted) {
     cluster = unstarted;
-    cluster.limits = new NodeSettings.Limits(1 << 20, 10, 100, 86_400_000, 5_000, CACHE_BYTES);
+    cluster.limits = TestSettings.limits(1 << 20, 10, 100, 86_400_000, 5_000, CACHE_BYTES);
     cluster.startAll();
     cluster.time.advanceMillis(5_000);
     nodes = cluster.preferenceList(KEY);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.Salvages;
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.node.SimulatedCluster.Machine;
 import io.cartwheel.cluster.replica.RowProbe;
@@ -54,7 +55,7 @@ class SplitStringsTest extends EditedStrings {
   @Test
   void delete_removesTheBlocks_alsoIfOnlyTheVersionsAreInMemory() {
     SimulatedCluster small = new SimulatedCluster(directory, 1, 3, 1);
-    small.limits = new NodeSettings.Limits(1 << 20, 10, 100, 86_400_000L, 5_000, LENGTH / 4);
+    small.limits = TestSettings.limits(1 << 20, 10, 100, 86_400_000L, 5_000, LENGTH / 4);
     startSplit(small);
 
     assertNull(cluster.set(0, KEY, "short").failure());

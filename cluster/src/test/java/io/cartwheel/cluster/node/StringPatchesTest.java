@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.format.VersionRange;
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.kit.VirtualNetwork.Passage;
 import io.cartwheel.cluster.kit.VirtualNetwork.Weather;
@@ -227,7 +228,7 @@ class StringPatchesTest extends EditedStrings {
   @Test
   void antiEntropyOnAHotString_breaksNoChainOfPatches() {
     SimulatedCluster comparing = new SimulatedCluster(directory, 1, 3, 1);
-    comparing.repair = new NodeSettings.Repair(1 << 20, 3_600_000, 500, 60_000);
+    comparing.repair = TestSettings.repair(1 << 20, 3_600_000, 500, 60_000);
     start(comparing);
     edit(0, "first");
     awaitBlocks(BLOCKS);

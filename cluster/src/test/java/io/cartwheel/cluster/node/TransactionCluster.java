@@ -20,6 +20,7 @@ import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.TransactionRequest;
 import io.cartwheel.cluster.request.TransactionRun;
+import io.cartwheel.cluster.request.ValueNeed;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.shard.Promise;
 import io.cartwheel.cluster.version.Reading;
@@ -157,7 +158,8 @@ abstract class TransactionCluster {
                                   } else {
                                     runs.add(run);
                                   }
-                                }))));
+                                })),
+                ValueNeed.ALL));
     cluster.await(() -> !runs.isEmpty(), "locks");
     return answer;
   }

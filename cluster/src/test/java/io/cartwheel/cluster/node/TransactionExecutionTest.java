@@ -10,6 +10,7 @@ import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.kit.FakeEventLoop;
 import io.cartwheel.cluster.kit.TestLists;
 import io.cartwheel.cluster.kit.TestLists.Step;
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.TransactionMessages;
@@ -21,6 +22,7 @@ import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.request.TransactionRequest;
 import io.cartwheel.cluster.request.TransactionRun;
 import io.cartwheel.cluster.request.Update;
+import io.cartwheel.cluster.request.ValueNeed;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.Key;
@@ -263,7 +265,8 @@ class TransactionExecutionTest extends TransactionCluster {
                         run,
                         List.of(push("a", "2"), push("b", "2")),
                         new ArrayList<>(),
-                        results -> run.rollback(List.of("killed")))));
+                        results -> run.rollback(List.of("killed"))),
+                ValueNeed.ALL));
     List<Result<List<String>>> third = begin(0, multi(push("a", "3")));
 
     valueOf(first);
@@ -321,8 +324,7 @@ class TransactionExecutionTest extends TransactionCluster {
   void transactionBeyondTheMemoryLimit_isRefusedAlone() {
     SimulatedCluster small = new SimulatedCluster(directory, 1, 3, 1);
     small.limits =
-        new NodeSettings.Limits(
-            1 << 20, 10, 100, 86_400_000L, 5_000, 1 << 20, 0, 64 << 20, 400_000);
+        TestSettings.limits(1 << 20, 10, 100, 86_400_000L, 5_000, 1 << 20, 0, 64 << 20, 400_000);
     start(small);
 
     List<Result<List<String>>> before = begin(0, multi(push("a", "1")));

@@ -21,6 +21,7 @@ import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.TransactionRequest;
 import io.cartwheel.cluster.request.TransactionRun;
+import io.cartwheel.cluster.request.ValueNeed;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.version.Reading;
 import java.util.ArrayList;
@@ -188,7 +189,8 @@ class TransactionRecoveryTest extends TransactionCluster {
                                   if (goOn.size() > 1) {
                                     goOn.get(goOn.size() - 1).run();
                                   }
-                                }))));
+                                })),
+                ValueNeed.ALL));
     cluster.await(() -> !goOn.isEmpty(), "first read");
     cluster.silence(executor.index);
     run(owner("a", 0).index, push("a", "t"), push(other, "t"));

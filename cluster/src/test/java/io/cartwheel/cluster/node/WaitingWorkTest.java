@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import io.cartwheel.cluster.environment.DiskSpace;
 import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.format.VersionRange;
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.message.ForwardMessages.Write.Kind;
 import io.cartwheel.cluster.ring.Database;
@@ -31,8 +32,8 @@ class WaitingWorkTest {
   private SimulatedCluster prepare(int size) {
     SimulatedCluster cluster = new SimulatedCluster(directory, 1, size, 1);
     cluster.partitions = 8;
-    cluster.limits = new NodeSettings.Limits(1 << 20, 10, 100, 1_000, 1_000, 1 << 20);
-    cluster.repair = new NodeSettings.Repair(1 << 20, 3_600_000, 60_000, 4_000);
+    cluster.limits = TestSettings.limits(1 << 20, 10, 100, 1_000, 1_000, 1 << 20);
+    cluster.repair = TestSettings.repair(1 << 20, 3_600_000, 60_000, 4_000);
     cluster.machine(2).space = () -> new DiskSpace.Reading(isFull ? 0 : 2, 1);
     return cluster;
   }

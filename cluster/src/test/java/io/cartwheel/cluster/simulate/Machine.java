@@ -14,6 +14,7 @@ import io.cartwheel.cluster.kit.MachineClock;
 import io.cartwheel.cluster.kit.PlainPeers;
 import io.cartwheel.cluster.kit.Salvages;
 import io.cartwheel.cluster.kit.SimulatedTime;
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.kit.Unbounded;
 import io.cartwheel.cluster.kit.VirtualNetwork;
@@ -415,7 +416,7 @@ final class Machine implements LastingFault.Host {
   }
 
   private NodeSettings.Repair repair() {
-    return new NodeSettings.Repair(
+    return TestSettings.repair(
             around.plan.bounds().hintsMaxBytes(),
             around.plan.bounds().hintsMaxAgeMillis(),
             around.plan.antiEntropyIntervalMillis(),

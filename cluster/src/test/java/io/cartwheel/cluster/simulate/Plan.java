@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.simulate;
 
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.node.NodeSettings;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspace.Conflicts;
@@ -80,9 +81,7 @@ record Plan(
    */
   record Bounds(long hintsMaxBytes, long hintsMaxAgeMillis) {
     static final Bounds USUAL =
-        new Bounds(
-            NodeSettings.Repair.DEFAULTS.hintsMaxBytes(),
-            NodeSettings.Repair.DEFAULTS.hintsMaxAgeMillis());
+        new Bounds(TestSettings.REPAIR.hintsMaxBytes(), TestSettings.REPAIR.hintsMaxAgeMillis());
   }
 
   /**
@@ -104,14 +103,14 @@ record Plan(
   /** Each in some way as close to another as its check lets it be, or beyond what is sensible. */
   private static final List<NodeSettings.Timeouts> EDGES =
       List.of(
-          new NodeSettings.Timeouts(1_000, 150, 499, 200, 400),
-          new NodeSettings.Timeouts(1_000, 300, 300, 200, 1_000),
-          new NodeSettings.Timeouts(1_000, 299, 300, 150, 300),
-          new NodeSettings.Timeouts(600, 299, 299, 100, 200),
-          new NodeSettings.Timeouts(1_000, 400, 300, 200, 1_000),
-          new NodeSettings.Timeouts(700, 150, 349, 200, 1_000),
-          new NodeSettings.Timeouts(1_000, 75, 150, 300, 600),
-          new NodeSettings.Timeouts(1_000, 500, 499, 250, 500));
+          TestSettings.timeouts(1_000, 150, 499, 200, 400),
+          TestSettings.timeouts(1_000, 300, 300, 200, 1_000),
+          TestSettings.timeouts(1_000, 299, 300, 150, 300),
+          TestSettings.timeouts(600, 299, 299, 100, 200),
+          TestSettings.timeouts(1_000, 400, 300, 200, 1_000),
+          TestSettings.timeouts(700, 150, 349, 200, 1_000),
+          TestSettings.timeouts(1_000, 75, 150, 300, 600),
+          TestSettings.timeouts(1_000, 500, 499, 250, 500));
 
   /** Drawn where neither seed nor command says otherwise. */
   private static final int DEFAULT_STEPS = 220;
@@ -305,9 +304,9 @@ record Plan(
       cacheBytes = SwapOracle.CACHE_BYTES;
     }
     NodeSettings.Limits limits =
-        new NodeSettings.Limits(
-            1 << 20,
-            // What is no longer young may be cut, and then something comes back: not in most runs.
+        TestSettings.limits(
+            1 << 20, // What is no longer young may be cut, and then something comes back: not in
+            // most runs.
             reaps && vector > 2 ? UNCUT_ENTRIES : vector,
             siblings,
             vector == 2 && noGrace ? 0 : graceMillis,
@@ -326,14 +325,14 @@ record Plan(
         faults,
         1 + random.nextInt(3),
         random.nextInt(6) == 0,
-        reaps ? reaping.nextLong(4_000, 6_000) : NodeSettings.Repair.DEFAULTS.reapFloorMillis(),
+        reaps ? reaping.nextLong(4_000, 6_000) : TestSettings.REPAIR.reapFloorMillis(),
         random.nextInt(missesDeletes ? LONG_INTERVAL_MILLIS : 500, 20_000),
         missesDeletes
             ? new Bounds(0, Bounds.USUAL.hintsMaxAgeMillis)
             : drawing.nextInt(TIGHT_ONE_IN) == 0 ? tight(drawing) : Bounds.USUAL,
         drawing.nextInt(EDGES_ONE_IN) == 0
             ? EDGES.get(drawing.nextInt(EDGES.size()))
-            : NodeSettings.Timeouts.DEFAULTS,
+            : TestSettings.TIMEOUTS,
         layout(drawing, size),
         collections,
         false,
@@ -361,7 +360,7 @@ record Plan(
   /** Whether tombstones are reaped while it lasts. */
   boolean reaps() {
     return limits.tombstoneGraceMillis() < DAY_MILLIS
-        && reapFloorMillis < NodeSettings.Repair.DEFAULTS.reapFloorMillis();
+        && reapFloorMillis < TestSettings.REPAIR.reapFloorMillis();
   }
 
   /**

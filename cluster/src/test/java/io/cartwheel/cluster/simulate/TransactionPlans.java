@@ -1,6 +1,6 @@
 package io.cartwheel.cluster.simulate;
 
-import io.cartwheel.cluster.node.NodeSettings;
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
@@ -88,7 +88,7 @@ final class TransactionPlans {
         drawn.reapFloorMillis(),
         drawn.antiEntropyIntervalMillis(),
         drawn.bounds(),
-        isUsual ? NodeSettings.Timeouts.DEFAULTS : drawn.timeouts(),
+        isUsual ? TestSettings.TIMEOUTS : drawn.timeouts(),
         drawn.layout(),
         true,
         true,

@@ -19,6 +19,7 @@ import io.cartwheel.cluster.request.Trait;
 import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.request.TransactionRequest;
 import io.cartwheel.cluster.request.Update;
+import io.cartwheel.cluster.request.ValueNeed;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.BlockString;
 import io.cartwheel.cluster.version.Reading;
@@ -188,7 +189,8 @@ final class TransactionWorkload implements Update.Decoder {
                                 holdNanos,
                                 at,
                                 process,
-                                () -> TestLists.execute(body, steps, results, body::commit)))),
+                                () -> TestLists.execute(body, steps, results, body::commit))),
+                ValueNeed.ALL),
             done);
   }
 

@@ -13,11 +13,14 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.Planner;
+import io.cartwheel.cluster.site.SiteAdmin;
+import io.cartwheel.cluster.site.SiteWait;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Takes note of what an administrator says. */
 public final class FixedAdmin implements RingAdmin {
@@ -123,5 +126,15 @@ public final class FixedAdmin implements RingAdmin {
   @Override
   public void unblock(IntConsumer done) {
     done.accept(0);
+  }
+
+  @Override
+  public @Nullable SiteAdmin sites() {
+    return null;
+  }
+
+  @Override
+  public @Nullable SiteWait siteWait() {
+    return sites();
   }
 }

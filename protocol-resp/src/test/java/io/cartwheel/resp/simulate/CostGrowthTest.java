@@ -8,8 +8,8 @@ import static java.util.stream.Collectors.toList;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.kit.Tier;
-import io.cartwheel.cluster.node.NodeSettings;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.simulate.GrowthRig.Count;
 import io.cartwheel.resp.simulate.GrowthTrial.Mode;
@@ -177,7 +177,7 @@ class CostGrowthTest {
           try (GrowthRig rig =
               new GrowthRig(first.subject().section(), size, first.route().level(), directory)) {
             if (first.route().place() == Place.GATEWAY) {
-              rig.addGateway(NodeSettings.Limits.DEFAULTS);
+              rig.addGateway(TestSettings.LIMITS);
             }
             for (GrowthTrial trial : ofSize) {
               try {

@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.message.Attempt;
 import io.cartwheel.cluster.message.TransactionMessages;
 import io.cartwheel.cluster.node.NodeProbe;
-import io.cartwheel.cluster.node.NodeSettings;
 import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("simulation")
 class DeafNodeTest {
   private static final int KEYS = 6;
-  private static final int HEARTBEAT_MILLIS = NodeSettings.Timeouts.DEFAULTS.heartbeatInterval();
+  private static final int HEARTBEAT_MILLIS = TestSettings.TIMEOUTS.heartbeatInterval();
 
   /** The fault begins at so many points between two heartbeats. */
   private static final int PHASES = 4;
@@ -103,7 +103,7 @@ class DeafNodeTest {
     System.out.println(waits);
     // Writes leave a paused node early, but a deaf one looks like a slow link at first.
     long limit =
-        NodeSettings.Timeouts.DEFAULTS.heartbeatTimeout()
+        TestSettings.TIMEOUTS.heartbeatTimeout()
             + (level == Consistency.EVENTUAL ? 0 : HEARTBEAT_MILLIS + JITTER_MILLIS);
     assertTrue(deaf <= limit && paused <= MAX_LOCKED_MILLIS, waits);
   }

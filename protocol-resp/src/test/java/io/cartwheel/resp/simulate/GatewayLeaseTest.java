@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.format.VersionRange;
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.membership.stored.Build;
 import io.cartwheel.cluster.node.NodeProbe;
 import io.cartwheel.cluster.node.NodeSettings;
@@ -180,7 +181,7 @@ class GatewayLeaseTest extends GatewayFixture {
     List<SimulatedNode> gateways = Stream.generate(this::newGateway).limit(100).toList();
     // With the default budgets, their tables of access times alone would take 400 MB of this heap.
     NodeSettings.Limits small =
-        new NodeSettings.Limits(1 << 20, 10, 100, 86_400_000L, 5_000, 8L << 20, 0, 32L << 20);
+        TestSettings.limits(1 << 20, 10, 100, 86_400_000L, 5_000, 8L << 20, 0, 32L << 20);
     gateways.forEach(gateway -> gateway.nodeLimits = small);
     gateways.forEach(SimulatedNode::start);
     gateways.forEach(this::awaitLease);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.collection.Pack;
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.message.BulkMessages;
 import io.cartwheel.cluster.message.BulkReadMessages;
@@ -127,7 +128,7 @@ class GatewayReadsTest extends BulkReadFixture {
   private Map<Cost, Double> costOfUncachedReads(boolean hasBulkReads, String command)
       throws IOException {
     NodeSettings.Limits small =
-        new NodeSettings.Limits(16 << 20, 10, 100, 86_400_000L, 5_000, 200 << 10, 1 << 20, 64 << 20)
+        TestSettings.limits(16 << 20, 10, 100, 86_400_000L, 5_000, 200 << 10, 1 << 20, 64 << 20)
             .withPacking(new Pack.Limits(32, 300));
     beginAnew(
         hasBulkReads,

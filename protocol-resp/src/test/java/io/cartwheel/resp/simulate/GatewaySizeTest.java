@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.node.NodeSettings;
 import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.resp.simulate.GrowthTrial.Mode;
@@ -31,8 +32,7 @@ class GatewaySizeTest {
   private static final int SIZE = 5_000;
 
   private static final NodeSettings.Limits LIMITS =
-      new NodeSettings.Limits(
-          16 << 20, 10, 100, 86_400_000, 5_000, 64 << 20, 0, 256 << 20, 1 << 20);
+      TestSettings.limits(16 << 20, 10, 100, 86_400_000, 5_000, 64 << 20, 0, 256 << 20, 1 << 20);
 
   @TempDir Path directory;
 

@@ -2,7 +2,7 @@ package io.cartwheel.resp.simulate;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.cartwheel.cluster.node.NodeSettings;
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.version.HeldExpiry;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -255,7 +255,7 @@ class ImporterCommandsTest {
     cluster.nodes.forEach(
         one ->
             one.nodeLimits =
-                new NodeSettings.Limits(1 << 10, 10, 100, 86_400_000, 5_000, 0, 0, 128 << 10));
+                TestSettings.limits(1 << 10, 10, 100, 86_400_000, 5_000, 0, 0, 128 << 10));
     restartAll();
     assertEquals(60, end());
     assertEquals("", run("KEYS *"));

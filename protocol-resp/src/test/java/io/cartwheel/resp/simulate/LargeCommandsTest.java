@@ -3,7 +3,7 @@ package io.cartwheel.resp.simulate;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cartwheel.cluster.node.NodeSettings;
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.resp.protocol.Reply;
 import java.nio.file.Path;
@@ -40,7 +40,7 @@ class LargeCommandsTest {
     for (SimulatedNode node : simulation.nodes) {
       node.config.maxValueSizeBytes = MAX_VALUE_BYTES;
       node.nodeLimits =
-          new NodeSettings.Limits(
+          TestSettings.limits(
               MAX_VALUE_BYTES,
               10,
               100,

@@ -3,7 +3,7 @@ package io.cartwheel.resp.simulate;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cartwheel.cluster.node.NodeSettings;
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.ring.Consistency;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -33,7 +33,7 @@ class LargeValuesTest {
     for (SimulatedNode node : simulation.nodes) {
       node.kill();
       node.nodeLimits =
-          new NodeSettings.Limits(
+          TestSettings.limits(
               1 << 20, 10, 100, 86_400_000, 5_000, 64 << 20, 16 << 20, 64 << 20, LIMIT_BYTES);
       node.start();
     }

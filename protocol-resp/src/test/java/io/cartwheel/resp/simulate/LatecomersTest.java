@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.node.NodeSettings;
@@ -24,7 +25,7 @@ class LatecomersTest extends GatewayFixture {
 
   /** An attempt then outlasts a broken lock, as it can behind a slow holder. */
   private static final NodeSettings.Timeouts PATIENT =
-      new NodeSettings.Timeouts(30_000, 12_000, 14_000, 200, 1_000);
+      TestSettings.timeouts(30_000, 12_000, 14_000, 200, 1_000);
 
   /** A reply that is nested too deeply undoes its script; across slots, by a rollback. */
   private static final String ROLL_BACK = "local t = {} t[1] = t return t";

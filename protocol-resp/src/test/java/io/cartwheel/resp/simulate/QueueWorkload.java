@@ -1,6 +1,6 @@
 package io.cartwheel.resp.simulate;
 
-import io.cartwheel.cluster.node.NodeSettings;
+import io.cartwheel.cluster.kit.TestSettings;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -115,8 +115,7 @@ final class QueueWorkload implements Workload {
 
   /** How long a job waits if every node has left a stale waiter in the queue. */
   private long maxHeldUpMillis() {
-    return maxWaitMillis()
-        + simulation.setup.nodes() * 4L * NodeSettings.Timeouts.DEFAULTS.replica();
+    return maxWaitMillis() + simulation.setup.nodes() * 4L * TestSettings.TIMEOUTS.replica();
   }
 
   private long deliveries() {

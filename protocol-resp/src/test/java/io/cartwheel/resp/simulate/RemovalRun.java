@@ -1,5 +1,6 @@
 package io.cartwheel.resp.simulate;
 
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.node.NodeSettings;
 import io.cartwheel.cluster.ring.Consistency;
 import java.nio.file.Path;
@@ -35,7 +36,7 @@ final class RemovalRun {
   }
 
   static NodeSettings.Limits limitsWith(long transactionBytes) {
-    return new NodeSettings.Limits(
+    return TestSettings.limits(
         16 << 20, 10, 100, 86_400_000, 5_000, 64 << 20, 0, 256 << 20, transactionBytes);
   }
 

@@ -10,6 +10,7 @@ import io.cartwheel.cluster.kit.LastingFault;
 import io.cartwheel.cluster.kit.MachineClock;
 import io.cartwheel.cluster.kit.PlainPeers;
 import io.cartwheel.cluster.kit.SimulatedTime;
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.kit.Unbounded;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.membership.stored.Build;
@@ -74,7 +75,7 @@ final class SimulatedNode implements LastingFault.Host {
 
   /** The defaults, but for anti-entropy every few seconds, so that a run converges soon. */
   private static final NodeSettings.Repair REPAIR =
-      new NodeSettings.Repair(256L << 20, 10_800_000, 4_000, 60_000);
+      TestSettings.repair(256L << 20, 10_800_000, 4_000, 60_000);
 
   final String name;
   final String address;
@@ -84,10 +85,10 @@ final class SimulatedNode implements LastingFault.Host {
   String respAddress;
 
   /** For its next start. */
-  NodeSettings.Limits nodeLimits = NodeSettings.Limits.DEFAULTS;
+  NodeSettings.Limits nodeLimits = TestSettings.LIMITS;
 
   /** For its next start. */
-  NodeSettings.Timeouts timeouts = NodeSettings.Timeouts.DEFAULTS;
+  NodeSettings.Timeouts timeouts = TestSettings.TIMEOUTS;
 
   // These two are for its next start.
   Thresholds<ClusterThreshold> clusterThresholds = ClusterThreshold.STANDARD;
@@ -244,7 +245,7 @@ final class SimulatedNode implements LastingFault.Host {
     makeDiskFallible();
 
     repair =
-        new NodeSettings.Repair(
+        TestSettings.repair(
                 repair.hintsMaxBytes(),
                 REPAIR.hintsMaxAgeMillis(),
                 REPAIR.antiEntropyIntervalMillis(),
@@ -275,14 +276,14 @@ final class SimulatedNode implements LastingFault.Host {
   void makeQuiet() {
     int dayMillis = 86_400_000;
     repair =
-        new NodeSettings.Repair(
+        TestSettings.repair(
             REPAIR.hintsMaxBytes(), REPAIR.hintsMaxAgeMillis(), dayMillis, dayMillis);
   }
 
   /** Before the first start. */
   void dropHintsAfter(long millis) {
     repair =
-        new NodeSettings.Repair(
+        TestSettings.repair(
             REPAIR.hintsMaxBytes(),
             millis,
             REPAIR.antiEntropyIntervalMillis(),
@@ -452,7 +453,7 @@ final class SimulatedNode implements LastingFault.Host {
             node.clusterClock(),
             ports.memory());
     ServerLimits limits =
-        ServerLimits.of(NodeSettings.Timeouts.DEFAULTS.request()).withThresholds(sessionThresholds);
+        ServerLimits.of(TestSettings.TIMEOUTS.request()).withThresholds(sessionThresholds);
     process =
         new ServerProcess(
             node,

@@ -1,6 +1,6 @@
 package io.cartwheel.resp.simulate;
 
-import io.cartwheel.cluster.node.NodeSettings;
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.ring.Consistency;
 import java.lang.reflect.Field;
 import java.util.concurrent.TimeUnit;
@@ -21,7 +21,7 @@ enum Timeout {
   /** A silent link is closed. */
   LINK(heartbeats(constant("cluster.membership.health.Reachability", "RECONNECT_TIMEOUTS"))),
   /** An expired value is removed from its row. */
-  EXPIRED_VALUE(NodeSettings.Limits.DEFAULTS.clockToleranceMillis()),
+  EXPIRED_VALUE(TestSettings.LIMITS.clockToleranceMillis()),
   /** An owner breaks a lock, having waited for the executor and then for the witnesses. */
   LOCK(2 * constant("cluster.coordinate.transaction.lock.LockRecovery", "MIN_PATIENCE_NANOS")),
   /** A witness deletes a stored fence. */
@@ -50,7 +50,7 @@ enum Timeout {
   }
 
   private static long heartbeats(long timeouts) {
-    return timeouts * NodeSettings.Timeouts.DEFAULTS.heartbeatTimeout();
+    return timeouts * TestSettings.TIMEOUTS.heartbeatTimeout();
   }
 
   /** The value of a private constant; in milliseconds if its name ends in a unit of time. */

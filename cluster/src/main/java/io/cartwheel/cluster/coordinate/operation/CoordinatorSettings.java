@@ -43,9 +43,6 @@ public record CoordinatorSettings(
    */
   private static final int BYTES_PER_MILLI = 10_000;
 
-  public static final CoordinatorSettings DEFAULTS =
-      new CoordinatorSettings(1_000, 300, 150, 100, 32L << 20, 5_000, 30_000, Limits.DEFAULTS);
-
   public CoordinatorSettings {
     if (requestTimeoutMillis < 1 || replicaTimeoutMillis < 1 || rows.get().siblingLimit() < 1) {
       throw new IllegalArgumentException("timeouts and limits must be 1 or more");
@@ -57,25 +54,6 @@ public record CoordinatorSettings(
               + " ms must be below half of the request timeout "
               + requestTimeoutMillis);
     }
-  }
-
-  /** With fixed limits of rows, and the default blocks. */
-  public CoordinatorSettings(
-      long requestTimeoutMillis,
-      long attemptTimeoutMillis,
-      long replicaTimeoutMillis,
-      int siblingLimit,
-      long rowLimitBytes,
-      long clockToleranceMillis,
-      long maxRowAgeMillis,
-      Limits limits) {
-    this(
-        requestTimeoutMillis,
-        attemptTimeoutMillis,
-        replicaTimeoutMillis,
-        () -> new RowLimits(siblingLimit, rowLimitBytes, clockToleranceMillis, maxRowAgeMillis),
-        limits,
-        BlockLayout.DEFAULT);
   }
 
   /**

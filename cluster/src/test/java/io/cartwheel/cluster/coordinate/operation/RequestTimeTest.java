@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.FakeRing;
 import io.cartwheel.cluster.kit.OneShard;
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.LocalRows;
 import io.cartwheel.cluster.shard.Shard;
@@ -24,7 +25,7 @@ class RequestTimeTest {
   private final FakeRing ring =
       new FakeRing(SELF, FakeRing.table(1, List.of(SELF)), OneShard.KEYSPACES);
   private final Shard shard = one.in(ring, (from, to, message) -> true);
-  private final RequestTime time = new RequestTime(shard, wellRows(), CoordinatorSettings.DEFAULTS);
+  private final RequestTime time = new RequestTime(shard, wellRows(), TestSettings.COORDINATOR);
 
   /** They are never stalled, and wait for nothing. */
   private static LocalRows wellRows() {

@@ -14,6 +14,7 @@ import io.cartwheel.cluster.kit.CoordinatorCluster;
 import io.cartwheel.cluster.kit.CoordinatorCluster.Later;
 import io.cartwheel.cluster.kit.CoordinatorCluster.Sent;
 import io.cartwheel.cluster.kit.FakeRing;
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.message.ForwardMessages.Write.Kind;
 import io.cartwheel.cluster.message.MergeMessages.Merge;
 import io.cartwheel.cluster.message.ReadMessages.CheckRow;
@@ -367,7 +368,7 @@ class ReadsTest {
   void newestKeyspace_showsOnlyTheLatest() {
     Keyspace newest =
         new Keyspace("", 3, 2, 2, Keyspace.Conflicts.NEWEST, 0, Keyspace.Fsync.EVERYSEC);
-    CoordinatorCluster three = new CoordinatorCluster(9, 3, CoordinatorSettings.DEFAULTS, newest);
+    CoordinatorCluster three = new CoordinatorCluster(9, 3, TestSettings.COORDINATOR, newest);
     var none = io.cartwheel.cluster.version.VersionVector.EMPTY;
     three.awaitReply(three.write(1, List.of("k"), Kind.CONTEXT, "SET a", none, 0));
     three.awaitReply(three.write(2, List.of("k"), Kind.CONTEXT, "SET b", none, 0));
@@ -377,7 +378,7 @@ class ReadsTest {
   @Test
   void tooManyReads_areRefused() {
     CoordinatorSettings tight =
-        new CoordinatorSettings(
+        TestSettings.coordinator(
             1_000, 300, 150, 100, 1 << 20, 5_000, 30_000, new CoordinatorSettings.Limits(5, 4, 10));
     CoordinatorCluster small =
         new CoordinatorCluster(3, 3, tight, CoordinatorCluster.keyspace(3, 2, 2));
@@ -399,7 +400,7 @@ class ReadsTest {
         CoordinatorSettings.Limits.DEFAULTS.with(
             new CoordinatorSettings.Budgets(free, free, free, free, full));
     CoordinatorSettings settings =
-        new CoordinatorSettings(1_000, 300, 150, 100, 1 << 20, 5_000, 30_000, limits);
+        TestSettings.coordinator(1_000, 300, 150, 100, 1 << 20, 5_000, 30_000, limits);
     CoordinatorCluster tight =
         new CoordinatorCluster(3, 3, settings, CoordinatorCluster.keyspace(3, 2, 2));
     String value = "v".repeat(100_000);

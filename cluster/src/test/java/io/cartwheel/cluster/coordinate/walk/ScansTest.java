@@ -6,13 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cartwheel.cluster.coordinate.operation.CoordinatorSettings;
 import io.cartwheel.cluster.kit.CoordinatorCluster;
 import io.cartwheel.cluster.kit.CoordinatorCluster.Later;
 import io.cartwheel.cluster.kit.CoordinatorNode;
 import io.cartwheel.cluster.kit.FakeRing;
 import io.cartwheel.cluster.kit.FakeRows;
 import io.cartwheel.cluster.kit.SharedPosition;
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.message.ForwardMessages.Write.Kind;
 import io.cartwheel.cluster.message.MergeMessages;
 import io.cartwheel.cluster.message.ReadMessages;
@@ -201,7 +201,7 @@ class ScansTest {
         new Keyspace("q:", 1, 1, 1, Keyspace.Conflicts.SIBLINGS, 0, Keyspace.Fsync.EVERYSEC);
     CoordinatorCluster mixed =
         new CoordinatorCluster(
-            1, 4, CoordinatorSettings.DEFAULTS, CoordinatorCluster.keyspace(3, 2, 2), narrow);
+            1, 4, TestSettings.COORDINATOR, CoordinatorCluster.keyspace(3, 2, 2), narrow);
     List<NodeName> owners = mixed.names.subList(1, 4);
     mixed.nodes.values().forEach(node -> node.table = FakeRing.table(1, owners));
     mixed.awaitReply(mixed.set(1, "q:k", "v"));
@@ -406,7 +406,7 @@ class ScansTest {
         new Keyspace("q:", 1, 1, 1, Keyspace.Conflicts.SIBLINGS, 0, Keyspace.Fsync.EVERYSEC);
     CoordinatorCluster mixed =
         new CoordinatorCluster(
-            1, 4, CoordinatorSettings.DEFAULTS, CoordinatorCluster.keyspace(3, 2, 2), narrow);
+            1, 4, TestSettings.COORDINATOR, CoordinatorCluster.keyspace(3, 2, 2), narrow);
     List<NodeName> owners = mixed.names.subList(1, 4);
     mixed.nodes.values().forEach(node -> node.table = FakeRing.table(1, owners));
     mixed.awaitReply(mixed.set(1, "q:k", "v"));

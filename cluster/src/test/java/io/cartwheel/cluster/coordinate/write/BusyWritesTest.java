@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.cluster.coordinate.operation.CoordinatorSettings;
 import io.cartwheel.cluster.kit.CoordinatorCluster;
 import io.cartwheel.cluster.kit.CoordinatorCluster.Later;
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.message.ForwardMessages.Forward;
 import io.cartwheel.cluster.message.ForwardMessages.Write.Kind;
 import io.cartwheel.cluster.message.MergeMessages.Merge;
@@ -38,7 +39,7 @@ class BusyWritesTest {
 
   private static CoordinatorCluster withShortQueues() {
     CoordinatorSettings tight =
-        new CoordinatorSettings(
+        TestSettings.coordinator(
             1_000,
             300,
             150,

@@ -3,9 +3,9 @@ package io.cartwheel.cluster.coordinate.write;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.cartwheel.cluster.coordinate.operation.CoordinatorSettings;
 import io.cartwheel.cluster.kit.CoordinatorCluster;
 import io.cartwheel.cluster.kit.CoordinatorCluster.Sent;
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.message.MergeMessages.Merged;
 import io.cartwheel.cluster.message.ReadMessages.RowRead;
 import io.cartwheel.cluster.ring.Key;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
  */
 class OldRowsTest {
   private static final int DRAWS = 20;
-  private static final long LIMIT_MILLIS = CoordinatorSettings.DEFAULTS.maxRowAgeMillis();
+  private static final long LIMIT_MILLIS = TestSettings.COORDINATOR.maxRowAgeMillis();
 
   /** Longer than any operation takes beside the time for which it is held up. */
   private static final long SLACK_MILLIS = 3_000;

@@ -12,6 +12,7 @@ import io.cartwheel.cluster.coordinate.operation.Requester;
 import io.cartwheel.cluster.coordinate.write.PendingWrite;
 import io.cartwheel.cluster.kit.CoordinatorNode;
 import io.cartwheel.cluster.kit.SimulatedTime;
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.message.ForwardMessages.Write;
 import io.cartwheel.cluster.message.ForwardMessages.Write.Kind;
@@ -36,7 +37,7 @@ import org.junit.jupiter.api.Test;
 class WriteVersionerTest {
   private static final int LIMIT = 3;
   private static final CoordinatorSettings SETTINGS =
-      new CoordinatorSettings(
+      TestSettings.coordinator(
           1_000, 300, 150, LIMIT, 1_000, 5_000, 30_000, CoordinatorSettings.Limits.DEFAULTS);
 
   /** What became of a write. */

@@ -10,6 +10,7 @@ import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.kit.CoordinatorCluster;
 import io.cartwheel.cluster.kit.CoordinatorCluster.Later;
 import io.cartwheel.cluster.kit.CoordinatorNode;
+import io.cartwheel.cluster.kit.TestSettings;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.message.ForwardMessages;
 import io.cartwheel.cluster.message.ForwardMessages.Forward;
@@ -48,7 +49,7 @@ class WriteBudgetTest {
       new CoordinatorCluster(
           3,
           3,
-          new CoordinatorSettings(
+          TestSettings.coordinator(
               1_000,
               300,
               150,
