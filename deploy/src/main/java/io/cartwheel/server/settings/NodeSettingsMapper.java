@@ -2,6 +2,7 @@ package io.cartwheel.server.settings;
 
 import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.node.NodeSettings;
+import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.transport.handshake.PeerSecurity;
 import io.cartwheel.cluster.version.BlockLayout;
@@ -12,13 +13,14 @@ import java.util.List;
 final class NodeSettingsMapper {
   private NodeSettingsMapper() {}
 
-  static NodeSettings map(Settings settings, long waitingBytes, PeerSecurity security) {
+  static NodeSettings map(
+      SettingValues settings, Keyspaces keyspaces, long waitingBytes, PeerSecurity security) {
     List<String> seeds = new ArrayList<>();
     settings.list("cluster.seeds").forEach(seed -> seeds.add(String.valueOf(seed)));
     return new NodeSettings(
         settings.text("cluster.name"),
         settings.number("cluster.partitions"),
-        settings.keyspaces(),
+        keyspaces,
         new NodeSettings.Self(
             new NodeName(settings.nodeName()),
             settings.text("node.rack"),

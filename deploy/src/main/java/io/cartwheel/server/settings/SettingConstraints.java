@@ -1,6 +1,7 @@
 package io.cartwheel.server.settings;
 
 import io.cartwheel.cluster.ring.KeyspaceCheck;
+import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.resp.command.OutputLimits;
 import io.cartwheel.resp.push.EventFilter;
@@ -15,10 +16,9 @@ final class SettingConstraints {
   /**
    * @throws UserError naming the first setting that breaks a constraint
    */
-  static void check(Settings settings) {
+  static void check(SettingValues settings, Keyspaces keyspaces) {
     String unfit =
-        KeyspaceCheck.ofEngine(
-            settings.keyspaces(), !settings.text("storage.engine").equals("memory"));
+        KeyspaceCheck.ofEngine(keyspaces, !settings.text("storage.engine").equals("memory"));
     if (unfit != null) {
       throw UserError.usage("setting cartwheel.storage.engine: " + unfit);
     }
@@ -36,7 +36,7 @@ final class SettingConstraints {
     }
   }
 
-  private static void checkTimeouts(Settings settings) {
+  private static void checkTimeouts(SettingValues settings) {
     if (settings.number("attempt-timeout") * 2L >= settings.number("request-timeout")) {
       throw settings.wrong(
           "attempt-timeout",
@@ -60,7 +60,7 @@ final class SettingConstraints {
     }
   }
 
-  private static void checkRedisSyntax(Settings settings) {
+  private static void checkRedisSyntax(SettingValues settings) {
     try {
       OutputLimits.DEFAULT.with(settings.text("client-output-buffer-limit"));
     } catch (IllegalArgumentException e) {
@@ -74,7 +74,7 @@ final class SettingConstraints {
     }
   }
 
-  private static void checkPorts(Settings settings) {
+  private static void checkPorts(SettingValues settings) {
     if (settings.mainPort() == 0) {
       throw settings.wrong("resp.port", "a whole number from 1 to 65535, or 0 if tls-port is set");
     }
@@ -104,7 +104,7 @@ final class SettingConstraints {
     }
   }
 
-  private static void checkAddresses(Settings settings) {
+  private static void checkAddresses(SettingValues settings) {
     for (String name :
         List.of(
             "resp.announce",

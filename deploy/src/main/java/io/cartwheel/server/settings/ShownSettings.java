@@ -10,7 +10,7 @@ import java.util.TreeMap;
 final class ShownSettings {
   private ShownSettings() {}
 
-  static Map<String, String> of(Settings settings, Keyspaces present) {
+  static Map<String, String> of(SettingValues settings, Keyspaces present, EngineChoice engines) {
     Map<String, String> shown = new TreeMap<>();
     for (Setting setting : SettingTable.ALL) {
       if (setting.kind() != Setting.Kind.SECRET) {
@@ -42,7 +42,7 @@ final class ShownSettings {
                   shown(k.fsync()))
               + k.options().suffix());
     }
-    shown.putAll(settings.engines().shown());
+    shown.putAll(engines.shown());
     return shown;
   }
 
