@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.collection;
 
 import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.version.ElementSieve;
 import io.cartwheel.cluster.version.Row;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -42,7 +43,8 @@ final class ChangedElements {
         break;
       }
       DiskNeeds.Content one =
-          needs.ofElement(id, Objects.requireNonNull(rows.get(id)).siftedBy(head.elements()));
+          needs.ofElement(
+              id, ElementSieve.sift(Objects.requireNonNull(rows.get(id)), head.elements()));
       most = one.compareTo(most) > 0 ? one : most;
     }
     return most;
@@ -52,7 +54,7 @@ final class ChangedElements {
   void forEach(Row head, Map<EntryId, Row> rows, BiConsumer<EntryId, Row> action) {
     changed.forEach(
         (id, isNew) -> {
-          Row row = Objects.requireNonNull(rows.get(id)).siftedBy(head.elements());
+          Row row = ElementSieve.sift(Objects.requireNonNull(rows.get(id)), head.elements());
           if (!row.isEmpty() && !(isNew && isPlainTombstone(row))) {
             action.accept(id, row);
           }

@@ -3,6 +3,7 @@ package io.cartwheel.cluster.collection;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.Row;
+import io.cartwheel.cluster.version.RowNews;
 import io.cartwheel.cluster.version.Sibling;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -39,7 +40,7 @@ public final class DiskNeeds {
    * not: they are written to remove its entries.
    */
   public static boolean addsData(EntryId id, Row after, Row before) {
-    return after.hasValueBeside(before)
+    return RowNews.hasValueBeside(after, before)
         && (id instanceof Key || !ElementKind.recordsRemovals(id.element()));
   }
 
@@ -83,7 +84,7 @@ public final class DiskNeeds {
   }
 
   Content ofElement(EntryId id, Row written) {
-    if (!written.hasValueBeside(Row.EMPTY)) {
+    if (!RowNews.hasValueBeside(written, Row.EMPTY)) {
       return Content.NO_VALUES;
     }
     return copies.contains(id) || !addsData(id, written, Row.EMPTY)
@@ -93,7 +94,7 @@ public final class DiskNeeds {
 
   /** A JSON document is one value, so a removal from it stores the rest again. */
   static Content ofHead(Row before, Row after) {
-    if (!after.hasValueBeside(before)) {
+    if (!RowNews.hasValueBeside(after, before)) {
       return Content.NO_VALUES;
     }
     return documentBytes(after) > 0 && documentBytes(after) < documentBytes(before)
@@ -109,7 +110,7 @@ public final class DiskNeeds {
 
   /** How much more a {@link Content#REMAINDER} takes than tombstones for what goes. */
   long extraBytes(Row before, Row after) {
-    return extraBytes + (after.hasValueBeside(before) ? documentBytes(after) : 0);
+    return extraBytes + (RowNews.hasValueBeside(after, before) ? documentBytes(after) : 0);
   }
 
   /** Whether the floor deletes old elements that only the transaction's rows bring back. */
@@ -128,7 +129,7 @@ public final class DiskNeeds {
   }
 
   private static boolean hasValue(Row head) {
-    return head.hasValueBeside(Row.EMPTY);
+    return RowNews.hasValueBeside(head, Row.EMPTY);
   }
 
   /** Whether the key gets the contents of another key, which the transaction deletes. */

@@ -8,6 +8,7 @@ import io.cartwheel.cluster.version.BlockString;
 import io.cartwheel.cluster.version.Deadlines;
 import io.cartwheel.cluster.version.Dot;
 import io.cartwheel.cluster.version.ElementContext;
+import io.cartwheel.cluster.version.ElementSieve;
 import io.cartwheel.cluster.version.HiddenValues;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Row;
@@ -74,7 +75,9 @@ public final class Draft {
     this.writer = new KeyWriter(stored, found, known, execution);
     // An element can arrive before its head, and then the other heads are not emptied.
     Row heads =
-        found.row().count() > 1 ? found.row().knowing(known).withoutEmptiedHeads() : found.row();
+        found.row().count() > 1
+            ? ElementSieve.withoutEmptiedHeads(found.row().knowing(known))
+            : found.row();
     Row row = Deadlines.imposedOn(heads, execution.nowMillis());
     execution.onRead(0, row.sizeBytes());
     this.edits = new Edits(stored, execution, writer::stamp);

@@ -6,6 +6,7 @@ import io.cartwheel.cluster.collection.tree.Item;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.version.Derivation;
 import io.cartwheel.cluster.version.ElementContext;
+import io.cartwheel.cluster.version.ElementSieve;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.cluster.version.StoredRow;
@@ -206,7 +207,7 @@ final class Edits {
   }
 
   private Row restOf(Row row) {
-    return isCleared ? row.discard(row.context()) : row.siftedBy(context);
+    return isCleared ? row.discard(row.context()) : ElementSieve.sift(row, context);
   }
 
   /** What is stored under these bytes; one that is to be overwritten must not be shown before. */

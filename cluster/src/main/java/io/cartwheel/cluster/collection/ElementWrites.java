@@ -3,6 +3,7 @@ package io.cartwheel.cluster.collection;
 import io.cartwheel.cluster.collection.StoredKey.Use;
 import io.cartwheel.cluster.version.Count;
 import io.cartwheel.cluster.version.Derivation;
+import io.cartwheel.cluster.version.ElementSieve;
 import io.cartwheel.cluster.version.FieldRenewals;
 import io.cartwheel.cluster.version.Frontier;
 import io.cartwheel.cluster.version.Row;
@@ -29,7 +30,7 @@ final class ElementWrites {
     // That holds also if this step has deleted the key, as the STORE commands do.
     Row last =
         edits.isCleared() && !known.isChanged()
-            ? known.stored().row().siftedBy(edits.context())
+            ? ElementSieve.sift(known.stored().row(), edits.context())
             : known.row();
     Count seen = element != null && last.hasTally() ? Element.countOf(known.kind(), last) : null;
     edits.edit(
@@ -65,7 +66,7 @@ final class ElementWrites {
         edits.isCleared()
             && !known.isChanged()
             && edits.execution().coordinator().isLinked()
-            && Element.isIn(known.stored().row().siftedBy(edits.context()));
+            && Element.isIn(ElementSieve.sift(known.stored().row(), edits.context()));
     if (wentWithKey
         || (recordsSource(edits, known.kind()) && FieldRenewals.mayHaveExpired(known.row()))) {
       put(edits, known, null);

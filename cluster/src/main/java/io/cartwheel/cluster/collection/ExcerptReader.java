@@ -9,6 +9,7 @@ import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.threshold.ClusterThreshold;
 import io.cartwheel.cluster.threshold.Threshold;
 import io.cartwheel.cluster.threshold.Thresholds;
+import io.cartwheel.cluster.version.ElementSieve;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.ArrayList;
@@ -167,7 +168,7 @@ public final class ExcerptReader {
     if (stored == null) {
       throw new CacheMiss();
     }
-    return stored.row().siftedBy(index.context());
+    return ElementSieve.sift(stored.row(), index.context());
   }
 
   /** Counts its size by the index, so that no more is loaded from the disk than will be sent. */

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.collection;
 
 import io.cartwheel.cluster.collection.tree.CacheMiss;
+import io.cartwheel.cluster.version.ElementSieve;
 import io.cartwheel.cluster.version.Row;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -43,7 +44,7 @@ final class IndexBacklog {
       if (changes.size() == most) {
         break;
       }
-      Row after = one.after().row().siftedBy(index.context());
+      Row after = ElementSieve.sift(one.after().row(), index.context());
       changes.add(new RowChange(one.id().element(), one.before().row(), after));
     }
     return changes;

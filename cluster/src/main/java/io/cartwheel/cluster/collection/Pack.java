@@ -3,6 +3,7 @@ package io.cartwheel.cluster.collection;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.ElementContext;
+import io.cartwheel.cluster.version.ElementSieve;
 import io.cartwheel.cluster.version.Frontier;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
@@ -32,7 +33,7 @@ public record Pack(StoredRow head, List<Entry> entries) {
     /** Whether nothing of the row lies below the floor. */
     public boolean isSiftedBy(ElementContext context) {
       return (context.floor().isEmpty() && row.row().count() < 2)
-          || row.row().siftedBy(context).equals(row.row());
+          || ElementSieve.sift(row.row(), context).equals(row.row());
     }
 
     /** Whether it is in the index. */
@@ -121,7 +122,9 @@ public record Pack(StoredRow head, List<Entry> entries) {
     for (int i = next.size() - 1; i >= 0; i--) {
       Entry entry = next.get(i);
       if (!entry.isSiftedBy(known)) {
-        put(next, new Entry(entry.name, new StoredRow(entry.row.row().siftedBy(known), null)));
+        put(
+            next,
+            new Entry(entry.name, new StoredRow(ElementSieve.sift(entry.row.row(), known), null)));
       }
     }
     return new Pack(nextHead, next);

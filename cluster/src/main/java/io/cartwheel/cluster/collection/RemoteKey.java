@@ -14,6 +14,7 @@ import io.cartwheel.cluster.version.BlockString;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.Dot;
 import io.cartwheel.cluster.version.DotAllocator;
+import io.cartwheel.cluster.version.ElementSieve;
 import io.cartwheel.cluster.version.Frontier;
 import io.cartwheel.cluster.version.Lifetimes;
 import io.cartwheel.cluster.version.Row;
@@ -207,7 +208,7 @@ public final class RemoteKey implements StoredKey {
     }
     for (EntryId id : ids) {
       StoredRow before = Objects.requireNonNull(find(id, Use.READ));
-      Row rest = before.row().siftedBy(index.context());
+      Row rest = ElementSieve.sift(before.row(), index.context());
       rows.put(id, rest);
       unindexed.add(new Draft.Made(id, before, new StoredRow(rest, null)));
     }

@@ -16,6 +16,7 @@ import io.cartwheel.cluster.shard.FanOut;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.version.Row;
+import io.cartwheel.cluster.version.RowNews;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -143,7 +144,7 @@ final class Victims {
             key,
             stored -> {
               Row row = stored.row();
-              if (!row.isEmpty() && !row.hasValueBeside(Row.EMPTY)) {
+              if (!row.isEmpty() && !RowNews.hasValueBeside(row, Row.EMPTY)) {
                 shard
                     .calls()
                     .tell(

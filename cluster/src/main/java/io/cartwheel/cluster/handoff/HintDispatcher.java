@@ -8,6 +8,7 @@ import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.LargeTransfers;
 import io.cartwheel.cluster.version.Row;
+import io.cartwheel.cluster.version.RowNews;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -232,7 +233,7 @@ final class HintDispatcher {
   private boolean lacksSpaceFor(Row row) {
     return ports.health().isDiskLow(target)
         && row.sizeBytes() > OFFERED_BYTES
-        && row.hasValueBeside(Row.EMPTY);
+        && RowNews.hasValueBeside(row, Row.EMPTY);
   }
 
   /** Reads the row again for each attempt, so that no queued row stays on the heap. */

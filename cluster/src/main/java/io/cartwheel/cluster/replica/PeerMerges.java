@@ -18,6 +18,7 @@ import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.Row;
+import io.cartwheel.cluster.version.RowNews;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.cluster.version.StringPatch;
@@ -92,7 +93,7 @@ final class PeerMerges {
             .anyMatch(
                 one ->
                     one.patch() != null
-                        || one.row().hasValueBeside(Row.EMPTY)
+                        || RowNews.hasValueBeside(one.row(), Row.EMPTY)
                         || !hints.table().isHeld(one.entry()));
   }
 
@@ -146,7 +147,7 @@ final class PeerMerges {
     @Override
     public boolean needsValues(StoredRow versions) {
       StringPatch patch = asked.rows().get(0).patch();
-      return !asked.row().supersedes(versions.row())
+      return !RowNews.supersedes(asked.row(), versions.row())
           || (patch != null && patch.baseIn(versions.row()) != null);
     }
 

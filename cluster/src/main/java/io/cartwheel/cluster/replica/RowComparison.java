@@ -7,6 +7,7 @@ import io.cartwheel.cluster.replica.rows.disk.RecordDecoder;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.version.Row;
+import io.cartwheel.cluster.version.RowNews;
 import io.cartwheel.storage.StorageIterator;
 import java.util.ArrayList;
 import java.util.List;
@@ -103,10 +104,10 @@ public record RowComparison(
         return;
       }
       Row theirs = asked.rows().get(next).row();
-      if (!theirs.includes(ours, nowMillis)) {
+      if (!RowNews.includes(theirs, ours, nowMillis)) {
         give(id, ours);
       }
-      if (!ours.includes(theirs, nowMillis)) {
+      if (!RowNews.includes(ours, theirs, nowMillis)) {
         wanted.add(id);
       }
       next++;

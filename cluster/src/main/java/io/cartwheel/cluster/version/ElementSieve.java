@@ -1,13 +1,18 @@
 package io.cartwheel.cluster.version;
 
 /**
- * Applies a collection's {@link ElementContext} to the rows of its elements and to its head: what a
- * delete has seen is hidden. {@link Row} states the contracts.
+ * Applies a collection's {@link ElementContext} to the rows of its elements and to its head, so
+ * that what a delete has seen is hidden.
  */
-final class ElementSieve {
+public final class ElementSieve {
   private ElementSieve() {}
 
-  static Row sift(Row row, ElementContext head) {
+  /**
+   * What is left of an element's row above a floor, without {@linkplain FieldRenewals void
+   * renewals}; the row itself if that is all. A row without siblings stays while it hides a write
+   * that the floor does not.
+   */
+  public static Row sift(Row row, ElementContext head) {
     Frontier floor = head.floor();
     Row standing = withoutVoid(row, floor);
     if (floor.isEmpty() || row.isEmpty()) {
@@ -34,11 +39,25 @@ final class ElementSieve {
     return hasRenewal ? row.without(one -> one.isVoidedBy(all)) : row;
   }
 
-  static Row withoutEmptiedHeads(Row row) {
+  /**
+   * The row as it is to be judged, not stored: without the heads of a collection whose elements a
+   * concurrent write has all deleted. Such a head has only changed the expiry, or removed elements.
+   */
+  public static Row withoutEmptiedHeads(Row row) {
     return row.count() > 1
             && !row.elements().written().isEmpty()
             && row.elements().floor().covers(row.elements().written())
         ? row.without(Sibling::isCollection)
         : row;
+  }
+
+  /**
+   * Whether a delete or a string has replaced a collection, of which elements may have survived.
+   */
+  public static boolean hasSparedElements(Row row) {
+    return row.count() == 1
+        && !row.sibling(0).isCollection()
+        && row.sibling(0).type() != Sibling.EMPTIED
+        && row.elements().hasWritesAfter(0);
   }
 }

@@ -101,7 +101,7 @@ public record Reading(
    *     is dead
    */
   public static Reading of(Row merged, boolean newest, long nowMillis) {
-    Row row = merged.withoutEmptiedHeads();
+    Row row = ElementSieve.withoutEmptiedHeads(merged);
     Row standing = newest ? CounterResets.resolved(row) : row;
     Reading reading = ofResolved(Derivations.resolved(standing), newest, nowMillis);
     if (!newest || merged.count() < 2 || !reading.exists()) {

@@ -152,7 +152,86 @@ public final class Row {
    * {@code other} brings nothing new, so callers may detect a change by identity.
    */
   public Row merge(Row other) {
-    return RowMerge.versions(this, other).knowing(elements).knowing(other.elements);
+    return mergeVersions(other).knowing(elements).knowing(other.elements);
+  }
+
+  private Row mergeVersions(Row other) {
+    if (other.isEmpty()) {
+      return this;
+    }
+    if (isEmpty() || isOvertakenBy(other)) {
+      return other;
+    }
+    Sibling[] kept = new Sibling[count() + other.count()];
+    int count = 0;
+    boolean isMine = true;
+    boolean isTheirs = true;
+    int mine = 0;
+    int theirs = 0;
+    while (mine < count() || theirs < other.count()) {
+      int order = order(mine, other, theirs);
+      if (order == 0) {
+        Sibling a = sibling(mine++);
+        Sibling b = other.sibling(theirs++);
+        int byForm = a.form().compareTo(b.form());
+        kept[count++] = byForm >= 0 ? a : b;
+        isMine &= byForm >= 0;
+        isTheirs &= byForm <= 0;
+      } else if (order < 0) {
+        Sibling a = sibling(mine++);
+        if (other.context.covers(a)) {
+          isMine = false;
+        } else {
+          kept[count++] = a;
+          isTheirs = false;
+        }
+      } else {
+        Sibling b = other.sibling(theirs++);
+        if (context.covers(b)) {
+          isTheirs = false;
+        } else {
+          kept[count++] = b;
+          isMine = false;
+        }
+      }
+    }
+    return merged(context.join(other.context), other, isMine, isTheirs, kept, count);
+  }
+
+  /**
+   * Whether the other row has one sibling that is news here, and knows everything that is known
+   * here: so it is with most merges.
+   */
+  // Identity is meant: join returns its own vector if the other brings nothing.
+  @SuppressWarnings("ReferenceEquality")
+  private boolean isOvertakenBy(Row other) {
+    return other.count() == 1
+        && !context.covers(other.sibling(0))
+        && other.context.join(context) == other.context;
+  }
+
+  /** One of the two rows if it equals the result, else a new one. */
+  // Identity is meant: join returns one of the two vectors if it equals the result.
+  @SuppressWarnings("ReferenceEquality")
+  private Row merged(
+      VersionVector joined,
+      Row other,
+      boolean isMine,
+      boolean isTheirs,
+      Sibling[] kept,
+      int count) {
+    if (isMine && joined == context) {
+      return this;
+    }
+    return isTheirs && joined == other.context ? other : of(joined, kept, count);
+  }
+
+  /** Compares the dots at two indexes; the end of a row comes after every dot. */
+  private int order(int mine, Row other, int theirs) {
+    if (mine == count()) {
+      return 1;
+    }
+    return theirs == other.count() ? -1 : sibling(mine).compareDots(other.sibling(theirs));
   }
 
   /** The row without the siblings that {@code past} covers, and with {@code past} known. */
@@ -176,34 +255,6 @@ public final class Row {
     return count == count() ? this : of(context, kept, count).knowing(elements);
   }
 
-  /**
-   * The row as it is to be judged, not stored: without the heads of a collection whose elements a
-   * concurrent write has all deleted. Such a head has only changed the expiry, or removed elements.
-   */
-  public Row withoutEmptiedHeads() {
-    return ElementSieve.withoutEmptiedHeads(this);
-  }
-
-  /**
-   * Whether a delete or a string has replaced a collection, of which elements may have survived.
-   */
-  public boolean hasSparedElements() {
-    return first != null
-        && more.length == 0
-        && !first.isCollection()
-        && first.type() != Sibling.EMPTIED
-        && elements.hasWritesAfter(0);
-  }
-
-  /**
-   * What is left of an element's row above a floor, without {@linkplain FieldRenewals void
-   * renewals}; this very object if that is all. A row without siblings stays while it hides a write
-   * that the floor does not.
-   */
-  public Row siftedBy(ElementContext head) {
-    return ElementSieve.sift(this, head);
-  }
-
   /** The row with one more sibling, whose dot nobody has seen. */
   public Row with(Sibling fresh) {
     VersionVector known = context.with(fresh);
@@ -221,14 +272,6 @@ public final class Row {
       all[i + 1] = sibling(i);
     }
     return of(known, all, all.length).knowing(elements);
-  }
-
-  /**
-   * Whether merging it into the other row changes that, and keeps none of its values. It must know
-   * more, and must not have stripped a sibling that the other may hold with its value.
-   */
-  public boolean supersedes(Row other) {
-    return RowMerge.supersedes(this, other);
   }
 
   /** Whether no value has been omitted, so that the row may be stored. */
@@ -290,17 +333,22 @@ public final class Row {
    * what it covers.
    */
   public boolean includes(Row other) {
-    return RowMerge.includes(this, other);
-  }
-
-  /** The same, if {@code other} also brings back no live value that is stripped here. */
-  public boolean includes(Row other, long nowMillis) {
-    return includes(other) && !lacksValueOf(other, nowMillis);
-  }
-
-  /** Whether {@code other} has a live value that is stripped here. */
-  public boolean lacksValueOf(Row other, long nowMillis) {
-    return RowMerge.lacksValueOf(this, other, nowMillis);
+    int mine = 0;
+    int theirs = 0;
+    while (mine < count() || theirs < other.count()) {
+      int order = order(mine, other, theirs);
+      boolean stays =
+          order == 0
+              || (order < 0
+                  ? !other.context.covers(sibling(mine))
+                  : context.covers(other.sibling(theirs)));
+      if (!stays) {
+        return false;
+      }
+      mine += order <= 0 ? 1 : 0;
+      theirs += order >= 0 ? 1 : 0;
+    }
+    return elements.covers(other.elements);
   }
 
   /**
@@ -325,21 +373,6 @@ public final class Row {
       }
     }
     return true;
-  }
-
-  /**
-   * Whether it holds the bytes of a value that {@code before} does not know of. The head of a
-   * collection does not count: it is also written to remove an element.
-   */
-  public boolean hasValueBeside(Row before) {
-    for (int i = 0; i < count(); i++) {
-      if (sibling(i).form() == Sibling.Form.VALUE
-          && !sibling(i).isCollection()
-          && !before.context.covers(sibling(i))) {
-        return true;
-      }
-    }
-    return false;
   }
 
   /** Whether any sibling has an expiry, so that the time matters to what the row shows. */

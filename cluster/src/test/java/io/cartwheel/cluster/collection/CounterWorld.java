@@ -13,6 +13,7 @@ import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.version.DotAllocator;
+import io.cartwheel.cluster.version.ElementSieve;
 import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.cluster.version.Row;
@@ -194,7 +195,7 @@ final class CounterWorld implements MillisClock {
     if (!made.isEmpty()) {
       StoredRow field = made.size() > 1 ? made.get(1).after() : states[at].field;
       StoredRow head = made.get(0).after();
-      Row swept = field.row().siftedBy(head.row().elements());
+      Row swept = ElementSieve.sift(field.row(), head.row().elements());
       states[at] = new State(head, new StoredRow(swept, null), states[at].heard.or(amount));
     }
   }

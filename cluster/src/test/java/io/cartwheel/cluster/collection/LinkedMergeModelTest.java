@@ -9,6 +9,7 @@ import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.kit.Tier;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.version.DotAllocator;
+import io.cartwheel.cluster.version.ElementSieve;
 import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.cluster.version.Row;
@@ -92,7 +93,7 @@ class LinkedMergeModelTest {
   private static State sifted(State state) {
     return new State(
         state.head(),
-        new StoredRow(state.field().row().siftedBy(state.head().row().elements()), null),
+        new StoredRow(ElementSieve.sift(state.field().row(), state.head().row().elements()), null),
         BigInteger.ZERO);
   }
 

@@ -10,6 +10,7 @@ import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.ByteWriter;
+import io.cartwheel.cluster.version.ElementSieve;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.LinkedHashMap;
@@ -60,7 +61,7 @@ final class ModelReplica implements StoredKey {
 
   /** An element's row, unless all of it is below the floor: the head then stands for it. */
   Tagged standing(EntryId id) {
-    return find(id, Use.READ).row().siftedBy(index.context()).isEmpty()
+    return ElementSieve.sift(find(id, Use.READ).row(), index.context()).isEmpty()
         ? Tagged.absent(id)
         : row(id);
   }
@@ -85,7 +86,7 @@ final class ModelReplica implements StoredKey {
     heard |= news.heard;
     Tagged before = row(news.id);
     if (news.id instanceof ElementId) {
-      Row sifted = after.row().siftedBy(index.context());
+      Row sifted = ElementSieve.sift(after.row(), index.context());
       index.tryFollow(List.of(new RowChange(news.id.element(), before.stored.row(), sifted)));
       rows.put(news.id, standing(news.id).with(new StoredRow(sifted, null), news));
       return;

@@ -13,6 +13,7 @@ import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.Keyspaces;
+import io.cartwheel.cluster.version.ElementSieve;
 import io.cartwheel.cluster.version.VersionVector;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -101,6 +102,6 @@ class DeleteDuringRepairTest extends OneCollection {
     cluster.silence(nodes.get(0).index);
     cluster.time.advanceMillis(8_000);
     write(1, Draft::delete);
-    assertFalse(nodes.get(1).row(KEY).hasSparedElements());
+    assertFalse(ElementSieve.hasSparedElements(nodes.get(1).row(KEY)));
   }
 }

@@ -15,6 +15,7 @@ import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.message.ForwardMessages.Write.Kind;
 import io.cartwheel.cluster.message.SiteMessages;
 import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.version.ElementSieve;
 import io.cartwheel.cluster.version.VersionVector;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -139,7 +140,7 @@ class SiteDeletesTest extends TwoSites {
   void largeKeyOnACurrentLink_isDeletedByItsFloorAlone() {
     fillAndKeepWriting();
     sites.write(west, "k", Draft::delete);
-    assertFalse(west.machine(0).row("k").hasSparedElements());
+    assertFalse(ElementSieve.hasSparedElements(west.machine(0).row("k")));
     sites.sync();
     sites.all.forEach(site -> assertEquals(0, size(site)));
   }
@@ -203,6 +204,6 @@ class SiteDeletesTest extends TwoSites {
     cut(east, west);
     pass(5_000);
     plain(TestUpdates.delete());
-    assertFalse(west.machine(0).row("k").hasSparedElements());
+    assertFalse(ElementSieve.hasSparedElements(west.machine(0).row("k")));
   }
 }

@@ -17,6 +17,7 @@ import io.cartwheel.cluster.node.SimulatedCluster.Machine;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.version.Row;
+import io.cartwheel.cluster.version.RowNews;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -265,7 +266,7 @@ final class SitesRun {
                     && ship.rows().stream()
                         .anyMatch(
                             row ->
-                                row.row().hasValueBeside(Row.EMPTY)
+                                RowNews.hasValueBeside(row.row(), Row.EMPTY)
                                     || (row.entry() instanceof Key
                                         && CARTS.contains(TestUpdates.text(row.entry().key())))),
                 "reading sends rows");

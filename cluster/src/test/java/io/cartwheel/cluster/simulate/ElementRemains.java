@@ -14,6 +14,7 @@ import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.ByteReader;
+import io.cartwheel.cluster.version.ElementSieve;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
 import java.nio.ByteBuffer;
@@ -119,7 +120,8 @@ final class ElementRemains {
     }
 
     String flaw(Replica first) {
-      if (rows.values().stream().anyMatch(row -> !row.siftedBy(head.elements()).equals(row))) {
+      if (rows.values().stream()
+          .anyMatch(row -> !ElementSieve.sift(row, head.elements()).equals(row))) {
         return "rows below its floor";
       }
       if (!live().equals(first.live())) {

@@ -15,6 +15,7 @@ import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.version.ElementContext;
+import io.cartwheel.cluster.version.ElementSieve;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.cluster.version.StoredRow;
@@ -140,7 +141,7 @@ final class SwapOracle implements RowListener {
     for (KeyedRow theirs : KeyedRow.of(swap)) {
       merged.merge(theirs.entry(), theirs.row(), Row::merge);
       ElementContext known = merged.get(key).elements();
-      merged.replaceAll((id, row) -> id instanceof Key ? row : row.siftedBy(known));
+      merged.replaceAll((id, row) -> id instanceof Key ? row : ElementSieve.sift(row, known));
     }
     merged.values().removeIf(Row::isEmpty);
     Map<EntryId, Row> swapped = rowsIn(Map.of(RowProbe.rowKey(key), swap.change().next().bytes()));

@@ -9,6 +9,7 @@ import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.version.Deadlines;
+import io.cartwheel.cluster.version.ElementSieve;
 import io.cartwheel.cluster.version.HeldExpiry;
 import io.cartwheel.cluster.version.MalformedException;
 import io.cartwheel.cluster.version.Reading;
@@ -95,7 +96,7 @@ final class KeyAssembler {
 
     OpenKey(Key key, Row stored) {
       this.key = key;
-      this.head = Deadlines.imposedOn(stored.withoutEmptiedHeads(), nowMillis);
+      this.head = Deadlines.imposedOn(ElementSieve.withoutEmptiedHeads(stored), nowMillis);
       List<Sibling> live = shown(head);
       this.collection = !live.isEmpty() && live.get(0).isCollection() ? live.get(0) : null;
       this.hasExpiredElements =
@@ -113,7 +114,8 @@ final class KeyAssembler {
         throw new MalformedException("an element of an unknown kind");
       }
       Element element =
-          DataTypes.collection(kind).merged(kind, id.element(), row.siftedBy(head.elements()));
+          DataTypes.collection(kind)
+              .merged(kind, id.element(), ElementSieve.sift(row, head.elements()));
       if (element == null
           || hasExpiredElements
           || (element.expiryMillis() != Sibling.NO_EXPIRY && element.expiryMillis() <= nowMillis)) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.cluster.message.TransactionMessages.Apply;
 import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.version.Row;
+import io.cartwheel.cluster.version.RowNews;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -126,7 +127,7 @@ class FullDiskRemovalsTest extends RemovalFixture {
         (from, to, message, arrives) -> {
           if (message instanceof Apply apply) {
             apply.slice().rows().stream()
-                .filter(row -> row.row().hasValueBeside(Row.EMPTY))
+                .filter(row -> RowNews.hasValueBeside(row.row(), Row.EMPTY))
                 .forEach(row -> valueBytes.addAndGet(row.sizeBytes()));
           }
         });

@@ -20,6 +20,7 @@ import io.cartwheel.cluster.version.ByteRange;
 import io.cartwheel.cluster.version.ErasedValues;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Row;
+import io.cartwheel.cluster.version.RowNews;
 import io.cartwheel.cluster.version.SlicedRow;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.Durability;
@@ -261,7 +262,8 @@ public final class GetOperation {
   private List<NodeName> repairable(RowQuorumRead gather, SlicedRow sliced, long nowMillis) {
     long youngestMillis = shard.hybrid().nowMillis() - shard.settings().requestTimeoutMillis();
     List<NodeName> stale = gather.answers().stale(nowMillis, youngestMillis);
-    return stale.isEmpty() || (sliced.values().isEmpty() && !sliced.row().hasValueBeside(Row.EMPTY))
+    return stale.isEmpty()
+            || (sliced.values().isEmpty() && !RowNews.hasValueBeside(sliced.row(), Row.EMPTY))
         ? stale
         : stale.stream().filter(replica -> !shard.health().isImpaired(replica)).toList();
   }

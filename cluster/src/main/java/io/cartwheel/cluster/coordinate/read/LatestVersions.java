@@ -5,6 +5,7 @@ import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.version.Row;
+import io.cartwheel.cluster.version.RowNews;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -60,7 +61,7 @@ final class LatestVersions {
       boolean holds =
           own.isEmpty()
               ? latest.getValue().liveCount(nowMillis) == 0
-              : own.includes(latest.getValue(), nowMillis);
+              : RowNews.includes(own, latest.getValue(), nowMillis);
       if (!holds && until.isAfter(latest.getKey())) {
         return false;
       }

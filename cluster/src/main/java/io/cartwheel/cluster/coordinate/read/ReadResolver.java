@@ -4,6 +4,7 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.version.Dot;
 import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.Row;
+import io.cartwheel.cluster.version.RowNews;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.cluster.version.VersionVector;
 import java.util.ArrayList;
@@ -156,7 +157,7 @@ final class ReadResolver {
     for (int i = 0; i < rows.length; i++) {
       if (rows[i] != null
           && tracker.isOwner(tracker.candidates().get(i))
-          && (!rows[i].sameDots(merged) || rows[i].lacksValueOf(merged, nowMillis))
+          && (!rows[i].sameDots(merged) || RowNews.lacksValueOf(rows[i], merged, nowMillis))
           && !(rows[i].isEmpty() && merged.liveCount(nowMillis) == 0)
           && HybridClock.millisOf(latestUnknownTo(rows[i].context())) <= youngestMillis) {
         stale.add(tracker.candidates().get(i));

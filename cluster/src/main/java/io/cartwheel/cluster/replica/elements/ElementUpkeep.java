@@ -5,6 +5,7 @@ import io.cartwheel.cluster.collection.ElementIndex;
 import io.cartwheel.cluster.collection.PackChange;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.shard.Ring;
+import io.cartwheel.cluster.version.ElementSieve;
 import io.cartwheel.cluster.version.Frontier;
 import io.cartwheel.cluster.version.Row;
 import java.util.function.Consumer;
@@ -162,7 +163,7 @@ public final class ElementUpkeep {
 
   /** The head of a key that is, or has been, a collection. */
   void onHeadStaged(Key key, Row head) {
-    if (head.count() > 1 || head.hasSparedElements()) {
+    if (head.count() > 1 || ElementSieve.hasSparedElements(head)) {
       onUnsettled(key);
     }
   }

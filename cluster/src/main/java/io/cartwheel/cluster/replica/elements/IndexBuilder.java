@@ -10,6 +10,7 @@ import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.StorageKey;
+import io.cartwheel.cluster.version.ElementSieve;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.RowCodec;
 import io.cartwheel.cluster.version.StoredRow;
@@ -49,7 +50,7 @@ public final class IndexBuilder {
   // Identity is meant: siftedBy returns the row itself if all stays.
   @SuppressWarnings("ReferenceEquality")
   public void add(EntryId element, Row stored) {
-    Row row = stored.siftedBy(index.context());
+    Row row = ElementSieve.sift(stored, index.context());
     if (row.isEmpty()) {
       writer.batch().delete(NodeStore.ROWS, StorageKey.bytesOf(element));
     } else if (row != stored) {

@@ -13,6 +13,7 @@ import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.shard.LocalElements;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ElementContext;
+import io.cartwheel.cluster.version.ElementSieve;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.WriteBatch;
@@ -246,7 +247,8 @@ final class OpenKey {
     List<RowChange> rows = new ArrayList<>(some.size());
     for (Change change : some) {
       rows.add(
-          new RowChange(change.id.element(), change.indexed, change.now.row().siftedBy(context)));
+          new RowChange(
+              change.id.element(), change.indexed, ElementSieve.sift(change.now.row(), context)));
     }
     boolean hasFollowed = known.tryFollow(rows);
     for (Change change : some) {
@@ -261,7 +263,7 @@ final class OpenKey {
   /** Removes from an element's current row what is below a floor. */
   @SuppressWarnings("ReferenceEquality") // siftedBy returns the row itself if all stays.
   void sift(EntryId id, StoredRow stored, ElementContext by) {
-    Row rest = stored.row().siftedBy(by);
+    Row rest = ElementSieve.sift(stored.row(), by);
     if (rest != stored.row()) {
       isSifting = true;
       ports.rows().stage(id, stored, rest.isEmpty() ? StoredRow.ABSENT : new StoredRow(rest, null));

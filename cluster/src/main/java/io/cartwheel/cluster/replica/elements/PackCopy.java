@@ -16,6 +16,7 @@ import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.shard.LocalElements;
 import io.cartwheel.cluster.shard.Ring;
+import io.cartwheel.cluster.version.RowNews;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.Durability;
 import java.util.List;
@@ -111,7 +112,7 @@ final class PackCopy implements LocalElements.Copy {
   public boolean knows(ReadMessages.ElementsChecked answer) {
     Pack pack = record().pack();
     long nowMillis = packs.ports.shard().hybrid().expiry().nowMillis();
-    return pack.head().row().includes(answer.head(), nowMillis)
+    return RowNews.includes(pack.head().row(), answer.head(), nowMillis)
         && pack.digest() == answer.state().digest();
   }
 

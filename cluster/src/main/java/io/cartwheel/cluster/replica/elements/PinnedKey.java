@@ -15,6 +15,7 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.LocalElements;
 import io.cartwheel.cluster.version.Frontier;
 import io.cartwheel.cluster.version.Row;
+import io.cartwheel.cluster.version.RowNews;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.Durability;
@@ -302,7 +303,7 @@ final class PinnedKey implements LocalElements.Held {
       throw new CacheMiss();
     }
     long nowMillis = head.row().mayExpire() ? open.ports.shard().hybrid().expiry().nowMillis() : 0;
-    return head.row().includes(answer.head(), nowMillis)
+    return RowNews.includes(head.row(), answer.head(), nowMillis)
         && peers.knows(peer, answer.state(), index());
   }
 

@@ -22,6 +22,7 @@ import io.cartwheel.cluster.shard.CallGroup;
 import io.cartwheel.cluster.shard.Question;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.version.Row;
+import io.cartwheel.cluster.version.RowNews;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -147,7 +148,8 @@ final class RangeSync {
                     if (calls.isClosed()) {
                       return;
                     }
-                    if (!own.row().includes(checked.head(), shard.hybrid().expiry().nowMillis())) {
+                    if (!RowNews.includes(
+                        own.row(), checked.head(), shard.hybrid().expiry().nowMillis())) {
                       tasks.push(() -> read(open.key));
                     }
                     if (owners.include(peer)
@@ -284,7 +286,8 @@ final class RangeSync {
   }
 
   private StoredRow merge(EntryId entry, StoredRow own, Row theirs, long askedMillis) {
-    if (calls.isClosed() || own.row().includes(theirs, shard.hybrid().expiry().nowMillis())) {
+    if (calls.isClosed()
+        || RowNews.includes(own.row(), theirs, shard.hybrid().expiry().nowMillis())) {
       return own;
     }
     if (!theirs.isWhole()

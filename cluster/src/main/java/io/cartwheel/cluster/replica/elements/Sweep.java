@@ -6,6 +6,7 @@ import io.cartwheel.cluster.replica.rows.RowWalk;
 import io.cartwheel.cluster.replica.rows.Walker;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.version.ElementContext;
+import io.cartwheel.cluster.version.ElementSieve;
 import io.cartwheel.storage.Durability;
 import io.cartwheel.storage.StorageIterator;
 import java.nio.ByteBuffer;
@@ -156,7 +157,8 @@ final class Sweep {
     read(
         done -> {
           open.listen(staged::add);
-          Slice.read(open, from, Items.END, row -> !row.siftedBy(context).equals(row), done);
+          Slice.read(
+              open, from, Items.END, row -> !ElementSieve.sift(row, context).equals(row), done);
         },
         Slice::rowsRead,
         slice -> sift(slice, staged));

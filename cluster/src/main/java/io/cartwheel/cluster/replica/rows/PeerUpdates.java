@@ -12,6 +12,7 @@ import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.version.Row;
+import io.cartwheel.cluster.version.RowNews;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.cluster.version.StringPatch;
@@ -210,7 +211,7 @@ public final class PeerUpdates {
   }
 
   private static boolean overwrites(KeyedRow theirs, Row ours) {
-    return theirs.patch() == null && theirs.row().supersedes(ours);
+    return theirs.patch() == null && RowNews.supersedes(theirs.row(), ours);
   }
 
   /**

@@ -14,6 +14,7 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.TransactionStorage;
 import io.cartwheel.cluster.version.Row;
+import io.cartwheel.cluster.version.RowNews;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.Durability;
@@ -141,7 +142,7 @@ final class SliceMerger {
           return ours;
         }
         merged.add(ours.get(i).merge(theirs));
-        lacksSpace |= isDiskLow && merged.get(i).row().hasValueBeside(ours.get(i).row());
+        lacksSpace |= isDiskLow && RowNews.hasValueBeside(merged.get(i).row(), ours.get(i).row());
       }
       if (lacksSpace) {
         return ours;

@@ -20,6 +20,7 @@ import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.version.Lifetimes;
 import io.cartwheel.cluster.version.RequestId;
+import io.cartwheel.cluster.version.RowNews;
 import io.cartwheel.cluster.version.Sibling;
 import java.util.ArrayList;
 import java.util.List;
@@ -245,6 +246,6 @@ final class CollectionExecutor extends CollectionOperation<PendingWrite> {
   private boolean takesSpace(Draft.Made one) {
     return shard.ring().isActive(Feature.REMOVALS_ON_LOW_DISKS)
         ? DiskNeeds.addsData(one.id(), one.after().row(), one.before().row())
-        : one.after().row().hasValueBeside(one.before().row());
+        : RowNews.hasValueBeside(one.after().row(), one.before().row());
   }
 }

@@ -6,6 +6,7 @@ import io.cartwheel.cluster.request.Trait;
 import io.cartwheel.cluster.request.Traits;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.request.WorkingSet;
+import io.cartwheel.cluster.version.ElementSieve;
 import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
@@ -55,7 +56,7 @@ record MaintenanceUpdate(Scope scope, long stableMillis) implements Update<byte[
       key.settle();
     }
 
-    boolean mayHaveWork = !key.isSettled() || key.storedHead().hasSparedElements();
+    boolean mayHaveWork = !key.isSettled() || ElementSieve.hasSparedElements(key.storedHead());
     return new byte[isEarly && scope != Scope.FOREIGN_HEAD && mayHaveWork ? 1 : 0];
   }
 

@@ -16,6 +16,7 @@ import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.shard.LinkedSites;
 import io.cartwheel.cluster.version.DotAllocator;
 import io.cartwheel.cluster.version.ElementContext;
+import io.cartwheel.cluster.version.ElementSieve;
 import io.cartwheel.cluster.version.Frontier;
 import io.cartwheel.cluster.version.HiddenValues;
 import io.cartwheel.cluster.version.HybridClock;
@@ -220,7 +221,7 @@ final class WriteVersioner {
   /** Whether it deletes elements of which the head alone cannot tell that they have been seen. */
   private boolean needsElements(Write write, WorkingSet changes) {
     for (int k = 0; k < stored.length; k++) {
-      if ((changes.deletesHidden(k) && known[k].hasSparedElements())
+      if ((changes.deletesHidden(k) && ElementSieve.hasSparedElements(known[k]))
           || (known[k].elements().hasWritesAfter(completeTime(k))
               && changes.overwrites(k)
               // A token can leave a string beside the new value, which a draft would overwrite.

@@ -17,6 +17,7 @@ import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.QuorumPolicy;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.version.Row;
+import io.cartwheel.cluster.version.RowNews;
 import io.cartwheel.cluster.version.StringPatch;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,7 +92,7 @@ public final class Mutation {
   /** Adds the write of a pack, which must be all that the step has changed. */
   public void add(KeyReplicas key, PackSwap swap) {
     PackChange change = swap.change();
-    hasNewValue = change.next().head().row().hasValueBeside(change.headBefore().row());
+    hasNewValue = RowNews.hasValueBeside(change.next().head().row(), change.headBefore().row());
     for (Draft.Made element : change.requireElements()) {
       hasNewValue |=
           DiskNeeds.addsData(element.id(), element.after().row(), element.before().row());
