@@ -1,6 +1,5 @@
 package io.cartwheel.server;
 
-import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.ring.ClusterLimits;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
@@ -58,19 +57,6 @@ final class NodeConfig implements ServerConfig {
 
   /** The events that CONFIG REWRITE has last saved; null if it has saved none. */
   private volatile @Nullable String savedEvents;
-
-  NodeConfig(Settings settings) {
-    this(settings, null, Integer.MAX_VALUE);
-  }
-
-  NodeConfig(Settings settings, @Nullable Path file, int clientLimit) {
-    this(
-        settings,
-        file,
-        clientLimit,
-        new NodeSecurity(settings, new MetricRegistry()),
-        settings::keyspaces);
-  }
 
   /**
    * @param file where CONFIG REWRITE writes; null if the settings come from no file

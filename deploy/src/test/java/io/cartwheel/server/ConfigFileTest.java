@@ -49,7 +49,7 @@ class ConfigFileTest {
         IOException.class, () -> ConfigFile.rewrite(properties, Map.of("requirepass", "a")));
 
     Path file = Files.createFile(directory.resolve("a.conf"));
-    NodeConfig config = new NodeConfig(new Settings(Map.of()), file, Integer.MAX_VALUE);
+    NodeConfig config = NodeConfigs.of(new Settings(Map.of()), file, Integer.MAX_VALUE);
     config.set(Map.of("requirepass", "\u00ff"));
     assertTrue(config.rewrite().contains("not UTF-8"));
     assertEquals("", Files.readString(file));

@@ -48,7 +48,7 @@ class FileBudgetTest {
 
   @Test
   void maxClients_isLoweredToFit_andCannotBeRaisedBeyond() {
-    NodeConfig config = new NodeConfig(settings, null, 400);
+    NodeConfig config = NodeConfigs.of(settings, null, 400);
     assertEquals(400, config.maxClients());
     assertEquals("400", config.all().get("maxclients"));
     assertTrue(config.set(Map.of("maxclients", "401")).reason().endsWith("try with 400"));

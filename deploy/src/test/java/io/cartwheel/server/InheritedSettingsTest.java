@@ -31,7 +31,7 @@ class InheritedSettingsTest {
 
   @Test
   void membersThatDiffer_giveTheUnionOfEvents_andTheMostCommonValidValue() {
-    NodeConfig config = new NodeConfig(plain);
+    NodeConfig config = NodeConfigs.of(plain);
 
     config.inherit(
         List.of(
@@ -49,7 +49,7 @@ class InheritedSettingsTest {
   void everyInheritedSetting_isOfferedInAFormThatAGatewayTakes() {
     Settings member = new Settings(Map.of());
     Map<String, String> offered = new TreeMap<>(member.shared(true).clusterWide());
-    offered.putAll(new NodeConfig(member).inheritable());
+    offered.putAll(NodeConfigs.of(member).inheritable());
 
     InheritedSettings inherited = new InheritedSettings(plain).from(List.of(offered), 1 << 30);
 
@@ -60,7 +60,7 @@ class InheritedSettingsTest {
   @Test
   void ownSettings_win_andOnlyTheyAreSaved(@TempDir Path directory) throws IOException {
     Path file = Files.createFile(directory.resolve("gateway.conf"));
-    NodeConfig config = new NodeConfig(plain.with("databases", "16"), file, 100);
+    NodeConfig config = NodeConfigs.of(plain.with("databases", "16"), file, 100);
     assertNull(config.set(Map.of(EVENTS, "Kg")));
 
     config.inherit(List.of(Map.of(EVENTS, "xE", "databases", "4", "busy-reply-threshold", "70")));
@@ -76,8 +76,8 @@ class InheritedSettingsTest {
 
   @Test
   void announcedVersion_followsTheMembers_andMustBeThreeNumbers() {
-    NodeConfig member = new NodeConfig(new Settings(Map.of()));
-    NodeConfig gateway = new NodeConfig(plain);
+    NodeConfig member = NodeConfigs.of(new Settings(Map.of()));
+    NodeConfig gateway = NodeConfigs.of(plain);
     assertEquals("7.4.0", gateway.redisVersion());
 
     for (String wrong : List.of("8", "8.2", "8.2.x", "8.256.0", "8.2.0\r\nrole:slave", "")) {

@@ -89,9 +89,7 @@ public interface Network {
     List<String> refusals();
 
     /** The nodes that have lately called this one, and were refused. From any thread. */
-    default List<RefusedPeer> refusedPeers() {
-      return List.of();
-    }
+    List<RefusedPeer> refusedPeers();
 
     /**
      * Nanoseconds since anything was received from the peer, on any connection; {@link

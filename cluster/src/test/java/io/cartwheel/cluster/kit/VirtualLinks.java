@@ -10,6 +10,7 @@ import io.cartwheel.cluster.message.MessageCodec;
 import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.RefusedPeer;
 import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.transport.Network;
 import io.cartwheel.cluster.transport.Transport;
@@ -415,5 +416,10 @@ final class VirtualLinks implements Network.Links {
   @Override
   public @Nullable String observedAddress(NodeName peer) {
     return null;
+  }
+
+  @Override
+  public List<RefusedPeer> refusedPeers() {
+    return List.of();
   }
 }

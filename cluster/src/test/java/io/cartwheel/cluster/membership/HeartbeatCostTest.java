@@ -20,6 +20,7 @@ import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.Planner;
+import io.cartwheel.cluster.ring.RefusedPeer;
 import io.cartwheel.cluster.ring.SharedSettings;
 import io.cartwheel.cluster.transport.Network;
 import io.cartwheel.cluster.version.HybridClock;
@@ -194,6 +195,11 @@ class HeartbeatCostTest {
     @Override
     public @Nullable String observedAddress(NodeName peer) {
       return null;
+    }
+
+    @Override
+    public List<RefusedPeer> refusedPeers() {
+      return List.of();
     }
   }
 }

@@ -6,6 +6,7 @@ import static io.cartwheel.cluster.transport.tls.TestAuthority.OURS;
 import io.cartwheel.cluster.format.NodeVersions;
 import io.cartwheel.cluster.kit.PlainPeers;
 import io.cartwheel.cluster.ring.ClusterIdentity;
+import io.cartwheel.cluster.ring.RefusedPeer;
 import io.cartwheel.cluster.transport.frame.Frames;
 import io.cartwheel.cluster.transport.frame.PeerChannel;
 import io.cartwheel.cluster.transport.handshake.AcceptorHandshake;
@@ -159,6 +160,9 @@ public final class HandshakeFuzzer {
     public void onIntroduced() {
       throw admitted();
     }
+
+    @Override
+    public void onLockedOut(RefusedPeer peer) {}
 
     private static AssertionError admitted() {
       return new AssertionError("admitted without the secret");

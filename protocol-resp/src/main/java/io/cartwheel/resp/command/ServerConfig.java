@@ -20,9 +20,7 @@ public interface ServerConfig {
   boolean knows(String name);
 
   /** Whether {@link #set} waits for files or peers with this setting, which a loop must not. */
-  default boolean isSlowToSet(String name) {
-    return false;
-  }
+  boolean isSlowToSet(String name);
 
   /**
    * Why a known setting cannot be given this value while the node runs; null if it can, or if it
@@ -148,9 +146,7 @@ public interface ServerConfig {
   boolean hasUnsavedSecret();
 
   /** Fields of INFO that tell which credentials and seeds the node has, but reveal no secret. */
-  default Map<String, String> setupFields() {
-    return Map.of();
-  }
+  Map<String, String> setupFields();
 
   /** After this long without a command a connection is closed; 0 for never. */
   long idleTimeoutMillis();

@@ -239,4 +239,14 @@ public class FakeConfig implements ServerConfig {
   public EventFilter keyspaceEvents() {
     return keyspaceEvents;
   }
+
+  @Override
+  public boolean isSlowToSet(String name) {
+    return false;
+  }
+
+  @Override
+  public Map<String, String> setupFields() {
+    return Map.of();
+  }
 }

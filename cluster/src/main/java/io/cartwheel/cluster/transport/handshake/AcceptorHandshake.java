@@ -30,7 +30,7 @@ public final class AcceptorHandshake implements PeerChannel.Conversation {
     void onRefused(String line);
 
     /** Follows {@link #onRefused}, unless the caller does not speak the peers' protocol. */
-    default void onLockedOut(RefusedPeer peer) {}
+    void onLockedOut(RefusedPeer peer);
 
     /** The handshake is over, however it went; called once. */
     void onEnded();

@@ -8,6 +8,7 @@ import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.RefusedPeer;
 import io.cartwheel.cluster.transport.Network;
 import java.util.List;
 import java.util.Set;
@@ -121,5 +122,10 @@ class DialledAddressesTest {
 
     @Override
     public void close() {}
+
+    @Override
+    public List<RefusedPeer> refusedPeers() {
+      return List.of();
+    }
   }
 }

@@ -1,0 +1,26 @@
+package io.cartwheel.server;
+
+import com.codahale.metrics.MetricRegistry;
+import io.cartwheel.server.settings.Settings;
+import java.nio.file.Path;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Makes the live settings of a node that does not run. */
+@NullMarked
+final class NodeConfigs {
+  private NodeConfigs() {}
+
+  static NodeConfig of(Settings settings) {
+    return of(settings, null, Integer.MAX_VALUE);
+  }
+
+  static NodeConfig of(Settings settings, @Nullable Path file, int clientLimit) {
+    return new NodeConfig(
+        settings,
+        file,
+        clientLimit,
+        new NodeSecurity(settings, new MetricRegistry()),
+        settings::keyspaces);
+  }
+}
