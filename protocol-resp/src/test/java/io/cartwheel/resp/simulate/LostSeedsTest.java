@@ -15,9 +15,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 @NullMarked
 @Tag("slow")
 class LostSeedsTest extends ScalingFixture {
+  @Test
+  void memberWhoseSeedsHaveLeft_refillsFromThoseWhoDialIt() {
+    refillWithoutSeeds(0);
+  }
+
   @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2, 3})
-  void memberWhoseSeedsHaveLeft_refillsFromThoseWhoDialIt(int seed) {
+  @ValueSource(ints = {1, 2, 3})
+  void thatRefill_outlastsAPowerLossAtAnyStep(int seed) {
+    refillWithoutSeeds(seed);
+  }
+
+  private void refillWithoutSeeds(int seed) {
     startWith(seed, 6);
     range(0, 3).forEach(node -> at(node).expect("RING RETIRE", "+OK"));
     awaitMembers(3, 6);
@@ -50,10 +59,32 @@ class LostSeedsTest extends ScalingFixture {
     assertReturnTo(clusterId);
   }
 
-  /** Only the handshake gets through: each message of the other members is lost. */
-  @ParameterizedTest
-  @ValueSource(ints = {0, 2})
-  void oneSeedThatWasDialled_keepsAllFromFounding(int index) {
+  @Test
+  void dialledFounder_foundsNoRing() {
+    dialOnly(0);
+  }
+
+  @Test
+  void dialledSeed_keepsTheFounderFromFounding() {
+    dialOnly(2);
+  }
+
+  @Test
+  void strangerThatCouldFound_isWaitedFor() {
+    prepareSix(1, 3, true);
+    range(0, 3).forEach(node -> node.firstSeed = 1);
+    startNodes(1, 3);
+    pass(2_000);
+
+    member(0).start();
+    pass(3_000);
+
+    assertFalse(member(1).isServing());
+    awaitMembers(0, 3);
+  }
+
+  /** Only the handshakes get through to this seed: each message of the other members is lost. */
+  private void dialOnly(int index) {
     long clusterId = emptyTheSeeds(false);
     SimulatedNode dialled = member(index);
     separate(range(0, 3).stream().filter(seed -> seed != dialled).toList());

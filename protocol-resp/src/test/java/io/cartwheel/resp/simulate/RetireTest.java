@@ -42,9 +42,8 @@ class RetireTest extends ScalingFixture {
     range(3, 6).forEach(node -> node.admin().retire(refusal -> assertEquals(null, refusal)));
     awaitMembers(0, 3);
     simulation.network.heal();
-    pass(PATIENCE_MILLIS);
+    pass(3_000);
 
-    assertEquals(3, membersAt(member(0)).size(), "a node stays outside until it restarts");
     range(3, 6).forEach(SimulatedNode::kill);
     assertKeysAt(member(0));
     startNodes(3, 6);
@@ -94,6 +93,16 @@ class RetireTest extends ScalingFixture {
     startWith(1, 3);
 
     at(member(2)).expect("RING RETIRE", "-ERR 2 members would remain for 3 copies");
+  }
+
+  @Test
+  void nodeThatHasLeft_staysOutsideUntilItRestarts() {
+    startWith(1, 4);
+    retireFourth();
+
+    pass(PATIENCE_MILLIS);
+
+    assertEquals(Status.GONE, statusAt(member(0), member(3)));
   }
 
   @Test

@@ -106,6 +106,9 @@ final class SimulatedNode implements LastingFault.Host {
   /** Before the first start. */
   int partitions = PARTITIONS;
 
+  /** The founders before this one are not among its seeds; for its next start. */
+  int firstSeed;
+
   /** Sets {@code cluster.auto-join}, from its next start on. */
   boolean autoJoins;
 
@@ -465,7 +468,7 @@ final class SimulatedNode implements LastingFault.Host {
   }
 
   private NodeSettings settings() {
-    List<String> seeds = IntStream.range(0, founders).mapToObj(this::address).toList();
+    List<String> seeds = IntStream.range(firstSeed, founders).mapToObj(this::address).toList();
     return new NodeSettings(
         "simulated",
         partitions,
