@@ -64,6 +64,7 @@ final class NettyCluster implements AutoCloseable {
 
   NodeSettings.Timeouts timeouts = TestSettings.TIMEOUTS;
   Map<String, String> engineSettings = Map.of();
+  List<String> seeds;
 
   /**
    * @param directory for the disks
@@ -71,6 +72,7 @@ final class NettyCluster implements AutoCloseable {
   NettyCluster(Path directory) throws IOException {
     this.directory = directory;
     this.addresses = freeAddresses();
+    this.seeds = addresses;
   }
 
   private static List<String> freeAddresses() throws IOException {
@@ -115,7 +117,7 @@ final class NettyCluster implements AutoCloseable {
                     Member.TlsAddresses.NONE,
                     MachineIdentity.UNKNOWN),
                 new NodeSettings.Peering(
-                    List.of("127.0.0.1"), port(i), addresses, false, PlainPeers.security(secret)),
+                    List.of("127.0.0.1"), port(i), seeds, false, PlainPeers.security(secret)),
                 timeouts,
                 limits,
                 TestSettings.REPAIR),

@@ -17,6 +17,7 @@ import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.storage.SalvageFiles;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
@@ -25,11 +26,14 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whole nodes on real sockets, threads and RocksDB, in one process. */
 @Tag("slow")
@@ -206,6 +210,27 @@ class NettyNodeTest {
 
   private static String sorted(String a, String b) {
     return a.compareTo(b) < 0 ? a + ", " + b : b + ", " + a;
+  }
+
+  /** The first node dials the lanes of its links, and the last one accepts them. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, NODES - 1})
+  void emptiedNodeWhoseSeedsAreGone_learnsVersionAndRingFromItsCallers(int emptied)
+      throws IOException {
+    cluster.startAll();
+    NettyCluster.await(
+        () -> Stream.of(cluster.nodes).allMatch(node -> node.ring().state().isReady()), "version");
+    set(1, "k", "v");
+    cluster.stop(emptied);
+    SalvageFiles.deleteTree(directory.resolve("n" + emptied));
+
+    try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      cluster.seeds = List.of("127.0.0.1:" + silent.getLocalPort());
+      cluster.start(emptied);
+
+      NettyCluster.await(() -> cluster.get(emptied, "k").failure() == null, "ring");
+    }
+    assertEquals(cluster.nodes[1].ring().clusterId(), cluster.nodes[emptied].ring().clusterId());
   }
 
   @Test
