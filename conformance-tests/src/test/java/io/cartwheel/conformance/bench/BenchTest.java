@@ -278,7 +278,11 @@ class BenchTest {
 
   @Test
   void growth_countsThePacketsOfEachSizeAndLevel() throws Exception {
-    Ended ended = run("--only growth --keys 300 --warm-up 0.1" + briefly());
+    // A second spans several heartbeats, so the idle packets can be subtracted.
+    Ended ended =
+        run(
+            "--only growth --keys 300 --warm-up 0.1 --seconds 1 --rounds 1 --out "
+                + directory.resolve("out"));
 
     assertHasRows(ended, "SET", "GET", "HSET", "two-key script", "3 members", "6 members");
     assertHasRows(ended, "3 members, 3 times the loops", "eventual, 50 clients");
