@@ -66,6 +66,7 @@
     <re2j.version>1.8</re2j.version>
     <selenium.version>4.55.0</selenium.version>
     <snakeyaml.version>2.6</snakeyaml.version>
+    <kubernetes-client.version>25.0.0</kubernetes-client.version>
     <redisson.version>4.8.0</redisson.version>
     <spring-data-redis.version>4.2.0</spring-data-redis.version>
     <spring-session.version>4.2.0</spring-session.version>
@@ -139,6 +140,7 @@
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j.version}</version></dependency>
       <dependency><groupId>org.seleniumhq.selenium</groupId><artifactId>selenium-chrome-driver</artifactId><version>${selenium.version}</version></dependency>
       <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId><version>${snakeyaml.version}</version></dependency>
+      <dependency><groupId>io.kubernetes</groupId><artifactId>client-java-api</artifactId><version>${kubernetes-client.version}</version></dependency>
       <dependency><groupId>org.redisson</groupId><artifactId>redisson</artifactId><version>${redisson.version}</version></dependency>
       <dependency><groupId>org.springframework.data</groupId><artifactId>spring-data-redis</artifactId><version>${spring-data-redis.version}</version></dependency>
       <dependency><groupId>org.springframework.session</groupId><artifactId>spring-session-data-redis</artifactId><version>${spring-session.version}</version></dependency>

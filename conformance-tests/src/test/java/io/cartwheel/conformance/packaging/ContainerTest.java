@@ -77,6 +77,14 @@ class ContainerTest {
     assertTrue(version.startsWith("cartwheel "), version);
   }
 
+  @Test
+  void server_startsWithTheClassArchive() throws Exception {
+    Map<String, String> environment = Map.of("CARTWHEEL_JAVA_OPTS", "-Xlog:class+load");
+    containers
+        .start(single(environment, Map.of(), List.of("server", "--help")))
+        .awaitOutput("io.cartwheel.server.Main source: shared objects file");
+  }
+
   @ParameterizedTest
   @CsvSource({
     "memory.max, 4294967296, '', -XX:MaxHeapSize=2147483648",
@@ -152,6 +160,7 @@ class ContainerTest {
 
     Await.until("the gateway is ready", WAIT_MILLIS, () -> probe(name, gateway, "readinessProbe"));
     assertRecommendedSetup(name, set.podName(0));
+    assertTrue(containers.stop(name).endsWith("stopped"));
   }
 
   private void assertRecommendedSetup(String gateway, String member) throws Exception {
@@ -241,13 +250,11 @@ class ContainerTest {
     assertEquals("book,lamp,pen", redis("cartwheel-2", "GET basket"));
 
     awaitProbe(set, 3, "livenessProbe");
-    assertFalse(probe(set, 3, "readinessProbe"), "ready before it has joined");
-    Await.until(
-        "the new pod is known",
-        WAIT_MILLIS,
-        () -> redis("cartwheel-0", "RING JOIN cartwheel-3").equals("OK"));
-    Job.run(containers.exec("cartwheel-0", List.of("cartwheel", "ring", "--wait", "commit")));
     awaitMembers(set, 4);
+    Await.until(
+        "the new pod has its data",
+        WAIT_MILLIS,
+        () -> redis("cartwheel-0", "RING OKTOSTOP").equals("OK"));
     assertEquals("yes", redis("cartwheel-3", "GET missed"));
 
     Job.run(containers.exec("cartwheel-0", List.of("cartwheel", "ring", "leave", "cartwheel-3")));

@@ -1,5 +1,7 @@
 package io.cartwheel.conformance.packaging;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.cartwheel.conformance.packaging.Chroot.Context;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -80,12 +82,13 @@ final class Containers implements AutoCloseable {
     return container.host.enter(image.chroot().command(context(container.spec), program));
   }
 
-  /** Sends SIGTERM, and returns the log. */
+  /** Sends SIGTERM, after which a container must exit with 0, and returns the log. */
   String stop(String hostname) throws Exception {
     Job job = running.get(hostname).job;
-    job.terminate();
+    int code = job.terminate();
     String log = job.output();
     kill(hostname);
+    assertEquals(0, code, log);
     return log;
   }
 

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 
 /** A part of a YAML document, whose own parts are found by paths such as {@code spec.ports}. */
@@ -19,10 +20,18 @@ record Manifest(JsonElement tree) {
   }
 
   static List<Manifest> read(Path file) throws IOException {
+    return parse(Files.readString(file));
+  }
+
+  static List<Manifest> parse(String yaml) {
+    LoaderOptions options = new LoaderOptions();
+    options.setAllowDuplicateKeys(false);
     List<Manifest> documents = new ArrayList<>();
-    new Yaml()
-        .loadAll(Files.readString(file))
-        .forEach(document -> documents.add(new Manifest(new Gson().toJsonTree(document))));
+    for (Object document : new Yaml(options).loadAll(yaml)) {
+      if (document != null) {
+        documents.add(new Manifest(new Gson().toJsonTree(document)));
+      }
+    }
     return documents;
   }
 

@@ -17,10 +17,10 @@ final class StatefulSet {
 
   private static final String NAMESPACE = "shop";
   private static final Map<String, String> SECRET =
-      Map.of("cluster-secret", "a secret", "password", PASSWORD);
+      Map.of("cluster-secret", "a secret", "password", PASSWORD, "redis-password", PASSWORD);
 
   /** What Kubernetes injects for the Service "cartwheel" unless service links are off. */
-  private static final Map<String, String> SERVICE_LINKS =
+  static final Map<String, String> SERVICE_LINKS =
       Map.of(
           "CARTWHEEL_SERVICE_HOST", "10.96.0.7",
           "CARTWHEEL_SERVICE_PORT", "6379",
@@ -29,11 +29,17 @@ final class StatefulSet {
           "CARTWHEEL_PORT_6379_TCP", "tcp://10.96.0.7:6379",
           "CARTWHEEL_PORT_6379_TCP_ADDR", "10.96.0.7");
 
-  final Manifest manifest =
-      Manifest.read(LocalCluster.CHECKOUT.resolve("deploy/kubernetes/statefulset.yaml")).get(0);
-  final Manifest container = manifest.list("spec.template.spec.containers").get(0);
+  final Manifest manifest;
+  final Manifest container;
 
-  StatefulSet() throws IOException {}
+  StatefulSet() throws IOException {
+    this(Manifest.read(LocalCluster.CHECKOUT.resolve("deploy/kubernetes/statefulset.yaml")).get(0));
+  }
+
+  StatefulSet(Manifest manifest) {
+    this.manifest = manifest;
+    container = manifest.list("spec.template.spec.containers").get(0);
+  }
 
   String podName(int ordinal) {
     return manifest.text("metadata.name") + "-" + ordinal;
@@ -85,9 +91,9 @@ final class StatefulSet {
 
   /** Only variables that stand earlier in the list are known. */
   private static String expand(String text, Map<String, String> earlier) {
-    return Pattern.compile("\\$\\((\\w+)\\)")
+    return Pattern.compile("\\$\\$|\\$\\((\\w+)\\)")
         .matcher(text)
-        .replaceAll(name -> Matcher.quoteReplacement(earlier.get(name.group(1))));
+        .replaceAll(name -> Matcher.quoteReplacement(name.group(1) == null ? "$" : earlier.get(name.group(1))));
   }
 
   private String resolve(Manifest source, int ordinal) {

@@ -1,0 +1,183 @@
+package io.cartwheel.conformance.packaging;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.gson.JsonParser;
+import io.cartwheel.conformance.packaging.Chart.Release;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What the chart makes of the objects that an earlier installation or upgrade has left. */
+@NullMarked
+@Tag("slow")
+class ChartUpgradeTest {
+  private static final String UPGRADE = "--is-upgrade";
+  private static final String RESTORE = "restore: {from: s3://backups/shop}";
+  private static final Manifest CLAIM =
+      Manifest.parse(
+              "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data-shop-cartwheel-0}}")
+          .get(0);
+
+  private final FakeKubernetes kubernetes = new FakeKubernetes();
+  private final Chart chart;
+
+  ChartUpgradeTest(@TempDir Path scratch) throws Exception {
+    chart =
+        new Chart(
+            scratch,
+            "--kubeconfig=" + kubernetes.writeConfig(scratch),
+            "--dry-run=server",
+            "--disable-openapi-validation",
+            "--take-ownership");
+  }
+
+  @AfterEach
+  void stopKubernetes() {
+    kubernetes.close();
+  }
+
+  @Test
+  void aCluster_shrinksOnlyToItsCopies() throws Exception {
+    apply("replicas: 6");
+
+    refuses("replicas: 1", "a cluster needs 3 members");
+    assertTrue(chart.notes("replicas: 4").contains("from shop-cartwheel-4 upward hand their data"));
+    apply("replicas: 3", UPGRADE);
+  }
+
+  @Test
+  void aSingleNode_isUpgradedStoppedAndGrown() throws Exception {
+    apply("replicas: 1");
+
+    for (int replicas : List.of(1, 0, 1, 3)) {
+      apply("replicas: " + replicas, UPGRADE);
+    }
+    refuses("replicas: 1", "a cluster needs 3 members");
+  }
+
+  @Test
+  void aStoppedCluster_startsWithAllItsMembers() throws Exception {
+    Manifest members = apply("replicas: 3").get("StatefulSet", "");
+    // As by kubectl scale, of which the record knows nothing.
+    members.at("spec").tree().getAsJsonObject().addProperty("replicas", 6);
+    kubernetes.put(members);
+    apply("replicas: 0", UPGRADE);
+    apply("replicas: 0", UPGRADE);
+
+    refuses("replicas: 3", "was stopped with 6 members");
+    apply("replicas: 6", UPGRADE);
+  }
+
+  @Test
+  void anInstallationOnOldVolumes_mustFitThem() throws Exception {
+    kubernetes.delete(apply("replicas: 4").get("StatefulSet", ""));
+
+    chart.assertRefuses("replicas: 3", "was stopped with 4 members");
+    chart.assertRefuses("replicas: 1", "a cluster needs 3 members");
+    chart.assertRefuses("{replicas: 4, " + RESTORE + "}", "fills only a new release");
+    kubernetes.delete(CLAIM);
+    apply("{replicas: 1, config: cluster.name = other}");
+  }
+
+  @Test
+  void settingsOfTheVolumes_cannotChange() throws Exception {
+    apply("config: cluster.partitions = 64");
+
+    refuses("", "cluster.partitions from 64 to 256");
+    refuses("config: 'cluster { partitions = 64, name = b }'", "cluster.name from cartwheel to b");
+    refuses(
+        "config: 'cluster.partitions = 64, storage { engine: bdb }'",
+        "storage.engine from rocksdb to bdb");
+    apply("config: 'cluster { partitions: \"64\" }, timeout = 5 # cluster.name = b'", UPGRADE);
+  }
+
+  @Test
+  void volumes_growOnlyUnderANewStatefulSet() throws Exception {
+    Manifest members = apply("").get("StatefulSet", "");
+
+    refuses("persistence: {storageClass: fast}", "storageClass cannot change");
+    refuses("persistence: {size: 80Gi}", "--cascade=orphan");
+    kubernetes.delete(members);
+    apply("persistence: {size: 80Gi}", UPGRADE);
+  }
+
+  @Test
+  void tls_isTurnedOnAndOffInTwoSteps() throws Exception {
+    String required = "tls: {existingSecret: mine}";
+    String optional = "tls: {existingSecret: mine, peers: false}";
+    apply("");
+
+    refuses(required, "tls.peers=false");
+    apply(optional, UPGRADE);
+    apply(required, UPGRADE);
+    refuses("", "tls.peers=false");
+  }
+
+  @Test
+  void anUpgrade_neverMakesTheClustersSecret() throws Exception {
+    String backups = "backup: {place: s3://backups/shop}";
+    assertTrue(apply(backups).get("Job", "-secrets").toString().contains("cluster-secret"));
+
+    assertFalse(
+        apply(backups, UPGRADE).get("Job", "-secrets").toString().contains("cluster-secret"));
+  }
+
+  @Test
+  void aRestore_holdsTheGatewaysBackUntilItHasSucceeded() throws Exception {
+    Manifest first = apply("restore: {from: s3://backups/typo}").get("Job", "-restore-.*");
+
+    Release corrected = apply(RESTORE, UPGRADE);
+    Manifest job = corrected.get("Job", "-restore-.*");
+    assertNotEquals(first.text("metadata.name"), job.text("metadata.name"));
+    assertTrue(gatewayPod(corrected).toString().contains("/jobs/" + job.text("metadata.name")));
+
+    job.tree().getAsJsonObject().add("status", JsonParser.parseString("{\"succeeded\": 1}"));
+    kubernetes.put(job);
+    for (int upgrade = 0; upgrade < 2; upgrade++) {
+      Release later = apply(RESTORE, UPGRADE);
+      assertEquals(List.of(), later.all("Job"));
+      assertFalse(gatewayPod(later).has("initContainers"));
+    }
+  }
+
+  @Test
+  void aRunningRelease_isNotRestored() throws Exception {
+    apply("");
+
+    refuses(RESTORE, "fills only a new release");
+  }
+
+  @Test
+  void notes_nameTheServiceThePasswordAndWhatIsUnsafe() throws Exception {
+    String notes =
+        chart.notes(
+            "{auth: {existingSecret: redis, passwordKey: redis-password}, tls: {existingSecret: a}}");
+
+    assertTrue(notes.contains("shop-cartwheel-gateway.shop.svc.cluster.local:6379. "), notes);
+    assertTrue(notes.contains("secret redis -o go-template='{{index .data \"redis-pass"), notes);
+    assertTrue(notes.contains("tls.clients=true"), notes);
+  }
+
+  private static Manifest gatewayPod(Release release) {
+    return release.get("DaemonSet", "-gateway").at("spec.template.spec");
+  }
+
+  private void refuses(String values, String reason) throws Exception {
+    chart.assertRefuses(values, reason, UPGRADE);
+  }
+
+  private Release apply(String values, String... options) throws Exception {
+    Release release = chart.render(values, options);
+    release.objects().forEach(kubernetes::put);
+    kubernetes.put(CLAIM);
+    return release;
+  }
+}
