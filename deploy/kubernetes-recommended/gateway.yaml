@@ -82,9 +82,6 @@ spec:
                 fieldRef: {fieldPath: metadata.namespace}
             - name: PODS_DOMAIN
               value: cartwheel-nodes.$(POD_NAMESPACE).svc.cluster.local
-            # The founding members. Another list for more replicas could found a second ring.
-            - name: CARTWHEEL_CLUSTER_SEEDS
-              value: cartwheel-0.$(PODS_DOMAIN):16379,cartwheel-1.$(PODS_DOMAIN):16379,cartwheel-2.$(PODS_DOMAIN):16379
             - name: CARTWHEEL_CLUSTER_SECRET
               valueFrom:
                 secretKeyRef: {name: cartwheel, key: cluster-secret}
@@ -98,6 +95,8 @@ spec:
             - name: REDISCLI_AUTH
               valueFrom:
                 secretKeyRef: {name: cartwheel, key: password}
+            - name: CARTWHEEL_CLUSTER_SEEDS
+              value: cartwheel-0.$(PODS_DOMAIN):16379,cartwheel-1.$(PODS_DOMAIN):16379,cartwheel-2.$(PODS_DOMAIN):16379
           # The heap is half of the memory limit. There is no CPU limit, because throttling could end the gateway's lease.
           resources:
             limits:

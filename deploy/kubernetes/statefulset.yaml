@@ -75,9 +75,6 @@ spec:
                 fieldRef: {fieldPath: metadata.namespace}
             - name: PODS_DOMAIN
               value: cartwheel-nodes.$(POD_NAMESPACE).svc.cluster.local
-            # The founding members. Another list for more replicas could found a second ring.
-            - name: CARTWHEEL_CLUSTER_SEEDS
-              value: cartwheel-0.$(PODS_DOMAIN):16379,cartwheel-1.$(PODS_DOMAIN):16379,cartwheel-2.$(PODS_DOMAIN):16379
             - name: CARTWHEEL_CLUSTER_SECRET
               valueFrom:
                 secretKeyRef: {name: cartwheel, key: cluster-secret}
@@ -91,6 +88,10 @@ spec:
             - name: REDISCLI_AUTH
               valueFrom:
                 secretKeyRef: {name: cartwheel, key: password}
+            # Leave the seeds as they are when you add replicas. The Service among them stands for all pods, so founders that have
+            # lost their volumes find the ring instead of founding a second one.
+            - name: CARTWHEEL_CLUSTER_SEEDS
+              value: cartwheel-0.$(PODS_DOMAIN):16379,cartwheel-1.$(PODS_DOMAIN):16379,cartwheel-2.$(PODS_DOMAIN):16379,$(PODS_DOMAIN):16379
             # Without a CPU limit, the event loops, the compactions and the garbage collector would otherwise get their
             # threads by the cores of the machine.
             - name: POD_CORES

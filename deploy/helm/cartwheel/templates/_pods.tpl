@@ -54,9 +54,6 @@ httpGet: {path: /health/{{ last . }}, port: http{{ if include "cartwheel.tlsSecr
     fieldRef: {fieldPath: metadata.namespace}
 - name: PODS_DOMAIN
   value: {{ $name }}-nodes.$(POD_NAMESPACE).svc.{{ .Values.clusterDomain }}
-# The founding members. Another list for more replicas could found a second ring.
-- name: CARTWHEEL_CLUSTER_SEEDS
-  value: {{ range $i := until (eq (int .Values.replicas) 1 | ternary 1 3) }}{{ if $i }},{{ end }}{{ $name }}-{{ $i }}.$(PODS_DOMAIN):16379{{ end }}
 - name: CARTWHEEL_CLUSTER_SECRET
   valueFrom:
     secretKeyRef: {name: {{ $name }}, key: cluster-secret}
@@ -79,6 +76,13 @@ httpGet: {path: /health/{{ last . }}, port: http{{ if include "cartwheel.tlsSecr
 {{- end }}
 {{- end }}
 
+{{/* The founding members. A list that grew with the replicas could found a second ring. */}}
+{{- define "cartwheel.seeds" -}}
+{{- range $i := until (eq (int .Values.replicas) 1 | ternary 1 3) }}
+{{- if $i }},{{ end }}{{ include "cartwheel.name" $ }}-{{ $i }}.$(PODS_DOMAIN):16379
+{{- end }}
+{{- end }}
+
 {{/* Makes a node serve its clients only with TLS, at the usual ports. */}}
 {{- define "cartwheel.tlsPortEnv" -}}
 - {name: CARTWHEEL_RESP_PORT, value: "0"}
@@ -92,6 +96,10 @@ httpGet: {path: /health/{{ last . }}, port: http{{ if include "cartwheel.tlsSecr
   valueFrom:
     fieldRef: {fieldPath: metadata.name}
 {{ include "cartwheel.nodeEnv" . }}
+# Leave the seeds as they are when you add replicas. The Service among them stands for all pods, so founders that have
+# lost their volumes find the ring instead of founding a second one.
+- name: CARTWHEEL_CLUSTER_SEEDS
+  value: {{ include "cartwheel.seeds" . }}{{ if ne (int .Values.replicas) 1 }},$(PODS_DOMAIN):16379{{ end }}
 # Without a CPU limit, the event loops, the compactions and the garbage collector would otherwise get their
 # threads by the cores of the machine.
 - name: POD_CORES
@@ -125,6 +133,8 @@ httpGet: {path: /health/{{ last . }}, port: http{{ if include "cartwheel.tlsSecr
 
 {{- define "cartwheel.gatewayEnv" -}}
 {{ include "cartwheel.nodeEnv" . }}
+- name: CARTWHEEL_CLUSTER_SEEDS
+  value: {{ include "cartwheel.seeds" . }}
 {{- /* The members refuse a gateway that differs in these. */}}
 {{- range $path, $value := pick (include "cartwheel.settings" .Values.config | fromJson) "cluster.name" "cluster.partitions" }}
 - {name: {{ include "cartwheel.variable" $path }}, value: {{ include "cartwheel.literal" $value }}}

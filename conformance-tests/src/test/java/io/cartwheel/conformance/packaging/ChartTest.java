@@ -102,7 +102,7 @@ class ChartTest {
     }
     assertEquals("yes", member(release).text("cluster.auto-join"));
     if (!release.all("DaemonSet").isEmpty()) {
-      for (String name : List.of("cluster.name", "cluster.partitions", "cluster.seeds")) {
+      for (String name : List.of("cluster.name", "cluster.partitions")) {
         assertEquals(member(release).shown().get(name), gateway(release).shown().get(name), name);
       }
     }
@@ -132,7 +132,7 @@ class ChartTest {
     Settings member = member(release);
     assertEquals("linearizable", member.shown().get("keyspaces.default.consistency"));
     assertEquals(3, member.loops());
-    assertEquals(3, member.list("cluster.seeds").size());
+    assertEquals(4, member.list("cluster.seeds").size(), "three pods and their Service");
     assertEquals("shop $(HOME)", gateway(release).text("cluster.name"));
     assertEquals(500, gateway(release).number("maxclients"));
     assertEquals("cartwheel:20270105", members(release).container.text("image"));
@@ -257,7 +257,7 @@ class ChartTest {
   @Test
   void kustomize_keepsItsImmutableFields() throws Exception {
     Manifest members = new StatefulSet().manifest;
-    Manifest gateways = Manifest.read(DEPLOY.resolve("kubernetes-recommended/gateway.yaml")).get(0);
+    Manifest gateways = Manifest.ofKind(Manifest.read(DEPLOY.resolve("kubernetes-recommended/gateway.yaml")), "DaemonSet");
 
     assertEquals(
         Manifest.parse(

@@ -136,8 +136,9 @@ class ContainerTest {
     String directory = "deploy/kubernetes-recommended/";
     String pods = "spec.template.spec.containers";
     StatefulSet set = new StatefulSet();
-    Manifest gateway = Manifest.read(directory + "gateway.yaml").get(0).list(pods).get(0);
-    Manifest template = Manifest.read(directory + "gateway.yaml").get(0).at("spec.template");
+    Manifest gateways = Manifest.ofKind(Manifest.read(directory + "gateway.yaml"), "DaemonSet");
+    Manifest gateway = gateways.list(pods).get(0);
+    Manifest template = gateways.at("spec.template");
     assertEquals("system-node-critical", template.text("spec.priorityClassName"));
     Containers.Spec spec = set.pod(3, gateway);
     String name = spec.hostname();

@@ -35,6 +35,10 @@ record Manifest(JsonElement tree) {
     return documents;
   }
 
+  static Manifest ofKind(List<Manifest> documents, String kind) {
+    return documents.stream().filter(one -> one.text("kind").equals(kind)).findFirst().orElseThrow();
+  }
+
   boolean has(String key) {
     return tree.getAsJsonObject().has(key);
   }
