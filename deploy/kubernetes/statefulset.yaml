@@ -88,8 +88,8 @@ spec:
             - name: REDISCLI_AUTH
               valueFrom:
                 secretKeyRef: {name: cartwheel, key: password}
-            # Leave the seeds as they are when you add replicas. The Service among them stands for all pods, so founders that have
-            # lost their volumes find the ring instead of founding a second one.
+            # Leave the seeds as they are when you add replicas. The Service among them stands for all pods, so founders that
+            # have lost their volumes find the ring instead of founding a second one.
             - name: CARTWHEEL_CLUSTER_SEEDS
               value: cartwheel-0.$(PODS_DOMAIN):16379,cartwheel-1.$(PODS_DOMAIN):16379,cartwheel-2.$(PODS_DOMAIN):16379,$(PODS_DOMAIN):16379
             # Without a CPU limit, the event loops, the compactions and the garbage collector would otherwise get their

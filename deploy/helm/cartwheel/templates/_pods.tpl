@@ -96,8 +96,8 @@ httpGet: {path: /health/{{ last . }}, port: http{{ if include "cartwheel.tlsSecr
   valueFrom:
     fieldRef: {fieldPath: metadata.name}
 {{ include "cartwheel.nodeEnv" . }}
-# Leave the seeds as they are when you add replicas. The Service among them stands for all pods, so founders that have
-# lost their volumes find the ring instead of founding a second one.
+# Leave the seeds as they are when you add replicas. The Service among them stands for all pods, so founders that
+# have lost their volumes find the ring instead of founding a second one.
 - name: CARTWHEEL_CLUSTER_SEEDS
   value: {{ include "cartwheel.seeds" . }}{{ if ne (int .Values.replicas) 1 }},$(PODS_DOMAIN):16379{{ end }}
 # Without a CPU limit, the event loops, the compactions and the garbage collector would otherwise get their

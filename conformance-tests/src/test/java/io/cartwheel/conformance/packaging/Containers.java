@@ -129,9 +129,13 @@ final class Containers implements AutoCloseable {
   /** Writes in place, because the containers have mounted this very file. */
   private void publishNames() throws IOException {
     StringBuilder text = new StringBuilder("127.0.0.1 localhost\n");
-    running
-        .values()
-        .forEach(one -> text.append(one.host.address() + " " + one.spec.dnsName + "\n"));
+    for (Running one : running.values()) {
+      String name = one.spec.dnsName;
+      // The name of a headless Service stands for all pods of its StatefulSet.
+      boolean isInService = name.contains(".") && one.spec.arguments.contains("server");
+      String service = isInService ? " " + name.substring(name.indexOf('.') + 1) : "";
+      text.append(one.host.address() + " " + name + service + "\n");
+    }
     Files.writeString(hosts, text);
   }
 
