@@ -16,7 +16,7 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
-  name: cartwheel-gateway
+  name: "cartwheel-gateway"
   labels:
     app.kubernetes.io/name: cartwheel-gateway
 spec:

@@ -20,7 +20,7 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
-  name: cartwheel
+  name: "cartwheel"
   labels:
     app.kubernetes.io/name: cartwheel
 spec:

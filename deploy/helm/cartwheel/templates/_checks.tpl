@@ -90,7 +90,9 @@
 {{- if and $running $replicas (has "off" $tls) (has "required" $tls) }}
   {{- fail "pods with and without a certificate could not reach each other during this update; first upgrade with the certificate and tls.peers=false, and then to these values" }}
 {{- end }}
-{{- if and .Values.restore.from $recorded (not (hasKey $recorded "restore-job")) }}
+{{- /* The recorded name is empty once an upgrade has seen the restore's end. Later upgrades then ignore restore.from. */}}
+{{- $mayRestore := or (get $recorded "restore-job") (and .Release.IsUpgrade (hasKey $recorded "restore-job")) }}
+{{- if and .Values.restore.from $recorded (not $mayRestore) }}
   {{- fail "restore.from fills only a new release, and this one may have data; run cartwheel restore in a member's pod" }}
 {{- end }}
 

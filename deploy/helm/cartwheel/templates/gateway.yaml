@@ -97,7 +97,7 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ . }}
+  name: {{ quote . }}
   {{- include "cartwheel.labels" (list $ "cartwheel-gateway") | nindent 2 }}
 spec:
   {{- if include "cartwheel.hasFallback" $ }}

@@ -19,7 +19,7 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ . }}
+  name: {{ quote . }}
   {{- include "cartwheel.labels" (list $ "cartwheel") | nindent 2 }}
 spec:
   selector:

@@ -257,7 +257,9 @@ class ChartTest {
   @Test
   void kustomize_keepsItsImmutableFields() throws Exception {
     Manifest members = new StatefulSet().manifest;
-    Manifest gateways = Manifest.ofKind(Manifest.read(DEPLOY.resolve("kubernetes-recommended/gateway.yaml")), "DaemonSet");
+    Manifest gateways =
+        Manifest.ofKind(
+            Manifest.read(DEPLOY.resolve("kubernetes-recommended/gateway.yaml")), "DaemonSet");
 
     assertEquals(
         Manifest.parse(

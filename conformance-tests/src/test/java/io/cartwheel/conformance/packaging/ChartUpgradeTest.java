@@ -146,6 +146,7 @@ class ChartUpgradeTest {
       assertEquals(List.of(), later.all("Job"));
       assertFalse(gatewayPod(later).has("initContainers"));
     }
+    chart.assertRefuses(RESTORE, "fills only a new release");
   }
 
   @Test

@@ -53,7 +53,8 @@ final class FakeKubernetes implements AutoCloseable {
                 kinds.stream()
                     .map(FakeKubernetes::resource)
                     .collect(
-                        joining(",", "{\"groupVersion\":\"" + version + "\",\"resources\":[", "]}"))));
+                        joining(
+                            ",", "{\"groupVersion\":\"" + version + "\",\"resources\":[", "]}"))));
     server.createContext("/", this::answer);
     server.start();
   }
@@ -94,13 +95,13 @@ final class FakeKubernetes implements AutoCloseable {
 
   Path writeConfig(Path directory) throws IOException {
     return Files.writeString(
-            directory.resolve("kubeconfig"),
-            """
+        directory.resolve("kubeconfig"),
+        """
             clusters: [{name: fake, cluster: {server: "http://localhost:%d"}}]
             contexts: [{name: fake, context: {cluster: fake}}]
             current-context: fake
             """
-                .formatted(server.getAddress().getPort()));
+            .formatted(server.getAddress().getPort()));
   }
 
   private void answer(HttpExchange exchange) throws IOException {

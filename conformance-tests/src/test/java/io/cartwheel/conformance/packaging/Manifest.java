@@ -36,7 +36,10 @@ record Manifest(JsonElement tree) {
   }
 
   static Manifest ofKind(List<Manifest> documents, String kind) {
-    return documents.stream().filter(one -> one.text("kind").equals(kind)).findFirst().orElseThrow();
+    return documents.stream()
+        .filter(one -> one.text("kind").equals(kind))
+        .findFirst()
+        .orElseThrow();
   }
 
   boolean has(String key) {
