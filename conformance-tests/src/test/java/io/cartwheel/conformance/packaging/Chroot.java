@@ -32,7 +32,8 @@ record Chroot(Path root) {
         Job.run("id", "-u").equals("0") && Files.isDirectory(ORIGINAL),
         "needs root, and the system that deploy/bin/test --only packaging makes");
     Path root = directory.resolve("root");
-    Job.run("cp", "-a", "--reflink=auto", ORIGINAL.toString(), root.toString());
+    // The copy of a symbolic link would let the test change the original.
+    Job.run("cp", "-a", "--reflink=auto", ORIGINAL.toRealPath().toString(), root.toString());
     return new Chroot(root);
   }
 
