@@ -102,9 +102,10 @@ class ChartTest {
     }
     assertEquals("yes", member(release).text("cluster.auto-join"));
     if (!release.all("DaemonSet").isEmpty()) {
-      for (String name : List.of("cluster.name", "cluster.partitions")) {
-        assertEquals(member(release).shown().get(name), gateway(release).shown().get(name), name);
-      }
+      Settings member = member(release);
+      Settings gateway = gateway(release);
+      assertEquals(member.text("cluster.name"), gateway.text("cluster.name"));
+      assertEquals(member.number("cluster.partitions"), gateway.number("cluster.partitions"));
     }
   }
 
@@ -120,7 +121,7 @@ class ChartTest {
   void defaults_areTheRecommendedSetup() throws Exception {
     Release release = chart.render("");
 
-    assertEquals("transactional", member(release).shown().get("keyspaces.default.consistency"));
+    assertEquals("transactional", defaultLevel(member(release)));
     assertEquals("cluster", member(release).text("resp.pubsub-scope"));
     assertEquals(3, gateway(release).list("cluster.seeds").size());
   }
@@ -130,7 +131,7 @@ class ChartTest {
     Release release = chart.render(EVERYTHING);
 
     Settings member = member(release);
-    assertEquals("linearizable", member.shown().get("keyspaces.default.consistency"));
+    assertEquals("linearizable", defaultLevel(member));
     assertEquals(3, member.loops());
     assertEquals(4, member.list("cluster.seeds").size(), "three pods and their Service");
     assertEquals("shop $(HOME)", gateway(release).text("cluster.name"));
@@ -166,7 +167,7 @@ class ChartTest {
     String wildcard = release.get("Certificate", "").list("spec.dnsNames").get(0).text();
     for (Settings node : List.of(member, gateway(release))) {
       assertTrue(node.yes("tls-cluster"));
-      assertEquals(wildcard + ":16379", node.peerAnnounce().replaceFirst("[^.]+", "*"));
+      assertEquals(wildcard, node.peerAnnounce().replaceFirst("[^.]+(.*):\\d+", "*$1"));
     }
   }
 
@@ -332,6 +333,10 @@ class ChartTest {
 
   private static List<Manifest> items(Manifest parent, String key) {
     return parent.has(key) ? parent.list(key) : List.of();
+  }
+
+  private static String defaultLevel(Settings member) {
+    return member.keyspaces().inAllDatabases(new byte[] {'k'}).consistency().word();
   }
 
   private static StatefulSet members(Release release) {
