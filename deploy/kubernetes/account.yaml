@@ -15,6 +15,8 @@ metadata:
     app.kubernetes.io/name: cartwheel
 rules:
   - {apiGroups: [apps], resources: [statefulsets/scale], resourceNames: [cartwheel], verbs: [get]}
+  # In a Role, this covers only the own namespace, whose deletion stops all members.
+  - {apiGroups: [""], resources: [namespaces], verbs: [get]}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -11,6 +11,8 @@ metadata:
   {{- include "cartwheel.metadata" (list . "cartwheel" "") | nindent 2 }}
 rules:
   - {apiGroups: [apps], resources: [statefulsets/scale], resourceNames: [{{ $name }}], verbs: [get]}
+  # In a Role, this covers only the own namespace, whose deletion stops all members.
+  - {apiGroups: [""], resources: [namespaces], verbs: [get]}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

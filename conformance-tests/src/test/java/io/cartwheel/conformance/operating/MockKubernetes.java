@@ -19,10 +19,11 @@ import java.util.concurrent.Executors;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.NullMarked;
 
-/** The scale of the StatefulSet {@code db}, as the Kubernetes API serves it, on loopback. */
+/** The scale of the StatefulSet {@code db} and its namespace, as Kubernetes serves them. */
 @NullMarked
 final class MockKubernetes implements AutoCloseable {
   private static final String PATH = "/apis/apps/v1/namespaces/shop/statefulsets/db/scale";
+  private static final String NAMESPACE_PATH = "/api/v1/namespaces/shop";
 
   private record Answer(int status, String body) {}
 
@@ -32,6 +33,7 @@ final class MockKubernetes implements AutoCloseable {
   private final HttpsServer server;
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private volatile Answer answer = new Answer(503, "");
+  private volatile Answer namespace = new Answer(200, "{\"metadata\":{\"name\":\"shop\"}}");
   private volatile CountDownLatch together = new CountDownLatch(0);
 
   private MockKubernetes(Path account, HttpsServer server) {
@@ -77,6 +79,10 @@ final class MockKubernetes implements AutoCloseable {
     answer = new Answer(status, body);
   }
 
+  void answerForNamespace(int status, String body) {
+    namespace = new Answer(status, body);
+  }
+
   /** Holds the next requests until so many have come, so that their hooks go on at one moment. */
   void answerTogether(int requests) {
     together = new CountDownLatch(requests);
@@ -86,11 +92,12 @@ final class MockKubernetes implements AutoCloseable {
     try (exchange) {
       together.countDown();
       together.await();
+      String path = exchange.getRequestURI().getPath();
       boolean isRight =
-          exchange.getRequestURI().getPath().equals(PATH)
+          (path.equals(PATH) || path.equals(NAMESPACE_PATH))
               && "Bearer pod-token".equals(exchange.getRequestHeaders().getFirst("Authorization"));
       // Not 401 or 404, which a hook takes for permission.
-      Answer now = isRight ? answer : new Answer(400, "");
+      Answer now = !isRight ? new Answer(400, "") : path.equals(PATH) ? answer : namespace;
       byte[] body = now.body.getBytes(UTF_8);
       exchange.sendResponseHeaders(now.status, body.length == 0 ? -1 : body.length);
       exchange.getResponseBody().write(body);

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code cartwheel prestop} beside real nodes. The test plays the kubelet and the API server. */
 @NullMarked
 @Tag("long")
+@Tag("kubernetes")
 @Timeout(600)
 class PreStopCommandTest {
   private static final int WAIT_MILLIS = 120_000;
@@ -221,5 +222,17 @@ class PreStopCommandTest {
       terminate(0).awaitEnd("Kubernetes answers " + status);
     }
     assertFalse(node(0).ask("RING", "NODES").contains("leaving"));
+  }
+
+  @Test
+  void deletionOfTheNamespace_endsTheWaitForAnotherMember() throws Exception {
+    startPods(3);
+    node(0).stop();
+    api.answerForNamespace(403, "");
+    Hook withoutTheRight = terminate(1);
+    withoutTheRight.awaitWaiting("db-0 is unreachable");
+
+    api.answerForNamespace(200, "{\"metadata\":{\"deletionTimestamp\":\"2030-01-31T12:00:00Z\"}}");
+    withoutTheRight.awaitEnd("the namespace shop is being deleted");
   }
 }

@@ -28,12 +28,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the scale of one StatefulSet from the Kubernetes API, as the pod's service account. A
- * client library would weigh more than the server, for this one request.
+ * client library would weigh more than the server, for these two requests.
  */
 public final class ScaleApi {
   private static final int TIMEOUT_MILLIS = 5_000;
 
-  /** A Scale has a few hundred bytes. */
+  /** A Scale has a few hundred bytes, and a Namespace at most 256 KiB of annotations. */
   private static final int MAX_BYTES = 1 << 20;
 
   private final Address server;
@@ -57,7 +57,12 @@ public final class ScaleApi {
       return new Scale.None("the pod has no service account token in " + account);
     }
     try {
-      return answerTo(request());
+      String namespace = firstLine("namespace");
+      String path = "/apis/apps/v1/namespaces/%s/statefulsets/%s/scale";
+      Scale scale = answerTo(request(path.formatted(namespace, statefulSet)));
+      return scale instanceof Scale.Wanted && isTerminating(namespace)
+          ? new Scale.None("the namespace " + namespace + " is being deleted")
+          : scale;
     } catch (IOException e) {
       return unknown(LinkException.describe(e));
     } catch (URISyntaxException e) {
@@ -72,14 +77,25 @@ public final class ScaleApi {
     return new Scale.Unknown("no answer from Kubernetes at %s (%s)".formatted(server, problem));
   }
 
-  private HttpsURLConnection request() throws IOException, URISyntaxException {
+  /**
+   * Kubernetes deletes a namespace's pods first, and its StatefulSets and roles only when the pods
+   * are gone. Until then the scale is unchanged, so the hooks would wait for each other. An account
+   * that may not read its namespace goes by the scale alone.
+   */
+  private boolean isTerminating(String namespace) throws IOException, URISyntaxException {
+    HttpsURLConnection request = request("/api/v1/namespaces/" + namespace);
+    if (request.getResponseCode() != HTTP_OK) {
+      request.disconnect();
+      return false;
+    }
+    return body(request).hasPath("metadata.deletionTimestamp");
+  }
+
+  private HttpsURLConnection request(String path) throws IOException, URISyntaxException {
     if (tls == null) {
       PemFile authorities = PemFile.read("the CA file", account.resolve("ca.crt").toString());
       tls = ClientTls.of(authorities, null, null);
     }
-    String path =
-        "/apis/apps/v1/namespaces/%s/statefulsets/%s/scale"
-            .formatted(firstLine("namespace"), statefulSet);
     URI uri = new URI("https", null, server.host(), server.port(), path, null, null);
     HttpsURLConnection request = (HttpsURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
     request.setSSLSocketFactory(tls);
@@ -99,9 +115,7 @@ public final class ScaleApi {
   private Scale answerTo(HttpsURLConnection request) throws IOException {
     int status = request.getResponseCode();
     if (status == HTTP_OK) {
-      try (InputStream body = request.getInputStream()) {
-        return parse(new String(body.readNBytes(MAX_BYTES), UTF_8));
-      }
+      return parse(body(request));
     }
     request.disconnect();
     // An uninstall deletes the account, its role and the StatefulSet, in any order.
@@ -111,9 +125,15 @@ public final class ScaleApi {
         : unknown("status " + status);
   }
 
-  private Scale parse(String json) {
-    Config scale =
-        ConfigFactory.parseString(json, ConfigParseOptions.defaults().setSyntax(ConfigSyntax.JSON));
+  private static Config body(HttpsURLConnection request) throws IOException {
+    try (InputStream body = request.getInputStream()) {
+      return ConfigFactory.parseString(
+          new String(body.readNBytes(MAX_BYTES), UTF_8),
+          ConfigParseOptions.defaults().setSyntax(ConfigSyntax.JSON));
+    }
+  }
+
+  private Scale parse(Config scale) {
     if (!scale.getString("kind").equals("Scale")) {
       return unknown("its reply is no Scale");
     }
