@@ -63,6 +63,11 @@ check_tools_for() { # stage
         recommend "Debian's tools for packages" mmdebstrap lintian dpkg-dev curl systemd
       { has systemd-nspawn && has ip; } || recommend systemd-nspawn systemd-container iproute2
       ;;
+    kubernetes)
+      has zip || require zip zip
+      type mmdebstrap dpkg-scanpackages buildah curl >/dev/null 2>&1 ||
+        recommend "the tools that build images" mmdebstrap dpkg-dev buildah curl
+      ;;
   esac
 }
 
@@ -129,7 +134,8 @@ download_tools_for() { # stage
       install_server kvrocks "$kvrocks_version"
       ;;
     apps | safety) install_applications; install_redis_py ;;
-    backup) conda_install servers/seaweedfs-4.18 weed seaweedfs=4.18 ;;
+    backup) install_seaweedfs ;;
+    kubernetes) ! can_apt || install_kubernetes ;;
     storage) conda_install mysql mysqld mysql-server=9.6.0 ;;
     # The tests need root for their chroots and namespaces, and are skipped without it.
     packaging) ! can_apt || { make_debian_root; make_host_root; package_release "$previous_release" previous-package; } ;;
@@ -148,6 +154,8 @@ conda_install() { # directory below .cartwheel, a program that it will hold, pac
 }
 
 install_helm() { conda_install helm-4.2.0 helm kubernetes-helm=4.2.0; }
+
+install_seaweedfs() { conda_install servers/seaweedfs-4.18 weed seaweedfs=4.18; }
 
 install_server() { # name, version
   conda_install "servers/${1%-server}-$2" "$1" "$1=$2"

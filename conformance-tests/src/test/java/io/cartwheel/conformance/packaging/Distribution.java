@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 import java.util.zip.ZipFile;
 
 /** What {@code deploy/bin/package} has built. */
-final class Distribution {
-  static final Path CHECKOUT = Path.of("..").toAbsolutePath().normalize();
+public final class Distribution {
+  public static final Path CHECKOUT = Path.of("..").toAbsolutePath().normalize();
 
   private static final Path DIRECTORY = CHECKOUT.resolve("deploy/target/dist");
 
@@ -24,7 +24,7 @@ final class Distribution {
     return deb().getParent();
   }
 
-  static Path unpacked() throws IOException {
+  public static Path unpacked() throws IOException {
     return find("cartwheel");
   }
 

@@ -47,11 +47,15 @@ public final class Job implements AutoCloseable {
   }
 
   public int exitCode() throws Exception {
-    assertTrue(process.waitFor(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS), command + "\n" + output());
+    return exitCode(TIMEOUT_MILLIS);
+  }
+
+  public int exitCode(long timeoutMillis) throws Exception {
+    assertTrue(process.waitFor(timeoutMillis, TimeUnit.MILLISECONDS), command + "\n" + output());
     return process.exitValue();
   }
 
-  void awaitOutput(String part) {
+  public void awaitOutput(String part) {
     Await.until(
         "'" + part + "' is printed",
         TIMEOUT_MILLIS,
@@ -64,7 +68,7 @@ public final class Job implements AutoCloseable {
   }
 
   /** Closes the process's standard input, and returns its exit code. */
-  int endInput() throws Exception {
+  public int endInput() throws Exception {
     process.getOutputStream().close();
     return exitCode();
   }
