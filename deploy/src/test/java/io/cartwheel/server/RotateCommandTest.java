@@ -161,6 +161,32 @@ class RotateCommandTest {
     assertTrue(CliRun.of("init --remove " + first, "--out", shop).err().contains("lacks; allowed"));
   }
 
+  /** Up to release 1.6.0, the manual had an operator take a machine out of cluster.conf. */
+  @Test
+  void memberThatWasRemovedByHand_canStillBeTakenOutOfTheSeeds() throws Exception {
+    String first = members.get(0).replace('-', ':');
+    edit("cluster.conf", "  { member = \"" + first + "\" }\n", "");
+
+    CliRun.of("init --remove " + first, "--out", shop).text();
+
+    assertFalse(Files.exists(shop.resolve(members.get(0))));
+    assertEquals(
+        2, new Settings(settings(shop, gateway + "/gateway.conf")).list("cluster.seeds").size());
+  }
+
+  @Test
+  void movedDirectory_getsItsNewPathIntoTheVariables_unlessTheyNameAnotherFile() throws Exception {
+    shop = Files.move(shop, home.resolve("moved"));
+    rotate("ca").text();
+    String own = shop.resolve("ca.crt").toString();
+    assertTrue(Files.readString(shop.resolve("admin.env")).contains("CACERT=" + own));
+
+    Path other = Files.copy(shop.resolve("ca.crt"), home.resolve("ca.crt"));
+    edit("admin.env", own, other.toString());
+    rotate("ca").text();
+    assertTrue(Files.readString(shop.resolve("admin.env")).contains("CACERT=" + other));
+  }
+
   @ParameterizedTest
   @CsvSource({
     "'', sesame, 2, what is to change",

@@ -3,6 +3,7 @@ package io.cartwheel.server.setup;
 import static java.util.stream.Collectors.joining;
 
 import io.cartwheel.server.support.Shell;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -25,7 +26,7 @@ final class AdminEnvironment {
     String text =
         """
         # Source this file, and cartwheel doctor, ring, backup and import need no options.
-        # While the URL's member is down, they use another. If you move the directory, edit the path.
+        # While the URL's member is down, they use another.
         """;
     for (Map.Entry<String, String> variable : variables(plan, root).entrySet()) {
       text = with(text, variable.getKey(), variable.getValue());
@@ -48,6 +49,9 @@ final class AdminEnvironment {
     if (!hasNewMembers && !namesRemovedMember(text, MEMBERS, history)) {
       wanted.remove(MEMBERS);
     }
+    if (!value(text, CA).map(AdminEnvironment::isOfMovedDirectory).orElse(false)) {
+      wanted.remove(CA);
+    }
     String next = text;
     for (Map.Entry<String, String> variable : wanted.entrySet()) {
       next = with(next, variable.getKey(), variable.getValue());
@@ -57,6 +61,14 @@ final class AdminEnvironment {
 
   static Optional<String> password(String text) {
     return value(text, PASSWORD);
+  }
+
+  /** Whether a path is gone, or leads into a directory of init; any other is the operator's. */
+  private static boolean isOfMovedDirectory(String path) {
+    return path.startsWith("/")
+        && path.endsWith("/" + SettingsText.CA_FILE)
+        && (!Files.exists(Path.of(path))
+            || Files.exists(Path.of(path).resolveSibling(OpenDirectory.PLAN_FILE)));
   }
 
   private static boolean namesRemovedMember(String text, String name, History history) {

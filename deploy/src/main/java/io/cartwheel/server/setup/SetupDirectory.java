@@ -2,6 +2,7 @@ package io.cartwheel.server.setup;
 
 import static io.cartwheel.server.setup.OpenDirectory.PLAN_FILE;
 
+import io.cartwheel.server.settings.FileSettings;
 import io.cartwheel.server.setup.AuthorityFiles.Signer;
 import io.cartwheel.server.support.UserError;
 import io.cartwheel.server.tls.CaBundle;
@@ -14,6 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -124,6 +126,9 @@ public final class SetupDirectory {
                             && List.of(node.host(), "[" + node.host() + "]").contains(wanted)))
             .toList();
     if (nodes.isEmpty()) {
+      nodes = forgottenSeed(plan, wanted).stream().toList();
+    }
+    if (nodes.isEmpty()) {
       throw UserError.usage(
           "option --remove names a machine that %s lacks; allowed: %s"
               .formatted(
@@ -132,6 +137,26 @@ public final class SetupDirectory {
                       ", ", plan.nodes().stream().map(PlannedNode::folder).distinct().toList())));
     }
     return nodes;
+  }
+
+  /** Up to release 1.6.0, an operator took a member out of the plan, which left it in the seeds. */
+  private Optional<PlannedNode> forgottenSeed(ClusterPlan plan, String name) {
+    PlannedNode member;
+    try {
+      member = PlannedNode.parse(PlannedNode.Role.MEMBER, name, "");
+    } catch (UserError noAddress) {
+      return Optional.empty();
+    }
+    boolean isSeed =
+        plan.nodes().stream()
+            .map(node -> root.resolve(node.folder()).resolve(node.role().settingsFile))
+            .filter(Files::exists)
+            .map(file -> ManagedSettings.of(FileSettings.read(file, warning -> {})).seeds())
+            .flatMap(seeds -> Stream.of(seeds.split(",", -1)))
+            .anyMatch(member.peerAddress().toString()::equals);
+    boolean isPlanned =
+        plan.members().stream().anyMatch(one -> one.folder().equals(member.folder()));
+    return isSeed && !isPlanned ? Optional.of(member) : Optional.empty();
   }
 
   private void deleteFiles(PlannedNode node, ClusterPlan rest) throws IOException {
