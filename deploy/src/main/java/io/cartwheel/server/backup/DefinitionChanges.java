@@ -13,6 +13,7 @@ import io.cartwheel.server.client.Replies;
 import io.cartwheel.server.client.Retries;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -45,7 +46,10 @@ final class DefinitionChanges {
               Replies.text(Retries.call(target, "RING", "KEYSPACE", "LIST")).lines().toList());
       case FUNCTIONS ->
           ofLibraries(Replies.items(Retries.call(target, "FUNCTION", "LIST", "WITHCODE")));
-      case USERS -> ofUsers(Replies.strings(Retries.call(target, "ACL", "LIST")));
+      case USERS ->
+          ofUsers(
+              Replies.strings(Retries.call(target, "ACL", "LIST")),
+              RestoredUsers.of(backup, target));
       case SCRIPTS -> List.of();
     };
   }
@@ -100,14 +104,18 @@ final class DefinitionChanges {
     return codes;
   }
 
-  private List<String> ofUsers(List<byte[]> lines) {
+  private List<String> ofUsers(List<byte[]> lines, RestoredUsers users) {
     Map<String, List<String>> present = rulesByName(lines);
-    Map<String, List<String>> restored = rulesByName(backup.users());
+    Map<String, List<String>> restored = rulesByName(users.lines());
     if (isOpen(restored.getOrDefault(User.DEFAULT_NAME, List.of()))
         && !isOpen(present.getOrDefault(User.DEFAULT_NAME, List.of()))) {
       restored.remove(User.DEFAULT_NAME);
     }
-    return compare("user", present, restored, DefinitionChanges::describeUser);
+    List<String> changes = compare("user", present, restored, DefinitionChanges::describeUser);
+    if (users.keepsPassword() && mode != Mode.MERGE) {
+      changes.add("the default user keeps its password, which is that of the target's settings");
+    }
+    return changes;
   }
 
   /** Whether anybody can log in with these rules. A restore never opens the default user. */
@@ -119,7 +127,13 @@ final class DefinitionChanges {
     Map<String, List<String>> rules = new TreeMap<>();
     for (byte[] line : lines) {
       List<String> words = List.of(new String(line, ISO_8859_1).split(" ", -1));
-      rules.put(words.get(1), words.subList(2, words.size()));
+      // Only the order of the other rules matters.
+      rules.put(
+          words.get(1),
+          words.stream()
+              .skip(2)
+              .sorted(Comparator.comparing(rule -> rule.startsWith("#")))
+              .toList());
     }
     return rules;
   }

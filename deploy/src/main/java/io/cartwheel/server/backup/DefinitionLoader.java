@@ -131,7 +131,7 @@ final class DefinitionLoader {
   void loadUsers(boolean own) throws IOException {
     String self = Objects.requireNonNullElse(target.url().user(), User.DEFAULT_NAME);
     String selfAsSent = new String(self.getBytes(StandardCharsets.UTF_8), ISO_8859_1);
-    for (byte[] line : definitions.users()) {
+    for (byte[] line : RestoredUsers.of(definitions, target).lines()) {
       // user NAME RULE...
       List<String> words = List.of(new String(line, ISO_8859_1).split(" ", -1));
       String name = words.get(1);

@@ -17,7 +17,12 @@ public final class Fingerprint {
   private Fingerprint() {}
 
   public static String of(byte[] bytes) {
-    return sha256(bytes).substring(0, DIGITS);
+    return ofHash(sha256(bytes));
+  }
+
+  /** From a SHA-256 in hex digits, as ACL GETUSER shows a password. */
+  public static String ofHash(String sha256) {
+    return sha256.substring(0, Math.min(sha256.length(), DIGITS));
   }
 
   /** Only for files that are as private as the secret itself. */
