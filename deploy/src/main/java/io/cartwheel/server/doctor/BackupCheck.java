@@ -34,7 +34,7 @@ final class BackupCheck {
               "the latest complete backup is %d hours old"
                   .formatted(Duration.ofSeconds(age.getAsLong()).toHours()),
               "Read the log of the job that makes it: journalctl -u 'cartwheel-backup*', or the CronJob's."
-                  + " It may still use a former password; cartwheel rotate password DIR also changes the job's."));
+                  + " It may still use a former password: see cartwheel rotate status DIR, and its REDISCLI_AUTH."));
     } else if (age.isEmpty()
         && infos.stream()
             .anyMatch(info -> info.number("uptime_in_seconds") > MAX_WITHOUT.toSeconds())) {

@@ -4,7 +4,9 @@ import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.NodeClient;
 import io.cartwheel.server.client.Replies;
+import io.cartwheel.server.support.Fingerprint;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,12 +18,14 @@ import java.util.TreeMap;
  * @param ring the lines of {@code RING NODES}
  * @param gateways those that are connected, by name
  * @param sites how many are linked, with its own
+ * @param passwords the fingerprints of those with which {@code default} can log in
  */
 record MemberReport(
     Map<String, String> info,
     List<Map<String, String>> ring,
     Map<String, Gateway> gateways,
-    long sites) {
+    long sites,
+    List<String> passwords) {
 
   /** Both maps are empty for a gateway that has given no report. */
   record Gateway(Map<String, String> info, Map<String, String> settings) {
@@ -62,7 +66,17 @@ record MemberReport(
         Replies.infoFields(member.text("INFO", "ring")),
         lines(member, "RING", "NODES"),
         gateways,
-        sites);
+        sites,
+        passwords(member));
+  }
+
+  private static List<String> passwords(NodeClient member) throws IOException {
+    Map<String, Reply> user = Replies.fields(member.reply("ACL", "GETUSER", "default"));
+    List<String> fingerprints = new ArrayList<>();
+    for (Reply hash : Replies.items(Replies.field(user, "passwords"))) {
+      fingerprints.add(Fingerprint.ofHash(Replies.text(hash)));
+    }
+    return fingerprints;
   }
 
   /** A member that is locked out, or has no ring yet, may refuse; it can still be updated. */

@@ -46,6 +46,7 @@ final class PasswordSubject implements Subject {
     List<String> known =
         new ArrayList<>(credentials.history().list(History.Topic.FORMER_PASSWORDS));
     known.add(Fingerprint.ofSecret(credentials.password().current()));
+    survey.acceptedPasswords().stream().filter(survey::doAllAccept).forEach(known::add);
     return survey.nodes().stream()
         .filter(
             node ->
@@ -54,6 +55,28 @@ final class PasswordSubject implements Subject {
                     .isPresent())
         .map(node -> new Lack(node, "lets its clients in with another password, or none", true))
         .toList();
+  }
+
+  /** A copy of the directory, or a recovered one, may lack the applications' password. */
+  @Override
+  public List<Lack> harmedByFinish(List<Site> all, Survey survey) {
+    List<String> unknown = new ArrayList<>(survey.acceptedPasswords());
+    for (Site site : all) {
+      unknown.remove(Fingerprint.of(site.credentials().password().current()));
+      unknown.removeAll(site.credentials().history().list(History.Topic.FORMER_PASSWORDS));
+    }
+    return survey.reached().stream()
+        .filter(member -> !unknown.isEmpty())
+        .map(
+            member -> new Lack(member, "accepts a password that the directory does not know", true))
+        .toList();
+  }
+
+  @Override
+  public boolean isHalfFinished(Site site, Survey survey) {
+    List<String> former = site.credentials().history().list(History.Topic.FORMER_PASSWORDS);
+    return stage(site.credentials()) == Stage.SETTLED
+        && survey.acceptedPasswords().stream().anyMatch(former::contains);
   }
 
   @Override
@@ -93,6 +116,12 @@ final class PasswordSubject implements Subject {
           .map(member -> site.send(member, commands))
           .filter(Objects::nonNull)
           .toList();
+    }
+    List<String> accepted = survey.acceptedPasswords();
+    if (accepted.contains(Fingerprint.of(password.current()))
+        && !accepted.contains(Fingerprint.of(password.old()))) {
+      // Another copy of the directory has finished this rotation.
+      return List.of();
     }
     List<String> rule = new ArrayList<>(List.of("ACL", "SETUSER", "default"));
     // Linked sites have had a password each, and must keep it beside the new one.

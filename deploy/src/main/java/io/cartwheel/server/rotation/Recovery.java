@@ -26,6 +26,14 @@ import java.util.Optional;
  * installed files; the cluster only tells which machines it has.
  */
 public final class Recovery {
+  private static final String SECOND_PASSWORD =
+      """
+
+      The cluster accepts a second password, so a change of the password may have been under way.
+      The directory has only this member's. Change the password anew before the CA, and finish that
+      with --force.
+      """;
+
   private final RecoveredPlan files;
   private final InstalledSettings installed;
   private final Logins logins;
@@ -46,13 +54,15 @@ public final class Recovery {
     RecoveredPlan files = RecoveredPlan.read(settings);
     Recovery recovery =
         new Recovery(files, InstalledSettings.find(settings, warning -> {}).orElseThrow(), logins);
-    return target.recover(recovery.plan(gateways), files.trusted());
+    MemberReport first = recovery.firstReadyMember();
+    String steps = target.recover(recovery.plan(first, gateways), files.trusted());
+    return first.passwords().size() > 1 ? steps + SECOND_PASSWORD : steps;
   }
 
-  private ClusterPlan plan(List<PlannedNode> given) throws IOException {
+  private ClusterPlan plan(MemberReport first, List<PlannedNode> given) throws IOException {
     List<PlannedNode> nodes = new ArrayList<>();
     List<MemberReport> reports = new ArrayList<>();
-    for (Map<String, String> line : firstReadyMember().ring()) {
+    for (Map<String, String> line : first.ring()) {
       PlannedNode member =
           PlannedNode.parse(
               Role.MEMBER, line.getOrDefault("resp", ""), line.getOrDefault("rack", ""));
@@ -81,8 +91,13 @@ public final class Recovery {
         reports.stream()
             .flatMap(report -> ReportedCredentials.ofInfo(report.info()).stream())
             .toList();
-    ClusterPlan plan =
-        files.toPlan(nodes, credentials.stream().map(ReportedCredentials::password).toList());
+    // Of two passwords that both work, nothing tells which is the old one.
+    List<String> dropped =
+        credentials.stream()
+            .map(ReportedCredentials::password)
+            .filter(password -> !password.isEmpty() && !first.passwords().contains(password))
+            .toList();
+    ClusterPlan plan = files.toPlan(nodes, dropped);
     String secret = Fingerprint.ofSecret(plan.credentials().secret().current());
     String old = Fingerprint.ofSecret(plan.credentials().secret().old());
     if (!credentials.stream().allMatch(has -> List.of(secret, old).contains(has.secret()))) {

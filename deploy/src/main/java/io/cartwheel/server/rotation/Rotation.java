@@ -47,7 +47,8 @@ public final class Rotation {
    */
   public Rotation(
       List<OpenDirectory> directories, Logins logins, boolean isForced, Consumer<String> output) {
-    this.sites = directories.stream().map(directory -> new Site(directory, logins)).toList();
+    this.sites =
+        directories.stream().map(directory -> new Site(directory, directories, logins)).toList();
     this.isForced = isForced;
     this.output = output;
   }
@@ -89,6 +90,9 @@ public final class Rotation {
       throw UserError.usage(
           "the nodes still use the old CA; first run: " + command(subject, "--switch"));
     }
+    List<Lack> harmed = new ArrayList<>();
+    surveys.values().forEach(survey -> harmed.addAll(subject.harmedByFinish(sites, survey)));
+    requireNone(harmed, "keeping only this " + subject.noun() + " could lock out clients");
     if (sites.stream().anyMatch(site -> subject.stage(site.credentials()) != Stage.SETTLED)) {
       // The directory forgets the old value, so the cluster must have the new one for certain.
       requireDelivered(deliver(subject));
@@ -139,6 +143,10 @@ public final class Rotation {
   private static void requireOwnCluster(Site site, Survey survey) {
     Credentials credentials = site.credentials();
     List<String> known = new ArrayList<>(credentials.history().list(History.Topic.FORMER_SECRETS));
+    if (!known.isEmpty()) {
+      // A node does not tell a secret that a person has chosen, as a former one may be.
+      known.add("");
+    }
     known.add(Fingerprint.ofSecret(credentials.secret().current()));
     String problem = survey.rejection();
     for (NodeView member : survey.reached()) {
@@ -146,7 +154,7 @@ public final class Rotation {
       if (has.isEmpty()) {
         throw new UserError(
             UserError.OTHER, member + " runs a release before 1.7.0; upgrade it first");
-      } else if (!has.get().secret().isEmpty() && !known.contains(has.get().secret())) {
+      } else if (!known.contains(has.get().secret())) {
         problem = member + " has a secret that the directory does not know";
       }
     }
@@ -252,6 +260,14 @@ public final class Rotation {
         .map(site -> subject.describe(subject.stage(site.credentials())))
         .distinct()
         .forEach(output);
+    if (isHalfFinished(subject)) {
+      output.accept("The cluster still accepts an old one.");
+    }
+  }
+
+  private boolean isHalfFinished(Subject subject) {
+    return surveys.entrySet().stream()
+        .anyMatch(site -> subject.isHalfFinished(site.getKey(), site.getValue()));
   }
 
   private void report(List<Lack> lacks) {
@@ -283,7 +299,10 @@ public final class Rotation {
     if (subject instanceof CaSubject && isAnyAt(subject, Stage.OFFERED)) {
       return command(subject, "--switch");
     }
-    boolean isOpen = isAnyAt(subject, Stage.OFFERED) || isAnyAt(subject, Stage.SWITCHED);
+    boolean isOpen =
+        isAnyAt(subject, Stage.OFFERED)
+            || isAnyAt(subject, Stage.SWITCHED)
+            || isHalfFinished(subject);
     return isOpen ? command(subject, "--finish") : "";
   }
 

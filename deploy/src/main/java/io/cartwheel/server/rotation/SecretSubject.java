@@ -55,18 +55,15 @@ final class SecretSubject implements Subject {
       throws IOException {
     Rotating secret = site.credentials().secret();
     List<String> failures = new ArrayList<>();
-    // A member keeps the secret that it had as its old one. So all get the new one before any
-    // drops.
+    // A member keeps its secret as the old one, so all get the new one before any drops that.
     for (NodeView member : survey.reached()) {
       if (!hasSaved(member, secret)) {
-        List<String> set = List.of("CONFIG", "SET", SECRET, secret.current());
+        List<String> set = configSet(locksOut, SECRET, secret.current());
         Stream.ofNullable(site.send(member, List.of(set, SAVE))).forEach(failures::add);
       }
     }
     if (secret.stage() == Stage.SETTLED) {
-      List<String> drop =
-          new ArrayList<>(List.of("CONFIG", "SET", SECRET, secret.current(), OLD_SECRET, ""));
-      drop.addAll(locksOut ? List.of(LOCK_OUT, "yes") : List.of());
+      List<String> drop = configSet(locksOut, SECRET, secret.current(), OLD_SECRET, "");
       for (NodeView member : survey.reached()) {
         Stream.ofNullable(site.send(member, List.of(drop, SAVE))).forEach(failures::add);
       }
@@ -75,6 +72,13 @@ final class SecretSubject implements Subject {
       site.directory().save(site.credentials().withSecretAt(Stage.SWITCHED));
     }
     return failures;
+  }
+
+  private static List<String> configSet(boolean locksOut, String... pairs) {
+    List<String> words = new ArrayList<>(List.of("CONFIG", "SET"));
+    words.addAll(List.of(pairs));
+    words.addAll(locksOut ? List.of(LOCK_OUT, "yes") : List.of());
+    return words;
   }
 
   private static boolean hasSaved(NodeView member, Rotating secret) {

@@ -8,7 +8,6 @@ import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.setup.Credentials;
 import io.cartwheel.server.setup.OpenDirectory;
 import io.cartwheel.server.setup.PlannedNode;
-import io.cartwheel.server.setup.Rotating;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -17,8 +16,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One directory and its cluster. Only the directory's members are contacted, and only with TLS. */
-record Site(OpenDirectory directory, Logins logins) {
+/**
+ * One directory and its cluster. Only the directory's members are contacted, and only with TLS.
+ *
+ * @param linked the directories of all sites. A site that joins one whose password has been rotated
+ *     accepts that password instead of its own
+ */
+record Site(OpenDirectory directory, List<OpenDirectory> linked, Logins logins) {
   Credentials credentials() {
     return directory.credentials();
   }
@@ -61,9 +65,13 @@ record Site(OpenDirectory directory, Logins logins) {
   }
 
   private NodeClient connect(PlannedNode member) throws IOException {
-    Rotating password = credentials().password();
     return logins.connect(
         new ServerUrl(member.host(), member.port(), null).withTls(directory.tls()),
-        Stream.of(password.old(), password.current()).filter(one -> !one.isEmpty()).toList());
+        Stream.concat(Stream.of(directory), linked.stream())
+            .map(one -> one.credentials().password())
+            .flatMap(password -> Stream.of(password.old(), password.current()))
+            .filter(one -> !one.isEmpty())
+            .distinct()
+            .toList());
   }
 }

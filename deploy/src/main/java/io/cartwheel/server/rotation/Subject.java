@@ -30,6 +30,16 @@ sealed interface Subject permits SecretSubject, PasswordSubject, CaSubject {
     return List.of();
   }
 
+  /** The nodes whose clients would lose a value that none of the directories knows. */
+  default List<Lack> harmedByFinish(List<Site> all, Survey survey) {
+    return List.of();
+  }
+
+  /** Whether the directory has dropped a value that only another finish takes from the cluster. */
+  default boolean isHalfFinished(Site site, Survey survey) {
+    return false;
+  }
+
   /** Records a new value in each directory that has no rotation under way. */
   void offer(List<Site> sites) throws IOException;
 

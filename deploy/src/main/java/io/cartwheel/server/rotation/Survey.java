@@ -22,9 +22,11 @@ import org.jspecify.annotations.Nullable;
  * The nodes of one cluster: those of its directory, and those that only the members know of.
  *
  * @param sites how many sites are linked, with this one
+ * @param passwords for each member that has answered, as in {@link MemberReport}
  * @param rejection why a member has not let the tool in, if none has; otherwise null
  */
-record Survey(List<NodeView> nodes, long sites, @Nullable String rejection) {
+record Survey(
+    List<NodeView> nodes, long sites, List<List<String>> passwords, @Nullable String rejection) {
   /** A gateway's name has a random suffix for each start. */
   private static final String SUFFIX = "-\\p{XDigit}{8}$";
 
@@ -53,7 +55,8 @@ record Survey(List<NodeView> nodes, long sites, @Nullable String rejection) {
     nodes.addAll(unplannedMembers(plan, reports.values()));
     nodes.addAll(gateways(plan, reports.values()));
     long sites = reports.values().stream().mapToLong(MemberReport::sites).max().orElse(0);
-    return new Survey(nodes, sites, reports.isEmpty() ? rejection : null);
+    List<List<String>> passwords = reports.values().stream().map(MemberReport::passwords).toList();
+    return new Survey(nodes, sites, passwords, reports.isEmpty() ? rejection : null);
   }
 
   /** The tool never connects to these: a machine may have been removed because it is stolen. */
@@ -119,6 +122,15 @@ record Survey(List<NodeView> nodes, long sites, @Nullable String rejection) {
         .flatMap(match -> planned.stream().filter(match))
         .findFirst()
         .orElse(null);
+  }
+
+  /** The fingerprints of the passwords that any member accepts. */
+  List<String> acceptedPasswords() {
+    return passwords.stream().flatMap(List::stream).distinct().toList();
+  }
+
+  boolean doAllAccept(String fingerprint) {
+    return passwords.stream().allMatch(accepted -> accepted.contains(fingerprint));
   }
 
   List<NodeView> members() {

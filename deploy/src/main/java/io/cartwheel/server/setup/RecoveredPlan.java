@@ -58,7 +58,7 @@ public final class RecoveredPlan {
   }
 
   /**
-   * @param passwords the fingerprints of the passwords in the members' settings
+   * @param passwords the fingerprints of those in the members' settings that no longer work
    */
   public ClusterPlan toPlan(List<PlannedNode> nodes, Collection<String> passwords) {
     if (managed.secret().isEmpty() || managed.password().isEmpty()) {
