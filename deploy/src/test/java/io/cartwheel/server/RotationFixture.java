@@ -81,7 +81,7 @@ abstract class RotationFixture {
 
   /** Folders for loopback hold their own data, which install refuses. */
   void moveDataOutOfFolders() throws IOException {
-    for (TestMachine member : members) {
+    for (TestMachine member : machines.stream().filter(one -> one.role == Role.MEMBER).toList()) {
       Path file = shop.resolve(member.folder()).resolve("cartwheel.conf");
       Files.writeString(
           file,

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.setup.Credentials;
+import io.cartwheel.server.setup.PlannedNode.Role;
 import io.cartwheel.server.setup.Stage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -62,6 +63,29 @@ class RotationMistakesTest extends RotationFixture {
     rotate("status", 0);
     rotate("password", 0, meanwhile);
     assertThrows(ErrorReplyException.class, () -> connect(members.get(0), old));
+  }
+
+  @Test
+  void nodeThatWaitsThroughTwoRotations_joinsWithoutChangingThePassword() throws Exception {
+    rotate("password", 0);
+    TestMachine added = new TestMachine(home, Role.MEMBER, OneNode.freePort());
+    machines.add(added);
+    CliRun.of("init --add --members 127.0.0.1:" + added.port, "--out", shop).text();
+    moveDataOutOfFolders();
+    install(machines);
+    String earlier = applicationPassword;
+    applicationPassword = credentials().password().current();
+    // The node has a copy of the users once it takes a password that its settings lack.
+    await(() -> accepts(added, earlier));
+
+    rotate("password --finish", 0);
+    rotatePassword();
+
+    ask(members.get(0), "RING", "JOIN", added.folder());
+    ask(members.get(0), "RING", "COMMIT");
+    await(() -> refuses(added, "GET", "counter").isEmpty());
+    rotate("password --finish", 0);
+    rotate("status", 0);
   }
 
   @Test
@@ -139,6 +163,15 @@ class RotationMistakesTest extends RotationFixture {
     applicationPassword = credentials().password().current();
     rotate("password --finish", 0);
     return applicationPassword;
+  }
+
+  private boolean accepts(TestMachine machine, String password) throws IOException {
+    try {
+      connect(machine, password).close();
+      return true;
+    } catch (ErrorReplyException refused) {
+      return false;
+    }
   }
 
   private String runTool(String words, Path place) throws Exception {

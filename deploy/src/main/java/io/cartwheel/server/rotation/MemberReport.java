@@ -42,6 +42,15 @@ record MemberReport(
     }
   }
 
+  /** False for a node that waits to join, or is cut off. Its copy of the users may be behind. */
+  boolean isInMajority() {
+    List<Map<String, String>> members =
+        ring.stream().filter(line -> !"waiting".equals(line.get("status"))).toList();
+    long reachable = members.stream().filter(line -> !"no".equals(line.get("reachable"))).count();
+    // Until a node is admitted, it has no partitions, and lists only the nodes that it has met.
+    return !info.getOrDefault("partitions", "0").equals("0") && reachable > members.size() / 2;
+  }
+
   static MemberReport read(NodeClient member) throws IOException {
     Map<String, Gateway> gateways = new TreeMap<>();
     for (String line : Replies.infoFields(member.text("INFO", "gateways")).values()) {

@@ -105,6 +105,15 @@ final class PasswordSubject implements Subject {
 
   @Override
   public List<String> deliver(Site site, List<Site> all, Survey survey, boolean locksOut) {
+    // A node that is cut off, or waits to join, would keep its change until it merges with later
+    // ones, into only the passwords that both sides have.
+    List<NodeView> majority = survey.majority();
+    Optional<NodeView> ready = majority.stream().filter(NodeView::isReady).findFirst();
+    if (ready.isEmpty()) {
+      return survey.reached().isEmpty()
+          ? List.of()
+          : List.of("no member is ready, so none has been given the new password");
+    }
     Rotating password = site.credentials().password();
     if (password.stage() == Stage.SETTLED) {
       // At the first member, this also ends the old password in the whole cluster.
@@ -112,7 +121,7 @@ final class PasswordSubject implements Subject {
           List.of(
               List.of("CONFIG", "SET", "requirepass", password.current()),
               List.of("CONFIG", "REWRITE"));
-      return survey.reached().stream()
+      return majority.stream()
           .map(member -> site.send(member, commands))
           .filter(Objects::nonNull)
           .toList();
@@ -131,14 +140,6 @@ final class PasswordSubject implements Subject {
         .filter(one -> !one.isEmpty())
         .distinct()
         .forEach(one -> rule.add("#" + Fingerprint.sha256(one.getBytes(UTF_8))));
-    // A change at a member that is cut off would merge into only the passwords that both sides
-    // have.
-    Optional<NodeView> ready = survey.reached().stream().filter(NodeView::isReady).findFirst();
-    if (ready.isEmpty()) {
-      return survey.reached().isEmpty()
-          ? List.of()
-          : List.of("no member is ready, so none has been given the new password");
-    }
     return Stream.ofNullable(site.send(ready.get(), List.of(rule))).toList();
   }
 

@@ -8,6 +8,7 @@ import io.cartwheel.server.setup.PlannedNode.Role;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -22,11 +23,14 @@ import org.jspecify.annotations.Nullable;
  * The nodes of one cluster: those of its directory, and those that only the members know of.
  *
  * @param sites how many sites are linked, with this one
- * @param passwords for each member that has answered, as in {@link MemberReport}
+ * @param passwords of each member in the majority, as in {@link MemberReport}
  * @param rejection why a member has not let the tool in, if none has; otherwise null
  */
 record Survey(
-    List<NodeView> nodes, long sites, List<List<String>> passwords, @Nullable String rejection) {
+    List<NodeView> nodes,
+    long sites,
+    Map<PlannedNode, List<String>> passwords,
+    @Nullable String rejection) {
   /** A gateway's name has a random suffix for each start. */
   private static final String SUFFIX = "-\\p{XDigit}{8}$";
 
@@ -55,7 +59,13 @@ record Survey(
     nodes.addAll(unplannedMembers(plan, reports.values()));
     nodes.addAll(gateways(plan, reports.values()));
     long sites = reports.values().stream().mapToLong(MemberReport::sites).max().orElse(0);
-    List<List<String>> passwords = reports.values().stream().map(MemberReport::passwords).toList();
+    Map<PlannedNode, List<String>> passwords = new HashMap<>();
+    reports.forEach(
+        (member, report) -> {
+          if (report.isInMajority()) {
+            passwords.put(member, report.passwords());
+          }
+        });
     return new Survey(nodes, sites, passwords, reports.isEmpty() ? rejection : null);
   }
 
@@ -124,17 +134,21 @@ record Survey(
         .orElse(null);
   }
 
-  /** The fingerprints of the passwords that any member accepts. */
+  /** The fingerprints of the passwords that any member in the majority accepts. */
   List<String> acceptedPasswords() {
-    return passwords.stream().flatMap(List::stream).distinct().toList();
+    return passwords.values().stream().flatMap(List::stream).distinct().toList();
   }
 
   boolean doAllAccept(String fingerprint) {
-    return passwords.stream().allMatch(accepted -> accepted.contains(fingerprint));
+    return passwords.values().stream().allMatch(accepted -> accepted.contains(fingerprint));
   }
 
   List<NodeView> members() {
     return nodes.stream().filter(node -> node.role() == Role.MEMBER).toList();
+  }
+
+  List<NodeView> majority() {
+    return reached().stream().filter(member -> passwords.containsKey(member.planned())).toList();
   }
 
   /** The members that have answered. */
