@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # Test hosts with a real systemd, for the class Hosts. All their files, mounts, networks and processes are in namespaces
 # that end when this script's standard input closes.
-#   hosts.sh boot ROOT PACKAGES PREVIOUS   boots h1 to h3, at 10.0.0.1 to 10.0.0.3, from copy-on-write views of ROOT
+#   hosts.sh boot ROOT PACKAGES PREVIOUS   boots h1 to h6, at 10.0.0.1 to 10.0.0.6, from copy-on-write views of ROOT
 #   hosts.sh run N SCRIPT                  within those namespaces, runs a script as the sudo user of host N
 set -eu
-hosts=(1 2 3)
+hosts=(1 2 3 4 5 6)
 cgroup_trees=(/sys/fs/cgroup)
 [ -e /sys/fs/cgroup/cgroup.procs ] || cgroup_trees=(/sys/fs/cgroup/{systemd,unified})
 

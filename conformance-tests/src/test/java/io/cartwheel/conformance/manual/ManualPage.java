@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -80,6 +81,16 @@ public record ManualPage(String name, String text) {
       throw new AssertionError(name + " has " + blocks.size() + " code blocks with: " + part);
     }
     return blocks.get(0);
+  }
+
+  /** The part from a heading to the next one of any level. */
+  public ManualPage section(String heading) {
+    Matcher section =
+        Pattern.compile("(?ms)^##+ " + Pattern.quote(heading) + "$.*?(?=^##+ |\\z)").matcher(text);
+    if (!section.find()) {
+      throw new AssertionError(name + " has no section: " + heading);
+    }
+    return new ManualPage(name, section.group());
   }
 
   /** The lines of the code blocks in one language, without the blocks' indentation. */

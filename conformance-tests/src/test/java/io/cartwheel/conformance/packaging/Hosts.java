@@ -9,16 +9,19 @@ import io.cartwheel.conformance.kit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.LocalTime;
+import java.time.ZoneOffset;
 import java.util.List;
 
 /**
- * Three Debian machines with systemd, at 10.0.0.1 to 10.0.0.3, which reach only each other. Their
+ * Six Debian machines with systemd, at 10.0.0.1 to 10.0.0.6, which reach only each other. Their
  * disks are in memory. {@code /packages} has this build's packages, and {@code /previous} the
  * Debian package of the previous release.
  */
 final class Hosts {
-  static final List<Integer> ALL = List.of(1, 2, 3);
+  static final String PACKAGE = "/packages/cartwheel_*_all.deb";
 
+  private static final List<Integer> ALL = List.of(1, 2, 3, 4, 5, 6);
   private static final String SCRIPT =
       Path.of("src/test/systemd/hosts.sh").toAbsolutePath().toString();
   private static final Path ROOT = Distribution.CHECKOUT.resolve(".cartwheel/host-root");
@@ -75,6 +78,11 @@ final class Hosts {
     return ended.output;
   }
 
+  /** Writes a file as root. */
+  void write(int host, String path, String lines) throws Exception {
+    on(host, "sudo tee " + path + " >/dev/null <<'END'\n" + lines + "END");
+  }
+
   /** Repeats a script until it succeeds. */
   void await(int host, String script) {
     Await.until(
@@ -103,7 +111,8 @@ final class Hosts {
 
   private Ended typed(int host, String script) throws Exception {
     Ended ended = run(host, script);
-    System.out.printf("h%d$ %s%n%s%n", host, script.strip(), ended.output);
+    System.out.printf(
+        "%tT h%d$ %s%n%s%n", LocalTime.now(ZoneOffset.UTC), host, script.strip(), ended.output);
     return ended;
   }
 
