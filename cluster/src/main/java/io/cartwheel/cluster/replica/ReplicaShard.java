@@ -133,6 +133,11 @@ public final class ReplicaShard implements ShardService, LocalRows {
   }
 
   @Override
+  public void whenOnDisk(Runnable task) {
+    rows.whenOnDisk(task);
+  }
+
+  @Override
   public void whenStored(Durability durability, Runnable stored) {
     rows.then(durability, stored);
   }

@@ -66,6 +66,9 @@ public interface LocalRows {
   /** Runs {@code stored} in the phase RELEASE once what has been staged is as durable as asked. */
   void whenStored(Durability durability, Runnable stored);
 
+  /** Runs {@code task} once every change so far is on the disk, and holds up no other answer. */
+  void whenOnDisk(Runnable task);
+
   /**
    * Whether another node is about to own the partition instead of this one: nothing more is stamped
    * here, else the two might do so side by side.

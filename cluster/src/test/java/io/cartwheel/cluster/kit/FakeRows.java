@@ -106,6 +106,11 @@ public final class FakeRows implements LocalRows {
   }
 
   @Override
+  public void whenOnDisk(Runnable task) {
+    whenStored(Durability.SYNCED, task);
+  }
+
+  @Override
   public void whenStored(Durability durability, Runnable stored) {
     node.loop.atTurnEnd(
         Phase.RELEASE,

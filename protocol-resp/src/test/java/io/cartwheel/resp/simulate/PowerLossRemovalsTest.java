@@ -17,6 +17,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -241,14 +242,69 @@ class PowerLossRemovalsTest extends RemovalFixture {
     assertEquals(List.of("old"), ask("LRANGE", destination, 0, -1));
   }
 
+  /** Machines do not lose their power at the same instant. */
+  @Test
+  void smallMove_whoseGatewayFailsFirst_keepsItsElement() {
+    start(7);
+    String destination = keyOfOtherOwners("jobs");
+    ask("RPUSH", "jobs", "old");
+    List<SimulatedNode> sources = ownersOf("jobs");
+
+    killGatewayAfterRecord("LMOVE jobs " + destination + " LEFT RIGHT");
+    assertTrue(simulation.time.runUntil(() -> recoveredRecords() >= 2, 10_000));
+    pass(5);
+    losePower(node -> sources.contains(node) ? node.disk().unsyncedBytes().size() : 0);
+
+    assertEquals(List.of("old"), ask("LRANGE", destination, 0, -1));
+  }
+
+  /** The witnesses own neither list, and their rows reach only the source's owners. */
+  @Test
+  void smallMove_whoseWitnessesDeliverOnlyTheRemoval_keepsItsElement() {
+    start(9);
+    String destination = keyOfOtherOwners("jobs");
+    String first = keyOfOtherOwners("jobs", destination);
+    ask("RPUSH", "jobs", "old");
+    List<SimulatedNode> sources = ownersOf("jobs");
+    String script = "EVAL \"redis.call('LMOVE', KEYS[2], KEYS[3], 'LEFT', 'RIGHT')\" 3 %s jobs %s";
+
+    killGatewayAfterRecord(script.formatted(first, destination));
+    for (SimulatedNode witness : ownersOf(first)) {
+      ownersOf(destination).forEach(to -> simulation.network.mute(witness.address, to.address));
+    }
+    List<Message> delivered = new ArrayList<>();
+    simulation.observe(
+        (from, to, message, arrives) -> {
+          if (message instanceof Apply || message instanceof ApplyAll) {
+            delivered.add(message);
+          }
+        });
+    assertTrue(simulation.time.runUntil(() -> !delivered.isEmpty(), 10_000));
+    pass(5);
+    simulation.network.heal();
+    losePower(node -> sources.contains(node) ? node.disk().unsyncedBytes().size() : 0);
+
+    assertEquals(List.of("old"), ask("LRANGE", destination, 0, -1));
+  }
+
+  private void killGatewayAfterRecord(String command) {
+    syncAll();
+    witnesses.clear();
+    at(gateway).send(command);
+    assertTrue(simulation.time.runUntil(() -> !witnesses.isEmpty(), 1_000));
+    pass(1);
+    gateway.kill();
+  }
+
   private long recoveredRecords() {
     return simulation.nodes.stream().mapToLong(node -> node.count("transaction.recovered")).sum();
   }
 
-  private String keyOfOtherOwners(String source) {
+  private String keyOfOtherOwners(String... keys) {
+    List<SimulatedNode> taken = Stream.of(keys).flatMap(key -> ownersOf(key).stream()).toList();
     return IntStream.range(0, 1_000)
         .mapToObj(i -> "new" + i)
-        .filter(key -> Collections.disjoint(ownersOf(key), ownersOf(source)))
+        .filter(key -> Collections.disjoint(ownersOf(key), taken))
         .findFirst()
         .orElseThrow();
   }

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.coordinate.transaction.commit;
 
+import io.cartwheel.cluster.coordinate.operation.Deadline;
 import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.format.Feature;
@@ -77,7 +78,6 @@ public final class Witness {
     Kept kept = new Kept(record, budget.open(record.attempt().id())).start();
     records.put(record.attempt().id(), kept);
     kept.isOverdue = true;
-    kept.isRestored = true;
     kept.isStored = record.isComplete();
     kept.takeOver();
   }
@@ -283,11 +283,12 @@ public final class Witness {
     private boolean isStored;
     private boolean isOverdue;
     private int unanswered;
-
-    /** Whether it was found at the start, when the power may well fail a second time. */
-    private boolean isRestored;
-
     private boolean isTakenOver;
+
+    /** Until when its delivery waits for this node's disk; null before it has asked for a sync. */
+    private @Nullable Deadline syncWait;
+
+    private boolean isOnDisk;
     private @Nullable RecordDelivery delivery;
 
     /** Whether a delivery has ended short of a quorum. Locks no longer wait for the next. */
@@ -348,13 +349,42 @@ public final class Witness {
       } else if (shard.ring().table() == null || !isStored) {
         setTimer(shard.settings().retryPauseNanos());
       } else if (delivery == null && !shard.ring().isSelfRemoved()) {
-        CommitRecord decoded = record.decode();
-        if (isRestored && shard.ring().isActive(Feature.SYNCED_SLICES)) {
-          decoded = decoded.synced(shard.thresholds());
-        }
-        undelivered.add(record.attempt().id(), decoded);
-        delivery = new RecordDelivery(shard, record.attempt().id(), decoded, this);
+        deliver(record.decode());
+      }
+    }
+
+    /**
+     * Only the executor knew whether the record is a {@link DataMove}, and its failure may be the
+     * start of a power loss. So a record of several shares is delivered as a synced one.
+     */
+    private void deliver(CommitRecord decoded) {
+      undelivered.add(record.attempt().id(), decoded);
+      boolean isSynced =
+          decoded.sharesWithRows() > 1 && shard.ring().isActive(Feature.SYNCED_SLICES);
+      if (!isSynced || !awaitsDisk()) {
+        CommitRecord sent = isSynced ? decoded.synced(shard.thresholds()) : decoded;
+        delivery = new RecordDelivery(shard, record.attempt().id(), sent, this);
         delivery.start();
+      }
+    }
+
+    /** Keys are locked meanwhile, so a slow disk gets only one replica timeout. */
+    private boolean awaitsDisk() {
+      if (syncWait == null) {
+        syncWait = shard.time().deadlineIn(shard.settings().replicaTimeoutNanos());
+        shard.rows().whenOnDisk(() -> shard.loop().execute(this::onDisk));
+      }
+      boolean isWaiting = !isOnDisk && syncWait.leftNanos() > 0;
+      if (isWaiting) {
+        setTimer(syncWait.leftNanos());
+      }
+      return isWaiting;
+    }
+
+    private void onDisk() {
+      isOnDisk = true;
+      if (!isEnded()) {
+        takeOver();
       }
     }
 
