@@ -178,6 +178,8 @@ public final class WitnessMerges {
 
     /** This node has the slices as objects, and need not decode its copy of the record. */
     void mergeLocally(NodeName self, Message.Reply stored) {
+      // The reply says nothing of the shares that the delivery has yet to begin.
+      slices.subList(withheld.size(), slices.size()).clear();
       List<Part> parts = withheld.stream().map(Withheld::part).toList();
       long now = shard.hybrid().now();
       if (withheld.stream().anyMatch(one -> one.waiter != null)) {
