@@ -51,6 +51,9 @@ final class AutoJoin {
   /** Whether this process was started during a leave, which says that the node is wanted again. */
   private boolean isToReturn;
 
+  /** A node that has lost its disk learns of its leave only with its first ring. */
+  private boolean hasSeenRing;
+
   private @Nullable Long leftNanos;
   private @Nullable String loggedRefusal;
 
@@ -60,12 +63,15 @@ final class AutoJoin {
     this.change = change;
     this.restart = restart;
     this.isToReturn = hasStatus(Status.LEAVING);
+    this.hasSeenRing = parts.bootstrap.table() != null;
   }
 
   void onTick(long nowNanos) {
     MembershipView view = parts.views.current();
     PartitionTable table = view.table();
     if (table != null) {
+      isToReturn |= !hasSeenRing && hasStatus(Status.LEAVING);
+      hasSeenRing = true;
       admitWaiting(view, table, nowNanos);
       restartOnceLeft(view, nowNanos);
     }

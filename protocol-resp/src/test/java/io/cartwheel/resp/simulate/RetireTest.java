@@ -75,6 +75,38 @@ class RetireTest extends ScalingFixture {
   }
 
   @Test
+  void nodeThatLosesItsDiskDuringItsLeave_completesIt_andJoinsAgain() {
+    startWith(1, 4);
+    at(member(3)).expect("RING RETIRE", "+OK");
+    simulation.await("the leave", () -> statusAt(member(0), member(3)) == Status.LEAVING);
+
+    loseDisk(member(3));
+    pass(3_000);
+    member(3).start();
+
+    awaitMembers(0, 4);
+    assertKeysAt(member(3));
+  }
+
+  @Test
+  void nodesThatRetireWhileTheyJoin_besideADeadMember_leaveOnceItIsBack() {
+    startWith(1, 3);
+    member(1).kill();
+    startNodes(3, 6);
+    simulation.await(
+        "the join", () -> range(3, 6).stream().allMatch(it -> ringOf(it).ownership() != null));
+
+    range(3, 6).forEach(node -> node.admin().retire(refusal -> assertEquals(null, refusal)));
+    pass(5_000);
+    member(1).start();
+
+    awaitMembers(0, 3);
+    pass(1_000);
+    range(3, 6).forEach(SimulatedNode::kill);
+    assertKeysAt(member(1));
+  }
+
+  @Test
   void retire_isRefusedWhileAChangeIsPlanned_andMayBeRepeated() {
     startWith(1, 4);
     InlineClient client = at(member(3)).expect("RING WEIGHT n2 2", "+OK");
