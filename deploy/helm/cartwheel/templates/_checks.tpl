@@ -65,6 +65,11 @@
 {{- $record := include "cartwheel.record" . | fromJson }}
 {{- $recorded := include "cartwheel.recorded" . | fromJson }}
 
+{{- $foreign := lookup "v1" "Service" .Release.Namespace "cartwheel-nodes" | dig "spec" "selector" dict }}
+{{- if and (include "cartwheel.installs" .) (eq (toJson $foreign) `{"app.kubernetes.io/name":"cartwheel"}`) }}
+  {{- fail "this namespace has a cluster from the manifests for kustomize, whose Services would also lead to this release's pods; use another namespace" }}
+{{- end }}
+
 {{- $copies := 3 }}
 {{- range $path, $value := include "cartwheel.settings" .Values.config | fromJson }}
   {{- if regexMatch `^keyspaces\..+\.n$` $path }}
@@ -73,7 +78,7 @@
     {{- fail (printf "config sets %s to memory, which loses all keys when the pods stop; memory-log keeps them" $path) }}
   {{- end }}
 {{- end }}
-{{- $isSingle := and (eq $replicas 1) (or (eq $former 1) (and .Release.IsInstall (eq $former 0))) }}
+{{- $isSingle := and (eq $replicas 1) (or (eq $former 1) (and (include "cartwheel.installs" .) (eq $former 0))) }}
 {{- if and (gt $replicas 0) (lt $replicas $copies) (not $isSingle) }}
   {{- fail (printf "replicas is %d, but a cluster needs %d members for the copies of each key; allowed: %d or more, 0 to stop, and 1 for a new single node" $replicas $copies $copies) }}
 {{- end }}

@@ -83,7 +83,17 @@ rendered without access to the cluster.
 {{ lookup "apps/v1" "StatefulSet" .Release.Namespace (include "cartwheel.name" .) | dig "spec" "replicas" 0 }}
 {{- end }}
 
-{{/* How many members have data, be they running or stopped; 0 if that is unknown. */}}
+{{/* How many members have data, be they running, leaving or stopped; 0 if that is unknown. */}}
 {{- define "cartwheel.formerMembers" -}}
-{{ include "cartwheel.runningMembers" . | int | default (get (include "cartwheel.recorded" . | fromJson) "members" | int) }}
+{{- with include "cartwheel.runningMembers" . | int }}
+{{- lookup "apps/v1" "StatefulSet" $.Release.Namespace (include "cartwheel.name" $) | dig "status" "replicas" 0 | max . }}
+{{- else }}
+{{- get (include "cartwheel.recorded" . | fromJson) "members" | int }}
+{{- end }}
+{{- end }}
+
+{{/* Whether this installs the release, as does the upgrade of an installation that failed in its hook. Empty if not. */}}
+{{- define "cartwheel.installs" -}}
+{{- $members := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "cartwheel.name" .) }}
+{{- if or .Release.IsInstall (not (or $members (include "cartwheel.recorded" . | fromJson))) }}yes{{ end }}
 {{- end }}

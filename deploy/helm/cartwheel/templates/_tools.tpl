@@ -46,18 +46,24 @@ timeout 20 redis-cli -e -h {{ include "cartwheel.membersHost" . }}{{ if include 
 
 {{/*
 The name of the Job that restores the backup; empty if none is wanted, or if an upgrade finds that it has done its work.
-A Job is immutable, so the name changes with its pod.
+A Job is immutable, so the name changes with its pod, and after a failure.
 */}}
 {{- define "cartwheel.restoreJob" -}}
-{{- $name := print (include "cartwheel.name" .) "-restore-" (include "cartwheel.restorePod" . | sha256sum | trunc 6) }}
-{{- if and .Values.restore.from .Release.IsInstall }}
-{{- $name }}
-{{- else if .Values.restore.from }}
-{{- with get (include "cartwheel.recorded" . | fromJson) "restore-job" }}
-{{- with lookup "batch/v1" "Job" $.Release.Namespace . }}
-{{- if not (dig "status" "succeeded" 0 .) }}{{ $name }}{{ end }}
-{{- end }}
-{{- end }}
+{{- if .Values.restore.from }}
+  {{- $isDue := include "cartwheel.installs" . }}
+  {{- $identity := include "cartwheel.restorePod" . }}
+  {{- $last := get (include "cartwheel.recorded" . | fromJson) "restore-job" }}
+  {{- if and $last (not $isDue) }}
+    {{- $job := lookup "batch/v1" "Job" .Release.Namespace $last }}
+    {{- if not $job }}
+      {{- fail (printf "the Job %s is gone, so the chart cannot tell whether the restore is complete; if it is, remove restore.from, and otherwise uninstall the release, delete its claims, and install it again" $last) }}
+    {{- end }}
+    {{- $isDue = not (dig "status" "succeeded" 0 $job) }}
+    {{- range dig "status" "conditions" list $job }}
+      {{- if eq .type "Failed" }}{{ $identity = print $identity $last }}{{ end }}
+    {{- end }}
+  {{- end }}
+  {{- if $isDue }}{{ include "cartwheel.name" . }}-restore-{{ sha256sum $identity | trunc 6 }}{{ end }}
 {{- end }}
 {{- end }}
 

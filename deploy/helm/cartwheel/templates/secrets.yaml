@@ -1,10 +1,10 @@
 {{- /*
 A Job generates the Secrets, because a template's random values would change each time that a tool such as Argo CD renders
-it, and a new cluster secret locks out every restarted pod. For the same reason, an upgrade never makes the cluster's Secret.
+it, and a new cluster secret locks out every restarted pod. For the same reason, only an installation makes the cluster's Secret.
 */}}
 {{- $name := include "cartwheel.name" . }}
 {{- $hasBackupUser := and .Values.backup.place .Values.backup.createUser }}
-{{- if and .Values.auth.generate (or .Release.IsInstall $hasBackupUser) }}
+{{- if and .Values.auth.generate (or (include "cartwheel.installs" .) $hasBackupUser) }}
 {{- $metadata := include "cartwheel.metadata" (list . "cartwheel-secrets" "-secrets") }}
 {{- $hook := dict "helm.sh/hook" "pre-install,pre-upgrade" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" -}}
 apiVersion: v1
@@ -74,7 +74,7 @@ spec:
                   *) echo "could not create the Secret $name: Kubernetes answers $status"; exit 1 ;;
                 esac
               }
-              {{- if .Release.IsInstall }}
+              {{- if include "cartwheel.installs" . }}
               create {{ $name }} cluster-secret password
               {{- end }}
               {{- if $hasBackupUser }}

@@ -77,6 +77,34 @@ class ChartUpgradeTest {
   }
 
   @Test
+  void aClusterStoppedDuringAHandover_startsWithTheLeavingMembersToo() throws Exception {
+    apply("replicas: 6");
+    putWithStatus(apply("replicas: 3", UPGRADE).get("StatefulSet", ""), "{replicas: 6}");
+    apply("replicas: 0", UPGRADE);
+
+    refuses("replicas: 3", "was stopped with 6 members");
+  }
+
+  /** With a wrong image, the hook that makes the Secret fails before any other object exists. */
+  @Test
+  void anUpgradeOfAFailedInstallation_completesIt() throws Exception {
+    Release release = chart.render(RESTORE, UPGRADE);
+
+    assertEquals(2, release.all("Job").size());
+    assertTrue(release.get("Job", "-secrets").toString().contains("cluster-secret"));
+    assertTrue(gatewayPod(release).has("initContainers"));
+    apply("replicas: 1", UPGRADE);
+  }
+
+  @Test
+  void aNamespaceWithTheManifestsForKustomize_isRefused() throws Exception {
+    Manifest.read(Chart.DIRECTORY.resolve("../../kubernetes/services.yaml"))
+        .forEach(kubernetes::put);
+
+    chart.assertRefuses("", "use another namespace");
+  }
+
+  @Test
   void anInstallationOnOldVolumes_mustFitThem() throws Exception {
     kubernetes.delete(apply("replicas: 4").get("StatefulSet", ""));
 
@@ -139,14 +167,31 @@ class ChartUpgradeTest {
     assertNotEquals(first.text("metadata.name"), job.text("metadata.name"));
     assertTrue(gatewayPod(corrected).toString().contains("/jobs/" + job.text("metadata.name")));
 
-    job.tree().getAsJsonObject().add("status", JsonParser.parseString("{\"succeeded\": 1}"));
-    kubernetes.put(job);
+    putWithStatus(job, "{succeeded: 1}");
     for (int upgrade = 0; upgrade < 2; upgrade++) {
       Release later = apply(RESTORE, UPGRADE);
       assertEquals(List.of(), later.all("Job"));
       assertFalse(gatewayPod(later).has("initContainers"));
     }
     chart.assertRefuses(RESTORE, "fills only a new release");
+  }
+
+  @Test
+  void aFailedRestore_isRepeatedByAnUpgrade() throws Exception {
+    Manifest failed = apply(RESTORE).get("Job", "-restore-.*");
+    putWithStatus(failed, "{conditions: [{type: Failed, status: 'True'}]}");
+
+    Manifest next = apply(RESTORE, UPGRADE).get("Job", "-restore-.*");
+
+    assertNotEquals(failed.text("metadata.name"), next.text("metadata.name"));
+  }
+
+  @Test
+  void aRestoreWhoseJobWasDeleted_doesNotCountAsDone() throws Exception {
+    kubernetes.delete(apply(RESTORE).get("Job", "-restore-.*"));
+
+    refuses(RESTORE, "cannot tell whether the restore is complete");
+    apply("", UPGRADE);
   }
 
   @Test
@@ -169,6 +214,11 @@ class ChartUpgradeTest {
 
   private static Manifest gatewayPod(Release release) {
     return release.get("DaemonSet", "-gateway").at("spec.template.spec");
+  }
+
+  private void putWithStatus(Manifest object, String status) {
+    object.tree().getAsJsonObject().add("status", JsonParser.parseString(status));
+    kubernetes.put(object);
   }
 
   private void refuses(String values, String reason) throws Exception {
