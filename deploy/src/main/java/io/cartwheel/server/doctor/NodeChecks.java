@@ -8,7 +8,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The checks of one node's resources. The thresholds follow docs/operating/deployment.md. */
+/** The checks of one node's resources. The thresholds follow docs/reference/nodes.md. */
 final class NodeChecks {
   private static final long MIB = 1 << 20;
   private static final long MIN_DESCRIPTORS = 16_384;

@@ -5,7 +5,7 @@ import org.jspecify.annotations.NullMarked;
 /** The reasons for which a node may close a connection, each with the sentence that admits it. */
 @NullMarked
 enum Disconnect {
-  CUT_OFF("reference/failover.md", "A node that is cut off sends its clients away."),
+  CUT_OFF("reference/without-a-gateway.md", "A node that is cut off sends its clients away."),
   MISSED_MESSAGES(
       "using/pubsub.md",
       "A subscriber gets all that is published after its `SUBSCRIBE` was answered, or is [disconnected]"),
@@ -14,7 +14,7 @@ enum Disconnect {
       "The connection is closed if the reply cannot be completed: the coordinator dies, the key"
           + " moves to another node"),
   LOST_VALUES(
-      "using/redis-differences.md",
+      "reference/command-details.md",
       "If a key fails after part of the reply has been sent, the connection is closed and the log says why."),
   OVERRUN(
       "using/limits.md",

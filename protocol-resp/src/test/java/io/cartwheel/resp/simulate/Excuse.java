@@ -55,10 +55,10 @@ enum Excuse {
   UNREPORTED_GAP("using/pubsub.md", "If several failures overlap, a gap can go unreported."),
   MISSING_EVENT("using/pubsub.md", "While nodes fail, an event can be missing or arrive twice."),
   SENT_WRITE(
-      "reference/failover.md",
+      "reference/failures.md",
       "A write that its node had already sent off when it failed can still take effect later."),
   CLOSED_WITHOUT_PAUSE(
-      "reference/failover.md",
+      "reference/failures.md",
       "Otherwise a node runs the commands of a client that sends and then closes."),
   POPPED_TWICE("reference/failures.md", "An item can be popped once on each side."),
 
