@@ -6,7 +6,7 @@
 
   <groupId>io.cartwheel</groupId>
   <artifactId>cartwheel</artifactId>
-  <version>1.6.0</version>
+  <version>1.7.0</version>
   <packaging>pom</packaging>
   <name>Cartwheel</name>
   <description>Amazon's Dynamo behind a Redis face</description>

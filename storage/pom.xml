@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.cartwheel</groupId>
     <artifactId>cartwheel</artifactId>
-    <version>1.6.0</version>
+    <version>1.7.0</version>
   </parent>
   <artifactId>storage</artifactId>
   <description>Pluggable storage engines: ordered bytes in, bytes out</description>
