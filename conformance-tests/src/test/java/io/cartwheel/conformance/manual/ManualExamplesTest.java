@@ -59,21 +59,12 @@ class ManualExamplesTest {
   static Stream<Arguments> pagesByCluster() throws IOException {
     Pattern selected = Pattern.compile(System.getProperty("cartwheel.pages", ""));
     return ManualPage.all().stream()
-        .flatMap(ManualExamplesTest::splitByCluster)
         .filter(page -> selected.matcher(page.name()).find() && !Example.allOf(page).isEmpty())
         .filter(page -> !IN_CONTAINERS.contains(page.name()))
         .collect(groupingBy(ManualExamplesTest::startCommand, TreeMap::new, toList()))
         .entrySet()
         .stream()
         .map(group -> Arguments.of(group.getKey(), group.getValue()));
-  }
-
-  /** Splits the README before its second use, which runs on a plain cluster. */
-  private static Stream<ManualPage> splitByCluster(ManualPage page) {
-    return page.name().equals("README.md")
-        ? Stream.of(page.text().split("\n## Merge concurrent writes\n"))
-            .map(part -> new ManualPage(page.name(), part))
-        : Stream.of(page);
   }
 
   private static String startCommand(ManualPage page) {
