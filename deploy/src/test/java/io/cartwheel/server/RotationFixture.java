@@ -125,7 +125,7 @@ abstract class RotationFixture {
 
   String rotate(String words, int code, Path... directories) throws Exception {
     CliRun run = CliRun.of("rotate " + words, (Object[]) directories);
-    printed.append(run.out()).append(run.err());
+    printed.append(run.out()).append(run.err()).append(run.log());
     assertEquals(code, run.code(), run.out() + run.err());
     return run.out() + run.err();
   }
