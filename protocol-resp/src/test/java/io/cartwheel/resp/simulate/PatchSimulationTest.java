@@ -37,7 +37,7 @@ class PatchSimulationTest {
 
   @Test
   void patchedCommits_keepTheGuarantees() throws IOException {
-    Seeds seeds = Seeds.chosenOr(Tier.size(2, 60, 400));
+    Seeds seeds = Seeds.chosenOr(Tier.size(FAULTS.size(), 60, 400));
 
     seeds.run("PatchSimulationTest", PatchSimulationTest::setupOf, seed -> run(seed, seeds));
 
