@@ -2,13 +2,16 @@ package io.cartwheel.server.rotation;
 
 import static java.util.Objects.requireNonNull;
 
+import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.Logins;
 import io.cartwheel.server.client.NodeClient;
+import io.cartwheel.server.client.Retries;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.setup.Credentials;
 import io.cartwheel.server.setup.OpenDirectory;
 import io.cartwheel.server.setup.PlannedNode;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -23,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  *     accepts that password instead of its own
  */
 record Site(OpenDirectory directory, List<OpenDirectory> linked, Logins logins) {
+  private static final String SILENT_GATEWAY = "it does not answer; try again";
+  private static final Duration GATEWAY_PATIENCE = Duration.ofSeconds(5);
+
   Credentials credentials() {
     return directory.credentials();
   }
@@ -56,11 +62,32 @@ record Site(OpenDirectory directory, List<OpenDirectory> linked, Logins logins) 
   @Nullable String send(NodeView member, List<List<String>> commands) {
     try (NodeClient client = connect(requireNonNull(member.planned()))) {
       for (List<String> words : commands) {
-        client.reply(words.toArray(String[]::new));
+        sendPatiently(client, words);
       }
       return null;
     } catch (IOException e) {
       return member + ": " + e.getMessage();
+    }
+  }
+
+  /**
+   * A member that has just been let in again has links to the gateways before it can ask them about
+   * their credentials, and refuses a change until then.
+   */
+  private static void sendPatiently(NodeClient client, List<String> words) throws IOException {
+    long deadline = System.nanoTime() + GATEWAY_PATIENCE.toNanos();
+    Retries retries = new Retries();
+    while (true) {
+      try {
+        client.reply(words.toArray(String[]::new));
+        return;
+      } catch (ErrorReplyException e) {
+        if (!String.valueOf(e.getMessage()).contains(SILENT_GATEWAY)
+            || System.nanoTime() - deadline > 0) {
+          throw e;
+        }
+        retries.pause();
+      }
     }
   }
 
