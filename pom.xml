@@ -96,6 +96,7 @@
       <dependency><groupId>io.cartwheel</groupId><artifactId>storage</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.cartwheel</groupId><artifactId>cluster</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.cartwheel</groupId><artifactId>cluster</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.cartwheel</groupId><artifactId>protocol-resp</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.cartwheel</groupId><artifactId>protocol-resp</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.cartwheel</groupId><artifactId>deploy</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>

@@ -14,7 +14,7 @@
   <dependencies>
     <dependency><groupId>io.cartwheel</groupId><artifactId>deploy</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.cartwheel</groupId><artifactId>cluster</artifactId><type>test-jar</type><scope>test</scope></dependency>
-    <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.cartwheel</groupId><artifactId>protocol-resp</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.commons</groupId><artifactId>commons-rng-sampling</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.knowm.xchart</groupId><artifactId>xchart</artifactId><scope>test</scope></dependency>

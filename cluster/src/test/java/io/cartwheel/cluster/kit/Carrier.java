@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
-/** A procedure of the tools that copies all keys of a cluster; see {@link CarrySimulation}. */
+/** A procedure of the tools that copies all keys of a cluster, which a simulation can run. */
 @NullMarked
 public interface Carrier {
   /**

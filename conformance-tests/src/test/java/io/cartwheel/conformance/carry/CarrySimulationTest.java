@@ -5,18 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.cartwheel.cluster.kit.Carrier;
-import io.cartwheel.cluster.kit.CarrySimulation;
-import io.cartwheel.cluster.kit.CarrySimulation.Kind;
 import io.cartwheel.cluster.kit.Tier;
+import io.cartwheel.resp.simulate.CarryRuns;
+import io.cartwheel.resp.simulate.CarryRuns.Kind;
 import java.io.IOException;
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.ServiceLoader;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -38,28 +35,20 @@ class CarrySimulationTest {
   private static final List<Carrier> CARRIERS =
       List.of(new BackupCarrier(), new ExportCarrier(false), new ExportCarrier(true));
 
-  /** No module's class path has the tests of {@code protocol-resp}. */
-  private static final Path SIMULATION = Path.of("../protocol-resp/target/test-classes");
-
   private static final Logger LOG = (Logger) LoggerFactory.getLogger("io.cartwheel");
   private static @Nullable Level levelBefore;
-  private static URLClassLoader loader;
 
   @TempDir Path directory;
 
   @BeforeAll
-  static void loadSimulation() throws IOException {
+  static void silenceNodes() {
     levelBefore = LOG.getLevel();
     LOG.setLevel(Level.ERROR);
-    loader =
-        new URLClassLoader(
-            new URL[] {SIMULATION.toUri().toURL()}, CarrySimulation.class.getClassLoader());
   }
 
   @AfterAll
-  static void unloadSimulation() throws IOException {
+  static void restoreLog() {
     LOG.setLevel(levelBefore);
-    loader.close();
   }
 
   @Test
@@ -91,8 +80,6 @@ class CarrySimulationTest {
    * Runs all seeds, prints each failure and the sum of the counts, and throws the first failure.
    */
   private Map<String, Long> run(String method, Kind kind, int count) throws IOException {
-    CarrySimulation simulation =
-        ServiceLoader.load(CarrySimulation.class, loader).findFirst().orElseThrow();
     long first = Tier.firstSeed(0);
     String seeds = System.getProperty("cartwheel.seeds", first + ".." + (first + count - 1));
     String[] ends = seeds.split("\\.\\.", -1);
@@ -102,8 +89,7 @@ class CarrySimulationTest {
         seed <= Long.parseLong(ends[ends.length - 1]);
         seed++) {
       try {
-        simulation
-            .run(kind, seed, CARRIERS, Files.createTempDirectory(directory, "seed"))
+        CarryRuns.run(kind, seed, CARRIERS, Files.createTempDirectory(directory, "seed"))
             .forEach((name, times) -> counts.merge(name, times, Long::sum));
       } catch (AssertionError | RuntimeException failure) {
         String message =

@@ -1,7 +1,6 @@
 package io.cartwheel.resp.simulate;
 
 import io.cartwheel.cluster.kit.Carrier;
-import io.cartwheel.cluster.kit.CarrySimulation;
 import io.cartwheel.cluster.ring.Consistency;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -10,11 +9,29 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
-/** The runs that the tools' tests can ask for, through a {@link java.util.ServiceLoader}. */
+/** Runs a seed of the command simulation, and has the tools copy the data that it leaves. */
 @NullMarked
-public final class CarryRuns implements CarrySimulation {
-  @Override
-  public Map<String, Long> run(Kind kind, long seed, List<Carrier> carriers, Path directory)
+public final class CarryRuns {
+  /** The families of seeds. */
+  public enum Kind {
+    /** Five nodes are partitioned, under only the workload that causes conflicts. */
+    CONFLICTS,
+    /** The seeds of {@code CommandSimulationTest#commands*}. */
+    COMMANDS,
+    /** The seeds of {@code CommandSimulationTest#linearizable*}. */
+    LINEARIZABLE,
+    /** The seeds of {@code CommandSimulationTest#combined*}. */
+    COMBINED
+  }
+
+  private CarryRuns() {}
+
+  /**
+   * @param directory an empty one
+   * @return the counts of the run; none if the seed has no partitions or changes of level
+   * @throws AssertionError if clients can tell a copy from the original
+   */
+  public static Map<String, Long> run(Kind kind, long seed, List<Carrier> carriers, Path directory)
       throws IOException {
     try (ToolCopies tools = new ToolCopies(carriers, directory)) {
       return switch (kind) {
