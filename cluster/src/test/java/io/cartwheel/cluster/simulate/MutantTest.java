@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -45,6 +46,39 @@ class MutantTest {
     for (String path : sources.keySet()) {
       assertNotEquals(Files.readString(ROOT.resolve(path)), sources.get(path));
     }
+  }
+
+  @Test
+  @Tag("slow")
+  void everyMutant_compiles(@TempDir Path classes) throws IOException {
+    List<Mutant> all = mutants().map(Named::getPayload).toList();
+
+    assertFalse(all.isEmpty());
+    assertEquals("", String.join("\n", MutantCompiler.problems(ROOT, all, classes)));
+  }
+
+  @Test
+  @Tag("slow")
+  void mutantThatAppliesButDoesNotCompile_isReported(@TempDir Path root, @TempDir Path classes)
+      throws IOException {
+    Files.writeString(root.resolve("A.java"), "class A {\n  Object a = null;\n}\n");
+    List<Mutant> mutants =
+        List.of(
+            assigning("adds-a-class", "null; } class Added {"),
+            assigning("uses-that-class", "new Added();"),
+            assigning("uses-the-class-path", Mutant.class.getName() + ".class;"));
+
+    List<String> problems = MutantCompiler.problems(root, mutants, classes);
+
+    assertEquals(1, problems.size(), problems.toString());
+    assertTrue(
+        problems.get(0).matches("(?s)uses-that-class does not compile: .*A.java:2: .*Added.*"),
+        problems.get(0));
+  }
+
+  private static Mutant assigning(String name, String value) {
+    List<Mutant.Hunk> hunks = List.of(new Mutant.Hunk("null;", value));
+    return new Mutant(name, "nothing.", List.of(), new TreeMap<>(Map.of("A.java", hunks)));
   }
 
   @Tag("long")

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.File;
 import java.io.IOException;
-import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,13 +11,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import javax.tools.JavaCompiler;
-import javax.tools.StandardJavaFileManager;
-import javax.tools.ToolProvider;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -123,8 +118,8 @@ public final class Mutants {
   public Optional<Failure> search(Mutant mutant) throws InterruptedException {
     try {
       Path classes = Files.createTempDirectory("cartwheel-mutant");
-      try {
-        compile(mutant, classes);
+      try (MutantCompiler compiler = new MutantCompiler(root, classes)) {
+        compiler.compile(mutant);
         String mutated = classes + File.pathSeparator + classPath();
         return mutant.test() == null ? search(mutant, mutated) : test(mutant.test(), mutated);
       } finally {
@@ -183,34 +178,6 @@ public final class Mutants {
 
   private static String java() {
     return Path.of(System.getProperty("java.home"), "bin", "java").toString();
-  }
-
-  private void compile(Mutant mutant, Path classes) throws IOException {
-    JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
-    if (compiler == null) {
-      throw new IllegalStateException("mutants need a JDK, for they are compiled");
-    }
-    SortedMap<String, String> sources = mutant.applied(root);
-    List<Path> files = new ArrayList<>();
-    for (String path : sources.keySet()) {
-      Path file = classes.resolve("source").resolve(Path.of(path).getFileName());
-      Files.createDirectories(file.getParent());
-      Files.writeString(file, sources.get(path));
-      files.add(file);
-    }
-    StringWriter said = new StringWriter();
-    List<String> options =
-        List.of("-nowarn", "-proc:none", "-d", classes.toString(), "-cp", classPath());
-    try (StandardJavaFileManager manager = compiler.getStandardFileManager(null, null, null)) {
-      boolean compiled =
-          compiler
-              .getTask(
-                  said, manager, null, options, null, manager.getJavaFileObjectsFromPaths(files))
-              .call();
-      if (!compiled) {
-        throw new IllegalStateException(mutant.name() + " does not compile: " + said);
-      }
-    }
   }
 
   private static String classPath() {

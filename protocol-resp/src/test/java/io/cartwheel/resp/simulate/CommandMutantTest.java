@@ -1,12 +1,14 @@
 package io.cartwheel.resp.simulate;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectMethod;
 
 import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.simulate.Mutant;
+import io.cartwheel.cluster.simulate.MutantCompiler;
 import io.cartwheel.cluster.simulate.Mutants;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,6 +46,15 @@ class CommandMutantTest {
   void everyMutant_appliesToTheSources(Mutant mutant) {
     assertFalse(mutant.applied(ROOT).isEmpty());
     assertDoesNotThrow(selectMethod(mutant.options().get(1))::getJavaMethod);
+  }
+
+  @Test
+  @Tag("slow")
+  void everyMutant_compiles(@TempDir Path classes) throws IOException {
+    List<Mutant> all = mutants().map(Named::getPayload).toList();
+
+    assertFalse(all.isEmpty());
+    assertEquals("", String.join("\n", MutantCompiler.problems(ROOT, all, classes)));
   }
 
   @Tag("long")
