@@ -2,6 +2,7 @@ package io.cartwheel.server;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -40,6 +41,17 @@ class ConfigFileTest {
     ConfigFile.rewrite(file, Map.of("timeout", "3", "requirepass", "\u00e9#"));
     assertTrue(Files.readString(file, ISO_8859_1).startsWith(written));
     assertEquals(Map.of("timeout", "3", "maxclients", "7", "requirepass", "\u00e9#"), read(file));
+  }
+
+  @Test
+  void addedSetting_standsBeforeTheSavedOnes_andOutlastsARewrite() throws IOException {
+    Path file = Files.writeString(directory.resolve("a.conf"), "cartwheel.timeout = 1 # no end");
+    ConfigFile.add(file, "maxclients", "7");
+    ConfigFile.rewrite(file, Map.of("timeout", "2"));
+    ConfigFile.add(file, "databases", "4");
+    ConfigFile.rewrite(file, Map.of("timeout", "3"));
+    assertEquals(Map.of("timeout", "3", "maxclients", "7", "databases", "4"), read(file));
+    assertFalse(ConfigFile.savedPart(Files.readString(file)).contains("databases"));
   }
 
   @Test

@@ -35,9 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 class ManualExamplesTest {
   private static final String START = "deploy/bin/cartwheel local";
-
-  private static final String START_WITH_GATEWAY =
-      START + " --gateway 7010 --consistency transactional --dir .cartwheel/app";
+  private static final String START_WITH_GATEWAY = START + " --recommended";
 
   private static final String TOUR = "docs/getting-started.md";
 
@@ -85,9 +83,7 @@ class ManualExamplesTest {
   @Tag("manual")
   @Timeout(900)
   void examples_printWhatTheManualShows(String start, List<ManualPage> pages) throws IOException {
-    String options =
-        start.replace(START, "--port 7001")
-            + (start.contains("--dir") ? "" : " --dir .cartwheel/local");
+    String options = withPortsAndDirectory(start);
     try (LocalCluster local =
             new LocalCluster(Stream.of(options.split(" ")).map(this::relocate).toList());
         Terminal terminal = new Terminal(directory.resolve("screen"))) {
@@ -105,6 +101,15 @@ class ManualExamplesTest {
       }
       assertTrue(failures.isEmpty(), () -> String.join("\n", failures) + "\n" + local.output());
     }
+  }
+
+  /** A command's options, with the defaults spelled out that {@link #relocate} has to replace. */
+  private static String withPortsAndDirectory(String start) {
+    boolean isRecommended = start.contains("--recommended");
+    String directory = isRecommended ? ".cartwheel/app" : ".cartwheel/local";
+    return start.replace(START, "--port 7001")
+        + (isRecommended && !start.contains("--gateway") ? " --gateway 7010" : "")
+        + (start.contains("--dir") ? "" : " --dir " + directory);
   }
 
   private void type(ManualPage page, Terminal terminal) throws IOException {

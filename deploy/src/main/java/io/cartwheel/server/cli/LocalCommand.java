@@ -18,6 +18,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSocketFactory;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -39,6 +40,16 @@ final class LocalCommand implements Callable<Integer> {
 
   private static final int SENTINEL_PORT_OFFSET = 20_000;
   private static final int MAX_PORT = 65_535;
+  private static final int RECOMMENDED_GATEWAY_PORT = 7010;
+
+  @Option(
+      names = "--recommended",
+      description =
+          "Run the recommended setup: --gateway "
+              + RECOMMENDED_GATEWAY_PORT
+              + " --consistency transactional, in the directory app beside the default one. Explicit"
+              + " options override these.")
+  private boolean isRecommended;
 
   @Option(
       names = "--nodes",
@@ -62,7 +73,7 @@ final class LocalCommand implements Callable<Integer> {
       description =
           "Directory of data and logs. Default: .cartwheel/local in a checkout, otherwise"
               + " ~/.local/share/cartwheel/local.")
-  private Path directory = Path.of(System.getProperty("cartwheel-local-dir", ".cartwheel/local"));
+  private @Nullable Path givenDirectory;
 
   @Option(
       names = "--standalone",
@@ -84,8 +95,9 @@ final class LocalCommand implements Callable<Integer> {
       names = "--consistency",
       paramLabel = "LEVEL",
       description =
-          "Level of all keys: eventual, transactional or linearizable. Default: eventual.")
-  private String consistency = Consistency.EVENTUAL.word();
+          "Level of all keys: eventual, transactional or linearizable. It is written to the nodes'"
+              + " settings files, and an existing directory keeps its level. Default: eventual.")
+  private @Nullable String consistency;
 
   @Option(
       names = "--sites",
@@ -104,7 +116,7 @@ final class LocalCommand implements Callable<Integer> {
       converter = WholeNumber.Port.class,
       description =
           "Also run a gateway at this port, whose clients outlast the failure of any node.")
-  private int gatewayPort;
+  private int givenGatewayPort;
 
   private final Class<?> main;
 
@@ -147,13 +159,16 @@ final class LocalCommand implements Callable<Integer> {
               + " port + "
               + lastOffset);
     }
-    if (level() == Consistency.LINEARIZABLE && nodes < Consistency.STRICT_COPIES) {
+    LocalLevel.Wish wish = wish();
+    if (wish != null
+        && wish.level() == Consistency.LINEARIZABLE
+        && nodes < Consistency.STRICT_COPIES) {
       throw UserError.usage(Consistency.TOO_FEW_MEMBERS + "; raise --nodes");
     }
-    directory = directory.toAbsolutePath().normalize();
     prepare();
     ServerUrl first = new ServerUrl("127.0.0.1", port, null);
     first = usesTls ? first.withTls(prepareTls()) : first;
+    List<LocalMembers> members = LocalMembers.prepare(directory(), sites(first), wish);
     String console = consoleAddress();
     Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "stop"));
     System.out.println(
@@ -162,25 +177,19 @@ final class LocalCommand implements Callable<Integer> {
             + (nodes == 1 ? " node" : " nodes")
             + (sites == 1 ? "" : " at each of " + sites + " sites")
             + ", data and logs in "
-            + directory);
-    for (int i : offsets().toArray()) {
-      LocalNode node =
-          new LocalNode(
-              "node " + (i + 1),
-              first.at(first.host(), port + i),
-              directory.resolve("node-" + (i + 1)),
-              overrides(i));
-      if (!tryStart(node, seeds(i - i % LocalSites.STRIDE))) {
-        return 0;
+            + directory());
+    for (LocalMembers site : members) {
+      for (LocalNode node : site.nodes()) {
+        if (!tryStart(node)) {
+          return 0;
+        }
       }
     }
-    for (LocalNode node : started) {
-      node.awaitServing(level());
-    }
+    members.forEach(LocalMembers::awaitServing);
     if (sites > 1) {
       new LocalSites(first, sites, nodes).link();
     }
-    if (gatewayPort != 0 && !tryStartGateway(first)) {
+    if (gatewayPort() != 0 && !tryStartGateway(first)) {
       return 0;
     }
     report(console);
@@ -199,23 +208,46 @@ final class LocalCommand implements Callable<Integer> {
       throw new UserError(
           UserError.OTHER,
           "all nodes have ended, so this does, too; their logs say why: "
-              + directory.resolve("node-*").resolve(started.get(0).log().getFileName()));
+              + directory().resolve("node-*").resolve(started.get(0).log().getFileName()));
     }
     return 0;
+  }
+
+  private List<LocalMembers.Site> sites(ServerUrl first) {
+    List<LocalMembers.Site> all = new ArrayList<>();
+    for (int site = 0; site < sites; site++) {
+      int from = site * LocalSites.STRIDE;
+      List<LocalNode> members =
+          IntStream.range(from, from + nodes).mapToObj(i -> member(first, i)).toList();
+      all.add(new LocalMembers.Site(members, seeds(from)));
+    }
+    return all;
+  }
+
+  private LocalNode member(ServerUrl first, int offset) {
+    return new LocalNode(
+        "node " + (offset + 1),
+        first.at(first.host(), port + offset),
+        directory().resolve("node-" + (offset + 1)),
+        overrides(offset));
   }
 
   private boolean tryStartGateway(ServerUrl first) {
     List<String> options =
         new ArrayList<>(
-            List.of("-Dcartwheel.node.role=gateway", "-Dcartwheel.resp.port=" + gatewayPort));
-    options.addAll(tlsOverrides(gatewayPort));
+            List.of("-Dcartwheel.node.role=gateway", "-Dcartwheel.resp.port=" + gatewayPort()));
+    options.addAll(tlsOverrides(gatewayPort()));
     LocalNode gateway =
         new LocalNode(
-            "gateway", first.at(first.host(), gatewayPort), directory.resolve("gateway"), options);
-    if (!tryStart(gateway, seeds(0))) {
+            "gateway",
+            first.at(first.host(), gatewayPort()),
+            directory().resolve("gateway"),
+            options);
+    gateway.prepare(seeds(0));
+    if (!tryStart(gateway)) {
       return false;
     }
-    gateway.awaitServing(Consistency.EVENTUAL);
+    gateway.awaitServing(false);
     return true;
   }
 
@@ -224,18 +256,32 @@ final class LocalCommand implements Callable<Integer> {
     return IntStream.range(0, sites * LocalSites.STRIDE).filter(i -> i % LocalSites.STRIDE < nodes);
   }
 
-  private Consistency level() {
-    try {
-      return Consistency.parse(consistency);
-    } catch (IllegalArgumentException unknown) {
-      throw UserError.usage("option --" + unknown.getMessage());
+  /** The launcher names the plain default, which depends on how Cartwheel is installed. */
+  Path directory() {
+    Path plain = Path.of(System.getProperty("cartwheel-local-dir", ".cartwheel/local"));
+    Path byDefault = isRecommended ? plain.resolveSibling("app") : plain;
+    return (givenDirectory == null ? byDefault : givenDirectory).toAbsolutePath().normalize();
+  }
+
+  /** 0 for no gateway. */
+  int gatewayPort() {
+    return givenGatewayPort == 0 && isRecommended ? RECOMMENDED_GATEWAY_PORT : givenGatewayPort;
+  }
+
+  /** Null if the user leaves the level to the directory. */
+  LocalLevel.@Nullable Wish wish() {
+    if (consistency != null) {
+      return new LocalLevel.Wish(LocalLevel.parse(consistency, "option --"), "--consistency");
     }
+    return isRecommended
+        ? new LocalLevel.Wish(Consistency.TRANSACTIONAL, "--recommended")
+        : LocalLevel.wishOf(System.getenv());
   }
 
   private void prepare() {
-    if (gatewayPort != 0 && !isFree(gatewayPort)) {
+    if (gatewayPort() != 0 && !isFree(gatewayPort())) {
       throw new UserError(
-          UserError.OTHER, "port " + gatewayPort + " is in use; give --gateway another");
+          UserError.OTHER, "port " + gatewayPort() + " is in use; give --gateway another");
     }
     for (int i : offsets().toArray()) {
       if (sites > 1) {
@@ -248,16 +294,16 @@ final class LocalCommand implements Callable<Integer> {
         requireFree(port + i + SENTINEL_PORT_OFFSET);
       }
     }
-    Path shape = directory.resolve("cluster");
+    Path shape = directory().resolve("cluster");
     String mine = "nodes=" + nodes + " port=" + port + (sites == 1 ? "" : " sites=" + sites);
     try {
-      Files.createDirectories(directory);
+      Files.createDirectories(directory());
       if (Files.exists(shape)) {
         String theirs = Files.readString(shape).trim();
         if (!theirs.equals(mine)) {
           throw UserError.usage(
               "directory '"
-                  + directory
+                  + directory()
                   + "' holds a cluster with "
                   + theirs
                   + ", not "
@@ -268,12 +314,12 @@ final class LocalCommand implements Callable<Integer> {
         Files.writeString(shape, mine + "\n");
       }
     } catch (IOException e) {
-      throw new UserError(UserError.OTHER, "directory '" + directory + "' cannot be used: " + e);
+      throw new UserError(UserError.OTHER, "directory '" + directory() + "' cannot be used: " + e);
     }
   }
 
   private LocalAuthority certificates() {
-    return new LocalAuthority(directory.resolve("tls"));
+    return new LocalAuthority(directory().resolve("tls"));
   }
 
   private SSLSocketFactory prepareTls() {
@@ -288,8 +334,13 @@ final class LocalCommand implements Callable<Integer> {
   }
 
   private void requireFree(int port) {
-    if (port == gatewayPort) {
-      throw UserError.usage("option --gateway is '" + port + "', a port that a node uses");
+    if (port == gatewayPort()) {
+      throw UserError.usage(
+          givenGatewayPort == 0
+              ? "a node uses port "
+                  + port
+                  + ", that of the recommended gateway; give --gateway another"
+              : "option --gateway is '" + port + "', a port that a node uses");
     }
     if (!isFree(port)) {
       throw new UserError(
@@ -301,9 +352,6 @@ final class LocalCommand implements Callable<Integer> {
   /** Not written to the node's file, so that the next start can choose otherwise. */
   private List<String> overrides(int node) {
     List<String> overrides = new ArrayList<>();
-    if (level().isTransactional()) {
-      overrides.add("-Dcartwheel.keyspaces.default.consistency=" + level().word());
-    }
     if (sites > 1) {
       overrides.addAll(LocalSites.overrides(node / LocalSites.STRIDE, port + node, usesTls));
     }
@@ -381,8 +429,8 @@ final class LocalCommand implements Callable<Integer> {
             + cli
             + " --cluster info 127.0.0.1:"
             + (port + CLUSTER_PORT_OFFSET));
-    if (gatewayPort != 0) {
-      System.out.println("through the gateway:  " + cli + " -p " + gatewayPort);
+    if (gatewayPort() != 0) {
+      System.out.println("through the gateway:  " + cli + " -p " + gatewayPort());
     }
     if (sentinel) {
       System.out.println(
@@ -427,9 +475,9 @@ final class LocalCommand implements Callable<Integer> {
   }
 
   /** Refuses after Ctrl-C, because nothing would stop that node. */
-  private synchronized boolean tryStart(LocalNode node, List<String> seeds) {
+  private synchronized boolean tryStart(LocalNode node) {
     if (!stopping) {
-      node.start(seeds, main);
+      node.start(main);
       started.add(node);
     }
     return !stopping;

@@ -1,7 +1,6 @@
 package io.cartwheel.server.cli;
 
 import com.typesafe.config.ConfigUtil;
-import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.state.Condition;
 import io.cartwheel.cluster.state.NodeState;
 import io.cartwheel.server.client.ErrorReplyException;
@@ -69,7 +68,7 @@ final class LocalNode {
     return directory.resolve("node.log");
   }
 
-  private Path settings() {
+  Path settings() {
     return directory.resolve("cartwheel.conf");
   }
 
@@ -81,13 +80,17 @@ final class LocalNode {
         + overrides.stream().map(option -> " " + Shell.quote(option)).collect(Collectors.joining());
   }
 
+  /** Whether an earlier run has made its directory. */
+  boolean hasDirectory() {
+    return Files.exists(directory);
+  }
+
   /**
-   * Writes the node's settings if there are none, and starts its process.
+   * Writes the node's settings if there are none.
    *
    * @param seeds the peer addresses of all nodes of the cluster, which share this machine
-   * @param main the class that runs a node when it is told {@code server}
    */
-  void start(List<String> seeds, Class<?> main) {
+  void prepare(List<String> seeds) {
     try {
       Files.createDirectories(directory);
       if (!Files.exists(settings())) {
@@ -105,23 +108,46 @@ final class LocalNode {
                 + Math.max(1, (Runtime.getRuntime().availableProcessors() - 1) / seeds.size())
                 + "\n}\n");
       }
-      process =
-          new ProcessBuilder(command(main))
-              .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
-              .redirectErrorStream(true)
-              .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()))
-              .start();
     } catch (IOException e) {
-      throw new UserError(UserError.OTHER, title + " cannot be started: " + e);
+      throw cannotStart(e);
     }
   }
 
   /**
-   * Returns once the node serves at this level; fails if it ends, or takes longer than a minute.
+   * Starts its process, after {@link #prepare}.
+   *
+   * @param main the class that runs a node when it is told {@code server}
    */
-  void awaitServing(Consistency level) {
+  void start(Class<?> main) {
+    List<String> command = new ArrayList<>(java());
+    command.addAll(List.of(main.getName(), "server", "--config", settings().toString()));
+    command.addAll(overrides);
+    ProcessBuilder builder =
+        new ProcessBuilder(command)
+            .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
+            .redirectErrorStream(true)
+            .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
+    // The variable would override the level that has been settled in the file.
+    builder.environment().remove(LocalLevel.VARIABLE);
+    try {
+      process = builder.start();
+    } catch (IOException e) {
+      throw cannotStart(e);
+    }
+  }
+
+  private UserError cannotStart(IOException cause) {
+    return new UserError(UserError.OTHER, title + " cannot be started: " + cause);
+  }
+
+  /**
+   * Returns once the node serves; fails if it ends, or takes longer than a minute.
+   *
+   * @param awaitsLevel whether the level in its file must be in effect, too
+   */
+  void awaitServing(boolean awaitsLevel) {
     long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(START_MILLIS);
-    while (!isServing(level)) {
+    while (!isServing(awaitsLevel)) {
       if (!process.isAlive()) {
         throw new UserError(UserError.OTHER, title + " ended at its start: " + lastLogLine());
       }
@@ -159,7 +185,8 @@ final class LocalNode {
     }
   }
 
-  private List<String> command(Class<?> main) {
+  /** The command that starts a node's JVM, up to its main class. */
+  static List<String> java() {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     List<String> flags = ManagementFactory.getRuntimeMXBean().getInputArguments();
@@ -172,15 +199,7 @@ final class LocalNode {
     if (more != null && !more.isBlank()) {
       command.addAll(Arrays.asList(more.trim().split("\\s+")));
     }
-    command.addAll(
-        List.of(
-            "-cp",
-            System.getProperty("java.class.path"),
-            main.getName(),
-            "server",
-            "--config",
-            settings().toString()));
-    command.addAll(overrides);
+    command.addAll(List.of("-cp", System.getProperty("java.class.path")));
     return command;
   }
 
@@ -192,10 +211,10 @@ final class LocalNode {
     return !flag.startsWith("-Xm") && !flag.startsWith("-XX:Tiered");
   }
 
-  private boolean isServing(Consistency level) {
+  private boolean isServing(boolean awaitsLevel) {
     try (NodeClient client = NodeClient.connect(url)) {
       return hasStarted(ReportedState.ofInfo(client.text("INFO", "ring")))
-          && (!level.isTransactional() || hasAppliedItsFile(client));
+          && (!awaitsLevel || hasAppliedItsFile(client));
     } catch (ErrorReplyException e) {
       return isLockedOut(e);
     } catch (IOException e) {

@@ -68,13 +68,34 @@ public final class ConfigFile {
         .filter(line -> !lines.containsKey(line.split(" = ", 2)[0]))
         .forEach(line -> text.append(line).append('\n'));
     lines.values().forEach(line -> text.append(new String(line.getBytes(UTF_8), ISO_8859_1)));
-    byte[] bytes = text.toString().getBytes(ISO_8859_1);
+    replaceIfValid(real, text.toString(), sync);
+  }
+
+  /**
+   * Adds a setting to the part of the file that people write. As {@link #rewrite} otherwise.
+   *
+   * @param name without {@code cartwheel.}
+   * @param word a value that needs no quotes
+   */
+  public static void add(Path file, String name, String word) throws IOException {
+    Path real = file.toRealPath();
+    String before = Files.readString(real, ISO_8859_1);
+    String saved = savedPart(before);
+    String own = before.substring(0, before.length() - saved.length());
+    String line = FileSettings.ROOT + "." + name + " = " + word + "\n";
+    replaceIfValid(
+        real, own + (own.endsWith("\n") ? "" : "\n") + line + saved, DataDirectory::syncDirectory);
+  }
+
+  private static void replaceIfValid(Path file, String text, DirectorySync sync)
+      throws IOException {
+    byte[] bytes = text.getBytes(ISO_8859_1);
     try {
       ConfigDocumentFactory.parseString(HoconText.decode(file.toString(), bytes));
     } catch (ConfigException | UserError e) {
       throw new IOException("it is no valid HOCON, or is in braces that nothing can follow", e);
     }
-    replace(real, bytes, sync);
+    replace(file, bytes, sync);
   }
 
   /** The part of a file's text that {@link #rewrite} has put there; empty if there is none. */

@@ -44,12 +44,13 @@ class CliTest {
           server -host            | option '-h'; allowed: --config FILE, -Dkey=value, --check, --check-start, --help
           server -Dpass secret    | an argument belongs to no option; allowed: --config FILE, -Dkey=value, --check, --check-start, --help
           server --config         | option --config has no value
-          local --frob            | option '--frob'; allowed: --nodes N, --port PORT, --dir DIR, --standalone, --sentinel, --tls, --consistency LEVEL, --sites N, --gateway PORT, --help
+          local --frob            | option '--frob'; allowed: --recommended, --nodes N, --port PORT, --dir DIR, --standalone, --sentinel, --tls, --consistency LEVEL, --sites N, --gateway PORT, --help
           local --nodes           | option --nodes has no value
           local --nodes 0         | option --nodes is '0'; allowed: a whole number from 1 to 9
           local --nodes -1        | option --nodes is '-1'; allowed: a whole number from 1 to 9
           local --port 0x10       | option --port is '0x10'; allowed: a whole number from 1 to 65535
           local --port 55534      | option --port is '55534'; allowed: up to 55533, because each node also uses its port + 10000
+          local --consistency x   | option --consistency must be one of: eventual, transactional, linearizable
           ring                    | ring: no word given; allowed: status, nodes, partitions, where KEY, help
           ring -a secret nodes    | option '-a'; allowed: --url URL, --host HOST, --port PORT, --user NAME, --tls, --cacert FILE, --cert FILE, --key FILE, --json, --wait, --help
           ring -1 nodes           | option '-1'; allowed: --url URL, --host HOST, --port PORT, --user NAME, --tls, --cacert FILE, --cert FILE, --key FILE, --json, --wait, --help
