@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.server.client.FakeTlsNode;
 import io.cartwheel.server.settings.FileSettings;
 import io.cartwheel.server.settings.Settings;
 import io.cartwheel.server.setup.OpenDirectory;
@@ -118,6 +119,33 @@ class RotateCommandTest {
     assertTrue(all.contains("# mine\n timeout = 7") && all.contains("export MINE=1\n"), all);
     assertFalse(all.matches("(?s).*(by hand\"|by-hand|gateway's own).*"), all);
     DryRun.check(new Settings(settings(shop, members.get(0) + "/cartwheel.conf")));
+  }
+
+  @Test
+  void memberOfAnEarlierRelease_isToBeUpgraded_andNotToGetItsFolder() throws Exception {
+    String folder = members.get(0);
+    int port = Integer.parseInt(folder.replaceFirst(".*-", ""));
+    Map<String, String> replies =
+        Map.of(
+            "INFO ring",
+            "+state:ok",
+            "ACL GETUSER default",
+            "*2\r\n+passwords\r\n*0",
+            "INFO gateways",
+            "+",
+            "RING NODES",
+            "+",
+            "RING SITE STATUS",
+            "+");
+    try (FakeTlsNode old =
+        new FakeTlsNode(port, shop.resolve(folder), words -> replies.getOrDefault(words, "+OK"))) {
+      CliRun status = rotate("status");
+
+      assertEquals(1, status.code(), old.commands().toString());
+      assertFalse(status.out().contains(shop.resolve(folder).toString()), status.out());
+      assertTrue(
+          status.out().contains(folder + " runs a release before 1.7.0; upgrade it"), status.out());
+    }
   }
 
   @Test

@@ -28,6 +28,11 @@ record NodeView(
     return ReportedCredentials.ofInfo(info);
   }
 
+  /** Such a node does not say what it has, whichever folder is installed. */
+  boolean isOfEarlierRelease() {
+    return hasAnswered() && credentials().isEmpty();
+  }
+
   boolean isReady() {
     return "ok".equals(info.get("state"));
   }

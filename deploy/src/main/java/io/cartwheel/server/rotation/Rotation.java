@@ -36,6 +36,8 @@ public final class Rotation {
 
   private static final Duration POLL = Duration.ofSeconds(1);
 
+  private static final String EARLIER_RELEASE = "runs a release before 1.7.0; upgrade it first";
+
   private final List<Site> sites;
   private final boolean isForced;
   private final Consumer<String> output;
@@ -152,8 +154,7 @@ public final class Rotation {
     for (NodeView member : survey.reached()) {
       Optional<ReportedCredentials> has = member.credentials();
       if (has.isEmpty()) {
-        throw new UserError(
-            UserError.OTHER, member + " runs a release before 1.7.0; upgrade it first");
+        throw new UserError(UserError.OTHER, member + " " + EARLIER_RELEASE);
       } else if (!known.contains(has.get().secret())) {
         problem = member + " has a secret that the directory does not know";
       }
@@ -243,7 +244,7 @@ public final class Rotation {
       for (NodeView node : site.getValue().nodes()) {
         Optional<ReportedCredentials> has = node.credentials();
         if (has.isEmpty()) {
-          String text = node.hasAnswered() ? "runs a release before 1.7.0" : node.silence();
+          String text = node.isOfEarlierRelease() ? EARLIER_RELEASE : node.silence();
           lacks.add(new Lack(node, text, true));
           continue;
         }
@@ -280,6 +281,7 @@ public final class Rotation {
           var folders =
               survey.nodes().stream()
                   .filter(node -> lacks.stream().anyMatch(lack -> lack.node().equals(node)))
+                  .filter(node -> !node.isOfEarlierRelease())
                   .map(NodeView::planned)
                   .filter(Objects::nonNull)
                   .distinct()
