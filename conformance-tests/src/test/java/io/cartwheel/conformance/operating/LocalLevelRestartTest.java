@@ -46,6 +46,38 @@ class LocalLevelRestartTest {
   }
 
   @Test
+  void gateway_isStartedByHand_withItsFileAlone() throws Exception {
+    Path file = directory.resolve("gateway/cartwheel.conf");
+    try (LocalCluster local = local("--recommended", "--gateway=" + (port + 1)).awaitReady()) {
+      assertEquals("OK", RedisCli.run(port + 1, "SET", "k", "v"));
+      String pid = local.output().replaceFirst("(?s).*gateway: port \\d+, pid (\\d+).*", "$1");
+      ProcessHandle first = ProcessHandle.of(Long.parseLong(pid)).orElseThrow();
+      first.destroy();
+      first.onExit().join();
+
+      Process gateway = startByHand(file);
+      try {
+        Await.quietly("it serves", 30_000, () -> RedisCli.run(port + 1, "GET", "k").equals("v"));
+      } finally {
+        gateway.destroy();
+        gateway.waitFor();
+      }
+      assertTrue(local.output().contains(" server --config " + file + "\n"), local.output());
+    }
+  }
+
+  @Test
+  void secondStart_isRefusedForThePortOfANode_andNotOnlyTheGateways() throws Exception {
+    try (LocalCluster first = local("--recommended", "--gateway=" + (port + 1)).awaitReady();
+        LocalCluster second = local("--recommended", "--gateway=" + (port + 1))) {
+      second.awaitLine("is in use");
+      assertTrue(second.output().contains(port + " is in use; stop what uses it"), second.output());
+      assertEquals(1, second.process().waitFor());
+      assertTrue(first.process().isAlive());
+    }
+  }
+
+  @Test
   void filesWithoutALevel_getThatOfTheData_andAnotherIsRefused() throws Exception {
     try (LocalCluster local = local("--consistency=transactional")) {
       local.awaitReady();
@@ -85,19 +117,25 @@ class LocalLevelRestartTest {
     }
   }
 
-  private void assertStartsByHand(String... options) throws IOException, InterruptedException {
+  private Process startByHand(Path file, String... options) throws IOException {
     List<String> command =
-        new ArrayList<>(List.of("deploy/bin/cartwheel", "server", "--config", file().toString()));
+        new ArrayList<>(List.of("deploy/bin/cartwheel", "server", "--config", file.toString()));
     command.addAll(List.of(options));
-    Path log = directory.resolve("by-hand.log");
-    Process node =
-        new ProcessBuilder(command)
-            .directory(LocalCluster.CHECKOUT.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(log.toFile())
-            .start();
+    return new ProcessBuilder(command)
+        .directory(LocalCluster.CHECKOUT.toFile())
+        .redirectErrorStream(true)
+        .redirectOutput(log().toFile())
+        .start();
+  }
+
+  private Path log() {
+    return directory.resolve("by-hand.log");
+  }
+
+  private void assertStartsByHand(String... options) throws IOException, InterruptedException {
+    Process node = startByHand(file(), options);
     try {
-      Await.until("it serves", 60_000, () -> Files.readString(log).contains("serving"));
+      Await.until("it serves", 60_000, () -> Files.readString(log()).contains("serving"));
       assertTrue(status().contains("own-file=same"), status());
       assertTransactional();
     } finally {

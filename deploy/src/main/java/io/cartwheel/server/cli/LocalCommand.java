@@ -233,17 +233,15 @@ final class LocalCommand implements Callable<Integer> {
   }
 
   private boolean tryStartGateway(ServerUrl first) {
-    List<String> options =
-        new ArrayList<>(
-            List.of("-Dcartwheel.node.role=gateway", "-Dcartwheel.resp.port=" + gatewayPort()));
-    options.addAll(tlsOverrides(gatewayPort()));
     LocalNode gateway =
         new LocalNode(
             "gateway",
             first.at(first.host(), gatewayPort()),
             directory().resolve("gateway"),
-            options);
+            tlsOverrides(gatewayPort()));
     gateway.prepare(seeds(0));
+    gateway.require("resp.port", String.valueOf(gatewayPort()));
+    gateway.require("node.role", "gateway");
     if (!tryStart(gateway)) {
       return false;
     }
@@ -279,10 +277,6 @@ final class LocalCommand implements Callable<Integer> {
   }
 
   private void prepare() {
-    if (gatewayPort() != 0 && !isFree(gatewayPort())) {
-      throw new UserError(
-          UserError.OTHER, "port " + gatewayPort() + " is in use; give --gateway another");
-    }
     for (int i : offsets().toArray()) {
       if (sites > 1) {
         requireFree(port + i + LocalSites.PORT_OFFSET);
@@ -293,6 +287,11 @@ final class LocalCommand implements Callable<Integer> {
       if (sentinel) {
         requireFree(port + i + SENTINEL_PORT_OFFSET);
       }
+    }
+    // Last, because another port for the gateway does not help where the whole cluster runs.
+    if (gatewayPort() != 0 && !isFree(gatewayPort())) {
+      throw new UserError(
+          UserError.OTHER, "port " + gatewayPort() + " is in use; give --gateway another");
     }
     Path shape = directory().resolve("cluster");
     String mine = "nodes=" + nodes + " port=" + port + (sites == 1 ? "" : " sites=" + sites);

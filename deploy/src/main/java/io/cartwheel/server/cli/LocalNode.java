@@ -7,6 +7,8 @@ import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.NodeClient;
 import io.cartwheel.server.client.ReportedState;
 import io.cartwheel.server.client.ServerUrl;
+import io.cartwheel.server.settings.ConfigFile;
+import io.cartwheel.server.settings.FileSettings;
 import io.cartwheel.server.support.Shell;
 import io.cartwheel.server.support.UserError;
 import java.io.IOException;
@@ -49,7 +51,7 @@ final class LocalNode {
     this.url = url;
     this.port = url.port();
     this.directory = directory;
-    this.overrides = overrides;
+    this.overrides = new ArrayList<>(overrides);
   }
 
   String title() {
@@ -110,6 +112,29 @@ final class LocalNode {
       }
     } catch (IOException e) {
       throw cannotStart(e);
+    }
+  }
+
+  /**
+   * Gives the node a setting, after {@link #prepare}. It goes into a file that lacks it, so that a
+   * start by hand needs no option. The constructor's overrides win over it.
+   *
+   * @param word a value that needs no quotes
+   */
+  void require(String name, String word) {
+    // The node logs the warnings.
+    String present = FileSettings.read(settings(), warning -> {}).get(name);
+    if (present == null ? !tryAdd(name, word) : !present.equals(word)) {
+      overrides.add(0, "-Dcartwheel." + name + "=" + word);
+    }
+  }
+
+  private boolean tryAdd(String name, String word) {
+    try {
+      ConfigFile.add(settings(), name, word);
+      return true;
+    } catch (IOException unwritable) {
+      return false;
     }
   }
 
