@@ -162,6 +162,11 @@ final class Session implements SessionTurn.Host {
     return memory.figures();
   }
 
+  /** As {@link SessionMemory#pinnedBytes}. */
+  long pinnedBytes() {
+    return memory.pinnedBytes();
+  }
+
   /** As {@link SessionMemory#executingBytes}. */
   long executingBytes() {
     return memory.executingBytes();
@@ -495,7 +500,7 @@ final class Session implements SessionTurn.Host {
     rescueIfStuck();
     boolean hasCommands = replies.first() != null;
     String reason = watch.onSecond(hasCommands, client.isSubscribed());
-    memory.onSecond(watch.silentMillis());
+    memory.onSecond(watch.silentMillis(), awaited);
     pushes.onSecond();
     if (reason != null && !closing) {
       metrics.connectionsClosedOutput.inc();

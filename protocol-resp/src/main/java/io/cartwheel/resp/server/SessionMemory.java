@@ -5,6 +5,7 @@ import io.cartwheel.resp.server.dispatch.PausedCall;
 import io.cartwheel.resp.server.dispatch.SessionReplies;
 import io.cartwheel.resp.server.flow.ClientMemory;
 import io.cartwheel.resp.server.flow.SessionBudget;
+import io.cartwheel.resp.server.flow.Wakeup;
 import io.cartwheel.resp.server.io.SessionInput;
 import io.cartwheel.resp.server.io.SessionOutput;
 
@@ -28,6 +29,7 @@ final class SessionMemory {
   private final SessionBudget budget;
   final Parts parts;
   private volatile long executingBytes;
+  private volatile long pinnedBytes;
 
   SessionMemory(SessionBudget budget, Parts parts) {
     this.budget = budget;
@@ -56,6 +58,20 @@ final class SessionMemory {
   /** What comes free without its client's help, as of the last second. From any thread. */
   long executingBytes() {
     return executingBytes;
+  }
+
+  /**
+   * The small things that it keeps until it gets memory, as of the last second. From any thread.
+   */
+  long pinnedBytes() {
+    return pinnedBytes;
+  }
+
+  private long smallBytes() {
+    long callBytes = parts.replies.wordBytes() + parts.replies.replyBytes();
+    return parts.input.smallBytes()
+        + parts.input.freeBytes()
+        + Math.min(callBytes, SessionBudget.HOLDING_BYTES);
   }
 
   /** Reports what it holds now. */
@@ -115,7 +131,8 @@ final class SessionMemory {
         || (parts.input.isParsed() && budget.holdsLongRequest() && budget.mayExtend());
   }
 
-  void onSecond(long silentMillis) {
+  void onSecond(long silentMillis, Wakeup awaited) {
+    pinnedBytes = awaited == Wakeup.MEMORY || parts.replies.awaitsMemory() ? smallBytes() : 0;
     // Only the debtor's reply is sure to be completed without waiting for other clients.
     long collectedBytes = budget.isDebtor() ? budget.promisedBytes() : 0;
     executingBytes = parts.replies.isExecuting() ? parts.replies.wordBytes() + collectedBytes : 0;

@@ -125,14 +125,17 @@ final class SessionRegistry implements Clients {
     long mostInput = 0;
     long mostOutput = 0;
     long mostExecuting = 0;
+    long pinnedBytes = 0;
     for (Session session : sessions.values()) {
       ClientMemory memory = session.memory();
       mostExecuting = Math.max(mostExecuting, session.executingBytes());
+      pinnedBytes += session.pinnedBytes();
       mostInput = Math.max(mostInput, memory.query());
       mostOutput = Math.max(mostOutput, memory.output() + memory.waitingReplies());
     }
     input.sample(mostInput);
     output.sample(mostOutput);
+    budget.onSecond(pinnedBytes);
     eviction.onExecuting(mostExecuting);
     if (eviction.onSecond(budget.lackingBytes(), budget.served())) {
       List<Holder> holders =

@@ -89,6 +89,18 @@ class ReplyMemoryTest {
   }
 
   @Test
+  void clientsWhoseInputFillsTheMemory_doNotWaitForEachOther() {
+    node.config.clientsMaxMemoryBytes = LIMIT_BYTES / 4;
+    List<LoneFrontEnd.Client> clients = Stream.generate(node::connect).limit(90).toList();
+    for (LoneFrontEnd.Client client : clients) {
+      client.add(VALUE, "GET", "large");
+      IntStream.range(0, 25).forEach(i -> client.add(Reply.OK, "SET", "other", "x".repeat(400)));
+    }
+
+    assertServedWithin(LIMIT_BYTES / 2, clients);
+  }
+
+  @Test
   void repliesFarBeyondTheirEstimates_closeConnectionsBeforeTheHeapIsFull() {
     List<LoneFrontEnd.Client> clients =
         Stream.generate(() -> addTransaction(slowReader(), "small")).limit(60).toList();

@@ -238,6 +238,12 @@ public final class SessionReplies {
     return first != null && first.state().isRunning() && !first.mayBlock();
   }
 
+  /** Whether the next reply has been dropped, and runs again once there is memory for it. */
+  public boolean awaitsMemory() {
+    PendingCall first = first();
+    return first != null && first.state() == PendingCall.State.AWAITING_MEMORY;
+  }
+
   /** Whether the client has said that it wants no replies. */
   public boolean isOff() {
     return off;

@@ -28,6 +28,10 @@ import org.jspecify.annotations.Nullable;
  * <p>A connection in a long MULTI releases nothing before it gets more, so several could wait for
  * each other. They ask with {@link #takeMore}: one at a time gets the <em>overdraft</em>, with
  * which it completes its request whether or not there is room.
+ *
+ * <p>A connection that waits for a long thing also keeps its small ones: its input, and its later
+ * commands. Those bytes are <em>pinned</em>, and many connections can pin all the memory. So once
+ * the queue has stood still for a second, pinned bytes no longer count against it.
  */
 public final class ClientBudget implements ClientsMemory {
   /** A connection may take this many times what is left. */
@@ -75,6 +79,11 @@ public final class ClientBudget implements ClientsMemory {
 
   /** How often somebody who was waiting has been given room. */
   private volatile long served;
+
+  private long servedAtSecond;
+
+  /** Zero unless the queue has stood still during the last second. */
+  private long pinnedBytes;
 
   /**
    * @param maxBytes how much room there is; may change at any time
@@ -136,7 +145,7 @@ public final class ClientBudget implements ClientsMemory {
     // Set before looking at what is taken: whoever gives back later sees it, and looks here.
     anyWaits = true;
     Waiting asked = new Waiting(taker, bytes, ownBytes);
-    boolean fits = waiting.isEmpty() && fits(asked);
+    boolean fits = waiting.isEmpty() && fits(asked, 0);
     if (fits) {
       takenBytes.addAndGet(bytes);
     } else {
@@ -171,12 +180,12 @@ public final class ClientBudget implements ClientsMemory {
     boolean isLarge = asked.ownBytes > maxBytes() / LARGE_SHARE;
     // Large requests could keep the guarantee full for good, and starve those that hold nothing
     // yet.
-    if (isLarge ? (waiting.isEmpty() && fitsGuarantee(asked.bytes)) : fits(asked)) {
+    if (isLarge ? (waiting.isEmpty() && fitsGuarantee(asked.bytes)) : fits(asked, 0)) {
       return true;
     }
     // Debtors that fall silent pass the overdraft on, and must not pile up.
-    if (debtor == null
-        && takenBytes.get() - asked.ownBytes - maxBytes() / SMALL_SHARE <= maxBytes()) {
+    long othersBytes = takenBytes.get() - Math.max(asked.ownBytes, pinnedBytes);
+    if (debtor == null && othersBytes - maxBytes() / SMALL_SHARE <= maxBytes()) {
       debtor = request.holder;
     }
     return isDebtor(request.holder);
@@ -245,7 +254,7 @@ public final class ClientBudget implements ClientsMemory {
         growing.add(request);
       }
     }
-    while (!waiting.isEmpty() && fits(waiting.peek())) {
+    while (!waiting.isEmpty() && fits(waiting.peek(), pinnedBytes)) {
       grant(waiting.remove());
     }
     updateAnyWaits();
@@ -261,11 +270,24 @@ public final class ClientBudget implements ClientsMemory {
     anyWaits = !waiting.isEmpty() || !growing.isEmpty();
   }
 
-  private boolean fits(Waiting asked) {
+  private boolean fits(Waiting asked, long ignoredBytes) {
     long most = maxBytes() - maxBytes() / SMALL_SHARE;
     long taken = takenBytes.get();
-    return (taken + asked.bytes <= most || taken - asked.ownBytes <= most / 2)
+    long othersBytes = taken - Math.max(asked.ownBytes, ignoredBytes);
+    return (taken + asked.bytes <= most || othersBytes <= most / 2)
         && (fitsTotal(asked.bytes) || fitsGuarantee(-asked.ownBytes));
+  }
+
+  /**
+   * A second has passed.
+   *
+   * @param pinnedBytes the small things of the connections that wait. Long things must be left out,
+   *     or each grant would make way for the next.
+   */
+  public synchronized void onSecond(long pinnedBytes) {
+    this.pinnedBytes = anyWaits && served == servedAtSecond ? pinnedBytes : 0;
+    servedAtSecond = served;
+    retry();
   }
 
   /** Changes whenever somebody who was waiting has been given room. */
@@ -279,7 +301,7 @@ public final class ClientBudget implements ClientsMemory {
   public synchronized long lackingBytes() {
     long wanted = waiting.stream().mapToLong(Waiting::bytes).sum();
     for (Growing request : growing) {
-      wanted += fits(request.asked) ? 0 : request.asked.bytes;
+      wanted += fits(request.asked, 0) ? 0 : request.asked.bytes;
     }
     return Math.max(0, takenBytes.get() - maxBytes()) + wanted;
   }

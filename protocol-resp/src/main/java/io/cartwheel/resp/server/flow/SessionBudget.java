@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
  */
 public final class SessionBudget {
   /** A connection that holds less is not in the way of others while it waits. */
-  private static final int HOLDING_BYTES = 32 * 1024;
+  public static final int HOLDING_BYTES = 32 * 1024;
 
   /** An estimate reserves at most one part in this many of the clients' memory, or one value. */
   private static final int RESERVED_SHARE = 8;

@@ -72,6 +72,25 @@ class ClientBudgetTest {
   }
 
   @Test
+  void pinnedBytes_stopCountingOnlyWhileTheQueueStandsStill() {
+    budget.count(MAX);
+    assertFalse(budget.take(300_000, 1_000, taker("a")));
+    assertFalse(budget.take(300_000, 1_000, taker("b")));
+    assertFalse(budget.take(300_000, 1_000, taker("c")));
+    budget.onSecond(400_000);
+    assertEquals(List.of(), told, "half of the memory comes free without a grant");
+
+    budget.onSecond(MAX);
+    assertEquals(List.of("a 300000", "b 300000"), told);
+
+    budget.onSecond(MAX);
+    budget.count(-600_000);
+    assertEquals(2, told.size(), "the queue has moved in the last second");
+    budget.onSecond(MAX);
+    assertEquals(List.of("a 300000", "b 300000", "c 300000"), told);
+  }
+
+  @Test
   void whatNobodyWaitsFor_takesNoMoreThanHalf_andNothingWhereSomebodyWaits() {
     assertTrue(budget.takeAhead(400_000));
     assertFalse(budget.takeAhead(1));
