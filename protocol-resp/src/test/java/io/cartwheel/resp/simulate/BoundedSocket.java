@@ -44,6 +44,11 @@ final class BoundedSocket extends SimulatedSocket {
     return !requests.isReadable();
   }
 
+  /** Whether the client reads nothing, because it has yet to write the rest of its pipeline. */
+  boolean isClientDeaf() {
+    return requests.readableBytes() > capacityBytes && reader.writesFirst();
+  }
+
   @Override
   void sendToServer(byte[] bytes) {
     requests.discardReadBytes().writeBytes(bytes);
@@ -92,8 +97,7 @@ final class BoundedSocket extends SimulatedSocket {
 
   private void readAtClient() {
     clientReadComes = false;
-    boolean isWriting = requests.readableBytes() > capacityBytes;
-    if (!replies.isReadable() || (isWriting && reader.writesFirst())) {
+    if (!replies.isReadable() || isClientDeaf()) {
       return;
     }
     byte[] bytes = take(replies);

@@ -35,7 +35,8 @@ final class ClientOracles {
    */
   static void demandAnswers(Simulation first) {
     for (Connection connection : connections(first)) {
-      if (connection.unansweredNanos() > ANSWER_NANOS + connection.travelNanos()) {
+      long lateNanos = connection.unansweredNanos() - ANSWER_NANOS - connection.travelNanos();
+      if (lateNanos > 0 && lateNanos > connection.stallNanos()) {
         throw new AssertionError("no answer on " + connection);
       }
     }

@@ -28,6 +28,7 @@ final class Connection {
   private static final Pattern BLOCKING = Pattern.compile("B[LRZ]M?(POP|MOVE).*|BLOCK");
 
   private static final String EVICTED = "connections.evicted";
+  private static final String CLOSED_STALLED = "connections.closed-output";
   private static final long EVICTION_NANOS = 2_000_000_000;
 
   /** With tiny excerpts, a command fetches several times. */
@@ -49,6 +50,7 @@ final class Connection {
   private final ByteArrayOutputStream received = new ByteArrayOutputStream();
   private final long shedBefore;
   private final long evictedBefore;
+  private final long closedStalledBefore;
   private final long closedSubscribersBefore;
   private boolean open = true;
 
@@ -111,6 +113,7 @@ final class Connection {
     this.node = node;
     this.shedBefore = node.total("connections.shed");
     this.evictedBefore = node.total(EVICTED);
+    this.closedStalledBefore = node.total(CLOSED_STALLED);
     this.closedSubscribersBefore = node.total(CLOSED_SUBSCRIBERS);
     this.delayNanos = delayNanos;
     SimulatedNode.ServerProcess process = node.process();
@@ -163,6 +166,23 @@ final class Connection {
     long roundTrips =
         FETCHES_PER_COMMAND * Math.min(pending.size(), SessionThreshold.BATCH_COMMANDS.standard());
     return TimeUnit.MILLISECONDS.toNanos(roundTrips * simulation.distances.roundTripMillis());
+  }
+
+  /**
+   * How long the node waits for a client that reads only after a pipeline which may not fit the
+   * memory; 0 for any other client. See {@link Disconnect#STALLED}.
+   */
+  long stallNanos() {
+    boolean isDeaf = channel instanceof BoundedSocket socket && socket.isClientDeaf();
+    return isDeaf && mayExceedMemory()
+        ? TimeUnit.MILLISECONDS.toNanos(node.config.stallTimeoutMillis)
+        : 0;
+  }
+
+  /** A shorter pipeline fits the memory, so to close its connection would only hide a hang. */
+  private boolean mayExceedMemory() {
+    long sentBytes = pending.stream().mapToLong(next -> next.call.encode().length).sum();
+    return sentBytes > node.config.clientsMaxMemoryBytes / 2;
   }
 
   private boolean mayBeBlocked() {
@@ -280,12 +300,12 @@ final class Connection {
       return oldest.words.get(0).equals("MGET") ? Disconnect.LOST_VALUES : Disconnect.LOST_PAGES;
     } else if (node.total("connections.shed") > shedBefore) {
       return Disconnect.CUT_OFF;
+    } else if (stallNanos() > 0 && node.total(CLOSED_STALLED) > closedStalledBefore) {
+      return Disconnect.STALLED;
     } else if (node.total(EVICTED) > evictedBefore) {
-      long sentBytes = pending.stream().mapToLong(next -> next.call.encode().length).sum();
       if (time.monotonicNanos() - progressNanos < EVICTION_NANOS) {
         return Disconnect.OVERRUN;
-      } else if (sentBytes > node.config.clientsMaxMemoryBytes / 2) {
-        // A shorter pipeline fits the memory, so its eviction would only hide a hang.
+      } else if (mayExceedMemory()) {
         return Disconnect.OUT_OF_MEMORY;
       }
     }

@@ -16,6 +16,9 @@ enum Disconnect {
   LOST_VALUES(
       "reference/command-details.md",
       "If a key fails after part of the reply has been sent, the connection is closed and the log says why."),
+  STALLED(
+      "using/limits.md",
+      "A client that reads nothing for `clients.stall-timeout` is disconnected."),
   OVERRUN(
       "using/limits.md",
       "If replies turn out far longer than their reservations, and take one and a half times the"
