@@ -39,9 +39,10 @@ final class TrialRun {
 
   public static void main(String[] args) throws Exception {
     NeutralLocale.install();
+    NameCache.keepShort();
     // A node's start begins with its command line.
     new Cli(
-            TrialRun.class,
+            Main.class,
             new Cli.NodeActions(
                 (file, overrides) -> {},
                 (file, overrides, isStopped) -> List.of(),
