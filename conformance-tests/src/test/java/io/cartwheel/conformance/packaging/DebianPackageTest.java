@@ -98,6 +98,25 @@ class DebianPackageTest {
   @Test
   void unit_isValidAndHardened() throws Exception {
     String root = "--root=" + debian.root();
+    // A unit runs systemctl, which every machine with systemd has, and this root does not.
+    Path systemctl = Files.copy(Path.of("/usr/bin/systemctl"), debian.file("/usr/bin/systemctl"));
+    try {
+      assertUnitsAreValid(root);
+    } finally {
+      Files.delete(systemctl);
+    }
+    // Exposure from 0 to 100; a unit without any hardening has 96.
+    Job.run(
+        "systemd-analyze",
+        "security",
+        "--offline=yes",
+        "--threshold=20",
+        root,
+        "cartwheel.service");
+    assertTrue(Integer.parseInt(unit().getProperty("LimitNOFILE")) >= 16_384);
+  }
+
+  private static void assertUnitsAreValid(String root) throws Exception {
     assertEquals(
         "",
         Job.run(
@@ -112,15 +131,6 @@ class DebianPackageTest {
             "cartwheel-backup.service",
             "cartwheel-backup-daily.service",
             "cartwheel-backup.timer"));
-    // Exposure from 0 to 100; a unit without any hardening has 96.
-    Job.run(
-        "systemd-analyze",
-        "security",
-        "--offline=yes",
-        "--threshold=20",
-        root,
-        "cartwheel.service");
-    assertTrue(Integer.parseInt(unit().getProperty("LimitNOFILE")) >= 16_384);
   }
 
   @Test
