@@ -178,10 +178,15 @@ public final class VoteKeeper implements ShardService, Votes.Succession {
         });
   }
 
+  /** In no order, because the step after a move often changes that within milliseconds. */
+  private static Set<NodeName> votersAmong(List<NodeName> owners) {
+    return new TreeSet<>(owners.subList(0, Math.min(owners.size(), Consistency.STRICT_COPIES)));
+  }
+
   /** A vote on its way to the taker. */
   private final class Bequest {
     private final int partition;
-    private final List<NodeName> owners;
+    private final Set<NodeName> voters;
     private final long epoch;
     private final NodeName taker;
     private final long directory;
@@ -190,7 +195,7 @@ public final class VoteKeeper implements ShardService, Votes.Succession {
 
     Bequest(int partition, OwnershipTransfer step, long epoch, long directory) {
       this.partition = partition;
-      this.owners = step.owners();
+      this.voters = votersAmong(step.owners());
       this.epoch = epoch;
       this.taker = Objects.requireNonNull(step.taker());
       this.directory = directory;
@@ -201,7 +206,7 @@ public final class VoteKeeper implements ShardService, Votes.Succession {
         return;
       }
       // Until the entry is on the disk, a crash would leave this node the owner.
-      if (ring.owners(partition).committed().equals(owners)) {
+      if (votersAmong(ring.owners(partition).committed()).equals(voters)) {
         LongFunction<Message> pass =
             id -> new VoteMessages.PassVote(id, partition, epoch, directory);
         calls.ask(

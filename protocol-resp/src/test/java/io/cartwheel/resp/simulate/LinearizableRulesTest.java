@@ -7,14 +7,19 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.cluster.kit.DiskImage;
 import io.cartwheel.cluster.kit.Salvages;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.node.Node;
 import io.cartwheel.cluster.node.NodeProbe;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.storage.KeyRange;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -253,6 +258,32 @@ class LinearizableRulesTest extends LinearizableScenario {
     simulation.time.advanceMillis(200);
     kill(a, b);
     assertEquals("2", ask(c, "RPUSH", key, "x"));
+  }
+
+  @Test
+  void taker_inheritsTheVote_thoughTheOwnersHaveChangedTheirOrderSince() {
+    Loss slowVote = new Loss("PassVote", List.of(a), simulation.nodes);
+    losses.add(slowVote);
+    losses.add(new Loss("CompareRoots", simulation.nodes, simulation.nodes));
+    Node giver = a.process().node();
+    assertEquals("OK", ask(b, "RING", "LEAVE", a));
+    assertEquals("OK", ask(b, "RING", "COMMIT"));
+    // The taker gets the first place from a, and a further step puts b there.
+    Function<String, Owners> ownersOf =
+        name -> NodeProbe.ownersOf(giver, new Key(name.getBytes(StandardCharsets.UTF_8)));
+    NodeName next = b.process().node().ring().self();
+    String moved =
+        IntStream.range(0, 1_000)
+            .mapToObj(i -> "m" + i)
+            .filter(name -> ownersOf.apply(name).ownPlace() == 0)
+            .filter(name -> ownersOf.apply(name).wanted().get(0).equals(next))
+            .findFirst()
+            .orElseThrow();
+    simulation.await("new order", () -> ownersOf.apply(moved).first().equals(next));
+    losses.remove(slowVote);
+    simulation.time.advanceMillis(200);
+    kill(b);
+    assertEquals("1", ask(c, "RPUSH", moved, "x"));
   }
 
   @Test
