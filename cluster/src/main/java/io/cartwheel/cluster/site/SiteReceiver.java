@@ -37,6 +37,7 @@ final class SiteReceiver {
   private final SiteSender sender;
   private final SiteFill fill;
   private final SiteMetrics metrics;
+  private final SortedMap<Integer, UnconfirmedRows> unconfirmed = new TreeMap<>();
   private int walks;
 
   SiteReceiver(
@@ -96,7 +97,11 @@ final class SiteReceiver {
             ship.rows(),
             ship.readTime(),
             (entry, merged) -> sender.onReceived(siteId, entry, merged),
-            done);
+            unconfirmedOf(ship.partition()).beginMerge(ship.rows()).andThen(done));
+  }
+
+  private UnconfirmedRows unconfirmedOf(int partition) {
+    return unconfirmed.computeIfAbsent(partition, any -> new UnconfirmedRows());
   }
 
   /** The rows of a page are checked and merged as if they had been shipped. */
@@ -112,7 +117,9 @@ final class SiteReceiver {
   }
 
   private void compare(NodeName from, ExchangeMessages.CompareChildren asked) {
-    Message answer = LeafRanges.compare(ports.leaves(asked.partition()), asked);
+    long[] leaves = ports.leaves(asked.partition());
+    unconfirmedOf(asked.partition()).spoil(leaves, ports.partitions());
+    Message answer = LeafRanges.compare(leaves, asked);
     // The trees include staged rows, which a crash could still undo.
     RowStore rows = ports.replica().rows(shard.index());
     rows.atBoundary(() -> rows.whenAllCommitted(() -> shard.send(from, answer)));
@@ -170,7 +177,7 @@ final class SiteReceiver {
                   new ScanMessages.Scanned(
                       asked.id(),
                       ports.inSync().isCurrent(asked.partition()),
-                      page.rows(),
+                      unconfirmedOf(asked.partition()).removeFrom(page.rows()),
                       page.until()));
             });
   }

@@ -185,6 +185,26 @@ class SiteLeadersTest extends TwoSites {
   }
 
   @Test
+  void rowThatOnlyTheReceiverHasStored_doesNotCountAsDelivered() {
+    linkThreeWithOne();
+    List<Machine> owners = east.preferenceList("k");
+    sites.isLostAt =
+        (to, message) ->
+            owners.stream().skip(1).anyMatch(owner -> to.equals(owner.address()))
+                && (message instanceof MergeMessages.Merge
+                    || message instanceof MergeAll
+                    || message instanceof ExchangeMessages.CompareRoots
+                    || message instanceof ExchangeMessages.RowsCompared);
+    assertNull(west.set(0, "k", "v").failure());
+    // Long enough for the feed to end, and for the next one to compare the trees.
+    assertEquals(0, await(west, 1, 15_000));
+    assertEquals(1, machines(east).filter(node -> !node.storedKeys().isEmpty()).count());
+    reunite();
+    owners.get(0).kill();
+    assertEquals(List.of("v"), east.values(owners.get(1).index, "k"));
+  }
+
+  @Test
   void wipedNode_refillsFromItsOwnSite() {
     linkThreeWithOne();
     fill(east);
