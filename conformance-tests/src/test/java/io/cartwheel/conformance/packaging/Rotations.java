@@ -112,9 +112,11 @@ final class Rotations {
    * refuse to lock that member out. When it is back, the first command completes its stage.
    */
   private void beginDespiteFaults(List<String> commands) throws Exception {
+    // Before the kill, because after it admin.env can have a password that no node has yet.
+    operator.awaitWholeCluster();
     interrupt(commands.get(0));
     client.assertCountsOn();
-    operator.stopMember(DOWN);
+    hosts.on(DOWN, "sudo systemctl stop cartwheel");
 
     String steps = hosts.on(1, commands.get(0));
     assertTrue(steps.contains("member 10.0.0." + DOWN + " was not reached"), steps);
