@@ -90,6 +90,10 @@ final class LastingPhase {
           .timeline
           .open(isOfLinks ? Fault.ONE_WAY : Fault.PAUSE)
           .hit(List.of(victim), isOfLinks ? healthy(struck) : List.of());
+    } else if (fault == LastingFault.STALLED_DISK) {
+      // A workload can still have a command at the victim. reference/failures.md: "A write that is
+      // under way as it stalls can end in doubt".
+      struck.timeline.open(Fault.LOW_DISK).hit(List.of(victim));
     }
     List<SimulatedNode> remote =
         first.sites.stream()
