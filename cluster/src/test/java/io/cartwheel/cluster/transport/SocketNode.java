@@ -22,9 +22,7 @@ import io.cartwheel.cluster.transport.loop.Ios;
 import io.cartwheel.cluster.transport.loop.NettyLoops;
 import io.cartwheel.cluster.transport.tls.TlsContext;
 import io.cartwheel.cluster.version.HybridClock;
-import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -376,10 +374,6 @@ final class SocketNode implements Transport.Listener, Network.Gate, AutoCloseabl
   }
 
   static int freePort() {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    } catch (IOException e) {
-      throw new IllegalStateException(e);
-    }
+    return PeerPorts.next();
   }
 }
