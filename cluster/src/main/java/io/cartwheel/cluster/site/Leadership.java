@@ -87,7 +87,8 @@ final class Leadership {
             || !view.fitness().anyReachesMoreThan(shard.health().reachable().size()));
   }
 
-  private long caughtUpTime(int partition) {
+  /** The hybrid time that the replica's exchanges with other owners cover; 0 if there are none. */
+  long caughtUpTime(int partition) {
     return ports.catchUp().completeTime(partition, impairedOwners(partition));
   }
 

@@ -64,6 +64,15 @@ public record ShardPorts(
         && replica.roots().isReady(partition);
   }
 
+  /** Whether this node and the members that it reaches are enough for a write to any keyspace. */
+  boolean reachesWriteQuorum(int partition) {
+    Ring ring = shard.ring();
+    int owners = ring.owners(partition).copies();
+    int members = 1 + ring.health().reachable().size();
+    return ring.keyspaces().all().stream()
+        .allMatch(keyspace -> keyspace.quorums(owners).w() <= members);
+  }
+
   /** False if some keyspace has too few copies for this owner to hold one. */
   boolean keepsAllKeyspaces(int partition) {
     int place = shard.ring().owners(partition).ownPlace();

@@ -101,7 +101,7 @@ final class SiteReceiver {
   }
 
   private UnconfirmedRows unconfirmedOf(int partition) {
-    return unconfirmed.computeIfAbsent(partition, any -> new UnconfirmedRows());
+    return unconfirmed.computeIfAbsent(partition, any -> new UnconfirmedRows(ports, partition));
   }
 
   /** The rows of a page are checked and merged as if they had been shipped. */
@@ -117,12 +117,20 @@ final class SiteReceiver {
   }
 
   private void compare(NodeName from, ExchangeMessages.CompareChildren asked) {
+    if (!allowsRepair(asked.partition())) {
+      refuse(from, asked);
+      return;
+    }
     long[] leaves = ports.leaves(asked.partition());
-    unconfirmedOf(asked.partition()).spoil(leaves, ports.partitions());
+    unconfirmedOf(asked.partition()).spoil(leaves);
     Message answer = LeafRanges.compare(leaves, asked);
     // The trees include staged rows, which a crash could still undo.
     RowStore rows = ports.replica().rows(shard.index());
     rows.atBoundary(() -> rows.whenAllCommitted(() -> shard.send(from, answer)));
+  }
+
+  private boolean allowsRepair(int partition) {
+    return unconfirmedOf(partition).allowRepair(leadership.caughtUpTime(partition));
   }
 
   private boolean servesPages(int partition) {
@@ -172,6 +180,10 @@ final class SiteReceiver {
             entry -> true,
             page -> {
               walks--;
+              if (!allowsRepair(asked.partition())) {
+                refuse(from, asked);
+                return;
+              }
               shard.send(
                   from,
                   new ScanMessages.Scanned(

@@ -25,6 +25,7 @@ import io.cartwheel.cluster.state.NodeState;
 import io.cartwheel.cluster.version.Sibling;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -184,17 +185,27 @@ class SiteLeadersTest extends TwoSites {
     assertEquals(KEYS, east.machine(1).storedKeys().size());
   }
 
+  private void loseAtLaterOwners(Predicate<Message> isLost) {
+    List<String> later = east.preferenceList("k").stream().skip(1).map(Machine::address).toList();
+    sites.isLostAt = (to, message) -> later.contains(to) && isLost.test(message);
+  }
+
+  private static boolean spreadsRows(Message message) {
+    return message instanceof MergeMessages.Merge
+        || message instanceof MergeAll
+        || belongsToExchange(message);
+  }
+
+  private static boolean belongsToExchange(Message message) {
+    return message instanceof ExchangeMessages.CompareRoots
+        || message instanceof ExchangeMessages.RowsCompared;
+  }
+
   @Test
   void rowThatOnlyTheReceiverHasStored_doesNotCountAsDelivered() {
     linkThreeWithOne();
     List<Machine> owners = east.preferenceList("k");
-    sites.isLostAt =
-        (to, message) ->
-            owners.stream().skip(1).anyMatch(owner -> to.equals(owner.address()))
-                && (message instanceof MergeMessages.Merge
-                    || message instanceof MergeAll
-                    || message instanceof ExchangeMessages.CompareRoots
-                    || message instanceof ExchangeMessages.RowsCompared);
+    loseAtLaterOwners(SiteLeadersTest::spreadsRows);
     assertNull(west.set(0, "k", "v").failure());
     // Long enough for the feed to end, and for the next one to compare the trees.
     assertEquals(0, await(west, 1, 15_000));
@@ -202,6 +213,52 @@ class SiteLeadersTest extends TwoSites {
     reunite();
     owners.get(0).kill();
     assertEquals(List.of("v"), east.values(owners.get(1).index, "k"));
+  }
+
+  @Test
+  void rowThatOnlyTheReceiverHasStored_doesNotCountAsDeliveredAfterItsRestart() {
+    linkThreeWithOne();
+    List<Machine> owners = east.preferenceList("k");
+    loseAtLaterOwners(SiteLeadersTest::spreadsRows);
+    assertNull(west.set(0, "k", "v").failure());
+    east.await(() -> !owners.get(0).storedKeys().isEmpty(), "row at the receiver");
+    owners.get(1).kill();
+    owners.get(2).kill();
+    owners.get(0).kill();
+    owners.get(0).start();
+    assertEquals(0, await(west, 1, 15_000));
+    owners.get(1).start();
+    reunite();
+    owners.get(2).start();
+    owners.get(0).kill();
+    assertEquals(List.of("v"), east.values(owners.get(1).index, "k"));
+  }
+
+  @Test
+  void moreUnconfirmedRowsThanTheReceiverRemembers_doNotCountAsDelivered() {
+    linkThreeWithOne();
+    loseAtLaterOwners(SiteLeadersTest::spreadsRows);
+    for (int i = 0; i < 257; i++) {
+      west.beginSet(0, "{k}" + i, "v");
+    }
+    assertEquals(0, await(west, 1, 15_000));
+    // The receiver could now replicate the rows that it remembers, but not the others.
+    loseAtLaterOwners(SiteLeadersTest::belongsToExchange);
+    assertEquals(0, await(west, 1, 15_000));
+    reunite();
+    assertTrue(machines(east).filter(node -> node.storedKeys().size() == 257).count() >= 2);
+  }
+
+  @Test
+  void restartedOwnerWithOnlyFallbacks_receivesRows() {
+    east = sites.add(5, 1);
+    west = sites.add(1, 1);
+    sites.sync();
+    List<Machine> owners = east.preferenceList("k").subList(0, 3);
+    owners.forEach(Machine::kill);
+    assertNull(west.set(0, "k", "v").failure());
+    owners.get(0).start();
+    east.awaitLasting(() -> !owners.get(0).storedKeys().isEmpty(), "row at the last owner");
   }
 
   @Test
