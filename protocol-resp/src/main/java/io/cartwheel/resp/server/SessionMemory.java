@@ -128,11 +128,20 @@ final class SessionMemory {
 
   boolean mayRead() {
     return budget.mayGrow(parts.input.smallBytes())
-        || (parts.input.isParsed() && budget.holdsLongRequest() && budget.mayExtend());
+        || (parts.input.isParsed() && needsOverdraft() && budget.mayExtend());
+  }
+
+  /** A short request, too, can be all that the session holds, and many of them fill the memory. */
+  private boolean needsOverdraft() {
+    return budget.holdsLongRequest() || (incompleteBytes() > 0 && parts.replies.first() == null);
   }
 
   void onSecond(long silentMillis, Wakeup awaited) {
-    pinnedBytes = awaited == Wakeup.MEMORY || parts.replies.awaitsMemory() ? smallBytes() : 0;
+    boolean awaitsMemory =
+        awaited == Wakeup.MEMORY
+            || parts.replies.awaitsMemory()
+            || (budget.awaitsTurn() && !budget.holdsLongRequest());
+    pinnedBytes = awaitsMemory ? smallBytes() : 0;
     // Only the debtor's reply is sure to be completed without waiting for other clients.
     long collectedBytes = budget.isDebtor() ? budget.promisedBytes() : 0;
     executingBytes = parts.replies.isExecuting() ? parts.replies.wordBytes() + collectedBytes : 0;

@@ -169,6 +169,14 @@ final class LoneFrontEnd {
       unsent.reset();
     }
 
+    /** Keeps the last bytes of the pipeline for the next {@link #send}. */
+    void sendAllBut(int keptBytes) {
+      byte[] all = unsent.toByteArray();
+      socket.sendToServer(Arrays.copyOf(all, all.length - keptBytes));
+      unsent.reset();
+      unsent.write(all, all.length - keptBytes, keptBytes);
+    }
+
     void leave() {
       socket.atServer(socket::close);
     }

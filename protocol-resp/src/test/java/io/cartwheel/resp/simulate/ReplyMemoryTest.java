@@ -100,6 +100,35 @@ class ReplyMemoryTest {
     assertServedWithin(LIMIT_BYTES / 2, clients);
   }
 
+  /** Has sent all of a command of 24 KB but its end. */
+  private LoneFrontEnd.Client halfwayClient() {
+    Stream<String> pairs = Stream.generate(() -> "x".repeat(400)).limit(60);
+    LoneFrontEnd.Client client =
+        node.connect().add(Reply.OK, Stream.concat(Stream.of("MSET"), pairs).toArray());
+    client.sendAllBut(500);
+    return client;
+  }
+
+  @Test
+  void clientsWhoseIncompleteCommandsFillTheMemory_finishThemInTurn() {
+    node.config.clientsMaxMemoryBytes = LIMIT_BYTES / 4;
+    List<LoneFrontEnd.Client> clients = Stream.generate(this::halfwayClient).limit(70).toList();
+    node.time.advanceMillis(100);
+
+    assertServedWithin(LIMIT_BYTES / 2, clients);
+  }
+
+  @Test
+  void silentClientsThatPassTheOverdraftAround_putOffNoEviction() {
+    node.config.clientsMaxMemoryBytes = LIMIT_BYTES / 4;
+    LoneFrontEnd.Client large = node.connect().add(Reply.OK, "SET", "other", LARGE);
+    large.sendAllBut(500);
+    node.time.advanceMillis(100);
+    IntStream.range(0, 70).forEach(i -> halfwayClient());
+
+    assertTrue(node.time.runUntil(() -> node.count("connections.evicted") == 1, 10_000));
+  }
+
   @Test
   void repliesFarBeyondTheirEstimates_closeConnectionsBeforeTheHeapIsFull() {
     List<LoneFrontEnd.Client> clients =

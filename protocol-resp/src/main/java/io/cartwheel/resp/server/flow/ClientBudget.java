@@ -261,7 +261,10 @@ public final class ClientBudget implements ClientsMemory {
   }
 
   private synchronized void grant(Waiting asked) {
-    served++;
+    // Silent clients pass the overdraft around for ever, which must not put off every eviction.
+    if (asked.bytes > 0 || asked.ownBytes > SessionBudget.HOLDING_BYTES) {
+      served++;
+    }
     takenBytes.addAndGet(asked.bytes);
     asked.taker.onCapacity(asked.bytes);
   }

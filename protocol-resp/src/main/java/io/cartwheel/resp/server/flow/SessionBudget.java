@@ -80,13 +80,19 @@ public final class SessionBudget {
     return incompleteBytes.getAsLong() > HOLDING_BYTES;
   }
 
-  /** Whether that request may grow by short words; if not, it queues for its turn. */
+  /** Whether an incomplete request may grow by short words; if not, it queues for its turn. */
   public boolean mayExtend() {
     if (isDebtor() || scheduler.budget.fitsGuarantee(0)) {
       return true;
     }
-    awaitsTurn = awaitsTurn || !take(0, 0, onTurn);
+    awaitsTurn =
+        awaitsTurn || !scheduler.budget.takeMore(this, 0, incompleteBytes.getAsLong(), onTurn);
     return !awaitsTurn;
+  }
+
+  /** Whether it has queued in {@link #mayExtend}. */
+  public boolean awaitsTurn() {
+    return awaitsTurn;
   }
 
   /** Whether it has the overdraft of the {@link ClientBudget}. */
