@@ -167,7 +167,8 @@ final class FilePlan {
     }
     if (isEdited) {
       notes.add(
-          "Kept the edits in %s; --replace replaces them.".formatted(pathOf(role.settingsFile())));
+          "Kept %s, which differs from the folder's; --replace replaces it."
+              .formatted(pathOf(role.settingsFile())));
     }
   }
 
