@@ -3,7 +3,7 @@ package io.cartwheel.cluster.site;
 import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.replica.hashtree.HashTree;
 import io.cartwheel.cluster.ring.EntryId;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -35,7 +35,7 @@ final class UnconfirmedRows {
   /** By the number of the merge, because the same rows can arrive twice. */
   private final Map<Long, List<KeyedRow>> merging = new TreeMap<>();
 
-  private final Set<Name> failed = new HashSet<>();
+  private final Set<Name> failed = new LinkedHashSet<>();
   private final ShardPorts ports;
   private final int partition;
   private long merges;
@@ -96,7 +96,7 @@ final class UnconfirmedRows {
   }
 
   private Set<Name> names() {
-    Set<Name> names = new HashSet<>(failed);
+    Set<Name> names = new LinkedHashSet<>(failed);
     merging.values().forEach(rows -> rows.forEach(row -> names.add(Name.of(row))));
     return names;
   }
