@@ -106,8 +106,9 @@ class PagedRestoreTest extends BackupFixture {
   }
 
   /**
-   * An exchange, periodic or after a pause, repeats the megabyte that is in transit. That is much
-   * of so small a restore.
+   * An exchange repeats the megabytes that are in transit, which is much of so small a restore.
+   * Every member begins one after a pause longer than {@code replica-timeout}, so that must outlast
+   * a full garbage collection of the JVM that they share.
    */
   private List<RedisConnection> threeMembers() throws Exception {
     List<Integer> ports = Stream.generate(OneNode::freePort).distinct().limit(3).toList();
@@ -122,7 +123,7 @@ class PagedRestoreTest extends BackupFixture {
               "keyspaces.default.consistency", "transactional",
               "request-timeout", "20s",
               "reap.floor", "120s",
-              "replica-timeout", "1s",
+              "replica-timeout", "9s",
               "attempt-timeout", "2s",
               "heartbeat.timeout", "10s",
               "antientropy.interval", "1h");
