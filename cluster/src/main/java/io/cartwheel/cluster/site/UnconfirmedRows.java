@@ -55,10 +55,13 @@ final class UnconfirmedRows {
    * @param caughtUpTime as {@link Leadership#caughtUpTime}
    */
   boolean allowRepair(long caughtUpTime) {
+    if (!ports.reachesWriteQuorum(partition)) {
+      // Being in sync proves nothing then: with W = N, a lone owner is in sync without an exchange.
+      return areAllKnown;
+    }
     areAllKnown |= ports.inSync().isCurrent(partition) || caughtUpTime > forgottenTime;
-    // No exchange is possible, but the site may still take writes, and its reads then come here.
-    return areAllKnown
-        || (!ports.catchUp().reachesEnoughOwners(partition) && ports.reachesWriteQuorum(partition));
+    // No exchange is possible, but the site still takes writes, and its reads then come here.
+    return areAllKnown || !ports.catchUp().reachesEnoughOwners(partition);
   }
 
   /** Returns what to tell whether a write quorum has stored the rows. */

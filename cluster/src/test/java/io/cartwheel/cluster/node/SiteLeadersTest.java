@@ -185,6 +185,16 @@ class SiteLeadersTest extends TwoSites {
     assertEquals(KEYS, east.machine(1).storedKeys().size());
   }
 
+  private void setQuorumsAtEast(String prefix, int n, int r, int w) {
+    Keyspace keyspace =
+        new Keyspace(prefix, n, r, w, Keyspace.Conflicts.NEWEST, 0, Keyspace.Fsync.EVERYSEC);
+    KeyspaceAdmin admin = east.machine(0).node.ring().admin().keyspaces();
+    assertNull(
+        east.<String>call(
+            done -> admin.change(all -> all.with(keyspace), false, done), "KEYSPACE"));
+    pass(5_000);
+  }
+
   private void loseAtLaterOwners(Predicate<Message> isLost) {
     List<String> later = east.preferenceList("k").stream().skip(1).map(Machine::address).toList();
     sites.isLostAt = (to, message) -> later.contains(to) && isLost.test(message);
@@ -232,6 +242,25 @@ class SiteLeadersTest extends TwoSites {
     owners.get(2).start();
     owners.get(0).kill();
     assertEquals(List.of("v"), east.values(owners.get(1).index, "k"));
+  }
+
+  @Test
+  void restartedReceiverThatOverlapsEveryWriteQuorumAlone_confirmsNoRowThatOnlyItHas() {
+    linkThreeWithOne();
+    setQuorumsAtEast("", 3, 1, 3);
+    setQuorumsAtEast("queue:", 3, 1, 3);
+    List<Machine> owners = east.preferenceList("k");
+    loseAtLaterOwners(SiteLeadersTest::spreadsRows);
+    assertNull(west.set(0, "k", "v").failure());
+    east.await(() -> !owners.get(0).storedKeys().isEmpty(), "row at the receiver");
+    owners.forEach(Machine::kill);
+    owners.get(0).start();
+    assertEquals(0, await(west, 1, 30_000));
+    owners.get(1).start();
+    owners.get(2).start();
+    reunite();
+    assertEquals(1, await(west, 1, 30_000));
+    owners.forEach(owner -> assertEquals(1, owner.storedKeys().size()));
   }
 
   @Test
@@ -295,29 +324,7 @@ class SiteLeadersTest extends TwoSites {
   @Test
   void wipedNode_getsTheKeysWithoutALocalCopyFromTheOtherSite() {
     linkThreeWithOne();
-    assertNull(
-        east.<String>call(
-            done ->
-                east.machine(0)
-                    .node
-                    .ring()
-                    .admin()
-                    .keyspaces()
-                    .change(
-                        all ->
-                            all.with(
-                                new Keyspace(
-                                    "queue:",
-                                    1,
-                                    1,
-                                    1,
-                                    Keyspace.Conflicts.NEWEST,
-                                    0,
-                                    Keyspace.Fsync.EVERYSEC)),
-                        false,
-                        done),
-            "KEYSPACE"));
-    pass(5_000);
+    setQuorumsAtEast("queue:", 1, 1, 1);
     assertNull(east.set(0, "queue:k", "v").failure());
     fill(east);
     sites.sync();
