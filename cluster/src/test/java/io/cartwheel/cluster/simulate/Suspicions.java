@@ -14,7 +14,7 @@ final class Suspicions {
   private final SimulatedTime time;
   private final List<Machine> machines;
 
-  /** When any node last took each node for failed. */
+  /** When each node was last down, or taken for failed by any node. */
   private final Map<Integer, Long> suspectedNanos = new HashMap<>();
 
   /** When each node last suspected nobody. */
@@ -28,6 +28,12 @@ final class Suspicions {
   void observe(Machine observer) {
     if (!observer.isRunning()) {
       return;
+    }
+    // A restart resets the peers' connections, which can be back before the next message is sent.
+    for (Machine other : machines) {
+      if (!other.isRunning()) {
+        suspectedNanos.put(other.index, time.monotonicNanos());
+      }
     }
     Ring ring = NodeProbe.ring(observer.node);
     if (ring.health().isHealthy()) {
