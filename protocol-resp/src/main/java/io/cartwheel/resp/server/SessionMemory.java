@@ -61,7 +61,8 @@ final class SessionMemory {
   }
 
   /**
-   * The small things that it keeps until it gets memory, as of the last second. From any thread.
+   * The small things that it keeps until it gets memory or is unblocked, as of the last second.
+   * From any thread.
    */
   long pinnedBytes() {
     return pinnedBytes;
@@ -141,7 +142,7 @@ final class SessionMemory {
         awaited == Wakeup.MEMORY
             || parts.replies.awaitsMemory()
             || (budget.awaitsTurn() && !budget.holdsLongRequest());
-    pinnedBytes = awaitsMemory ? smallBytes() : 0;
+    pinnedBytes = awaitsMemory || parts.client.blocking().isOn() ? smallBytes() : 0;
     // Only the debtor's reply is sure to be completed without waiting for other clients.
     long collectedBytes = budget.isDebtor() ? budget.promisedBytes() : 0;
     executingBytes = parts.replies.isExecuting() ? parts.replies.wordBytes() + collectedBytes : 0;

@@ -100,6 +100,22 @@ class ReplyMemoryTest {
     assertServedWithin(LIMIT_BYTES / 2, clients);
   }
 
+  @Test
+  void blockedClientsThatFillMostOfTheMemory_keepNoLargeValueWaiting() {
+    node.config.clientsMaxMemoryBytes = LIMIT_BYTES / 4;
+    for (LoneFrontEnd.Client blocked : Stream.generate(node::connect).limit(90).toList()) {
+      blocked.add(Reply.OK, "BLPOP", "empty", 0);
+      IntStream.range(0, 35).forEach(i -> blocked.add(Reply.OK, "SET", "later", "x".repeat(400)));
+      blocked.send();
+    }
+    node.time.advanceMillis(100);
+    LoneFrontEnd.Client writer = node.connect().add(Reply.OK, "SET", "other", LARGE);
+    writer.send();
+
+    assertTrue(node.time.runUntil(writer::isAnswered, 5_000));
+    assertEquals(0, node.count("connections.evicted"));
+  }
+
   /** Has sent all of a command of 24 KB but its end. */
   private LoneFrontEnd.Client halfwayClient() {
     Stream<String> pairs = Stream.generate(() -> "x".repeat(400)).limit(60);

@@ -30,8 +30,9 @@ import org.jspecify.annotations.Nullable;
  * which it completes its request whether or not there is room.
  *
  * <p>A connection that waits for a long thing also keeps its small ones: its input, and its later
- * commands. Those bytes are <em>pinned</em>, and many connections can pin all the memory. So once
- * the queue has stood still for a second, pinned bytes no longer count against it.
+ * commands. So does a blocked client. Those bytes are <em>pinned</em>, and many connections can pin
+ * all the memory. So once the queue has stood still for a second, pinned bytes no longer count
+ * against it.
  */
 public final class ClientBudget implements ClientsMemory {
   /** A connection may take this many times what is left. */
