@@ -233,7 +233,7 @@ final class MessageWorkload implements Workload {
           }
           checkConnectionOrder(subscriber.posts);
           COUNTERS.forEach(counter -> checkKeyOrder(subscriber.posts, counter));
-          checkAlternation(subscriber.notifications);
+          checkAlternation(subscriber);
           simulation.count("messages", subscriber.posts.size());
           simulation.count("notifications", subscriber.notifications.size());
         });
@@ -348,7 +348,15 @@ final class MessageWorkload implements Workload {
     }
   }
 
-  private void checkAlternation(List<Notification> arrived) {
+  /**
+   * Notifications that were held for the answer can have gaps. The manual promises "all that is
+   * published after its {@code SUBSCRIBE} was answered".
+   */
+  private void checkAlternation(Subscriber subscriber) {
+    List<Notification> arrived =
+        subscriber.notifications.stream()
+            .filter(one -> one.nanos > subscriber.subscribe.endedNanos)
+            .toList();
     for (int i = 1; i < arrived.size(); i++) {
       Notification before = arrived.get(i - 1);
       Notification next = arrived.get(i);
