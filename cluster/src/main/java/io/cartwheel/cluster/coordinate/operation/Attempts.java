@@ -47,6 +47,11 @@ public final class Attempts {
     return sent;
   }
 
+  /** Whether the last attempt may still begin to execute. */
+  public boolean isUnderWay() {
+    return state == State.UNDER_WAY;
+  }
+
   /** Whether an earlier attempt may have executed. */
   public boolean isRetry() {
     return mayHaveExecuted;

@@ -65,7 +65,7 @@ public abstract class UpdateCall<R> extends CoordinatorCall {
         if (!how.isDone()) {
           onRefusal(id, how);
         } else if (!isEnded()) {
-          succeed(how, result());
+          finish(how.toResult(result()));
         }
       }
     };
@@ -75,9 +75,15 @@ public abstract class UpdateCall<R> extends CoordinatorCall {
   protected final boolean takeResult(NodeName from, Message.Reply reply) {
     AttemptResult how = AttemptResult.of(reply);
     if (how.isDone()) {
-      succeed(how, update.results().decode(((ForwardMessages.Forwarded) reply).reply()));
+      R result = update.results().decode(((ForwardMessages.Forwarded) reply).reply());
+      onResult(reply.id(), how.toResult(result));
     }
     return how.isDone();
+  }
+
+  /** Another node has executed an attempt, which need not be the last one. */
+  protected void onResult(long call, Result<R> result) {
+    finish(result);
   }
 
   @Override
@@ -99,10 +105,6 @@ public abstract class UpdateCall<R> extends CoordinatorCall {
     }
   }
 
-  private void succeed(AttemptResult how, R result) {
-    finish(how.toResult(result));
-  }
-
   protected final void fail(AttemptResult why, boolean mayTakeEffect) {
     fail(shard.failureOf(why, deadline.begunMachineNanos(), mayTakeEffect));
   }
@@ -117,7 +119,7 @@ public abstract class UpdateCall<R> extends CoordinatorCall {
     return done;
   }
 
-  private void finish(Result<R> result) {
+  protected final void finish(Result<R> result) {
     leave();
     shard.onAnswered(latency(), shard.time().machineNanos() - deadline.begunMachineNanos());
     done.accept(result);

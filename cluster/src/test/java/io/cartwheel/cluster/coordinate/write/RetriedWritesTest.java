@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.CoordinatorCluster;
 import io.cartwheel.cluster.kit.CoordinatorCluster.Later;
+import io.cartwheel.cluster.kit.CoordinatorCluster.Sent;
 import io.cartwheel.cluster.kit.CoordinatorNode;
 import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.kit.TestUpdates;
@@ -20,6 +21,7 @@ import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.VersionVector;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -143,6 +145,24 @@ class RetriedWritesTest {
     assertEquals("OK", cluster.awaitReply(early));
     cluster.settle();
     assertEquals(List.of("early", "late"), cluster.read(1, "k"));
+  }
+
+  @Test
+  void retryOnElements_thatTheFirstAttemptsAnswerOvertakes_overwritesNoLaterWrite() {
+    Predicate<Sent> isAnswer = s -> !s.replies().isEmpty();
+    Predicate<Sent> isRetry = s -> s.message() instanceof Forward f && f.write().retry();
+    cluster.lost = isAnswer.or(isRetry);
+    Later<Result<byte[]>> first = cluster.write(3, "k", Kind.ELEMENT_OVERWRITE, "SET first");
+    assertTrue(cluster.time.runUntil(() -> cluster.sentCount(isRetry) > 0, 1_000));
+    cluster.lost = s -> false;
+
+    cluster.deliverNow(cluster.sent.stream().filter(isAnswer).findFirst().orElseThrow());
+    assertEquals("OK", cluster.awaitReply(first));
+    cluster.awaitReply(cluster.write(3, "k", Kind.ELEMENT_OVERWRITE, "SET second"));
+    cluster.deliverAsOfThen(cluster.sent.stream().filter(isRetry).findFirst().orElseThrow());
+
+    cluster.settle();
+    assertEquals(List.of("second"), cluster.read(1, "k"));
   }
 
   @Test

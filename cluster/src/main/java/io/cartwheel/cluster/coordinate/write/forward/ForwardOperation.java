@@ -41,6 +41,9 @@ public final class ForwardOperation<R> extends UpdateCall<R> {
   /** Hybrid time after which all attempts that were given up unanswered are too late to execute. */
   private long unsureUntil;
 
+  /** The result of an earlier attempt, held until the last one can no longer execute. */
+  private @Nullable Result<R> heldResult;
+
   private boolean hasMissedQuorum;
   private boolean awaitsCaller;
 
@@ -192,14 +195,43 @@ public final class ForwardOperation<R> extends UpdateCall<R> {
             && shard.health().isReachable(passedOver));
   }
 
+  /**
+   * A retry on elements does not spare what was written since the first attempt. If the client were
+   * answered while one is under way, that retry could overwrite the client's next write.
+   */
+  @Override
+  protected void onResult(long call, Result<R> result) {
+    if (request.kind() != Write.Kind.ELEMENT_OVERWRITE || isAwaited(call)) {
+      finish(result);
+    } else if (attempts.isUnderWay()) {
+      heldResult = result;
+    } else {
+      finishAfterAllAttempts(result);
+    }
+  }
+
+  /** As in {@link #nextAttempt}, whoever hears of a later write knows the attempts as too late. */
+  private void finishAfterAllAttempts(Result<R> result) {
+    shard.hybrid().tickAfter(unsureUntil);
+    finish(result);
+  }
+
   @Override
   protected void onSilence() {
     unsureUntil = Math.max(unsureUntil, Objects.requireNonNull(last).deadline());
-    super.onSilence();
+    if (heldResult != null) {
+      finishAfterAllAttempts(heldResult);
+    } else {
+      super.onSilence();
+    }
   }
 
   @Override
   protected void onRefused(AttemptResult how) {
+    if (heldResult != null) {
+      finishAfterAllAttempts(heldResult);
+      return;
+    }
     switch (how.outcome()) {
       case LATE -> onLate(how.clock());
       case STALLED -> {
