@@ -177,17 +177,21 @@ class CommandSimulationTest {
   void sharedBatchesAtManyMembers_keepTheGuarantees() throws IOException {
     Seeds seeds = Seeds.chosenOr(Tier.size(2, 8, 100));
     Set<String> unseen = new TreeSet<>(SharingWorkload.COUNTERS);
-    seeds.run(
-        "CommandSimulationTest#sharedBatches*",
-        Combination::sharing,
+    String test = "CommandSimulationTest#sharedBatches*";
+    Seeds.Run run =
         seed -> {
           Path own = Files.createTempDirectory(directory, "seed");
           Simulation.Report report =
               CombinedRun.run(Combination.sharing(seed), own, seeds.isSingle()).report();
           unseen.removeIf(name -> report.counts().getOrDefault(name, 0L) > 0);
           return report;
-        });
+        };
+    seeds.run(test, Combination::sharing, run);
     if (seeds.count() >= 8) {
+      // Keys are late only if one of their owners falls silent, which eight seeds need not draw.
+      for (long seed = seeds.last() + 1; !unseen.isEmpty() && seed <= seeds.last() + 32; seed++) {
+        new Seeds(seed, seed).run(test, Combination::sharing, run);
+      }
       assertEquals(Set.of(), unseen, "rules of sharing that no run has used");
     }
   }
