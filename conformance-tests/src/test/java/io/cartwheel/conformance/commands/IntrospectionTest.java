@@ -368,6 +368,8 @@ class IntrospectionTest {
       assertEquals(!family.contains("<keyspace>"), hasMembers, family);
       explained.remove(family);
     }
+    // No node of this cluster has failed a handshake.
+    assertTrue(explained.remove("refused_peerN"));
     assertEquals(explained, reported);
   }
 
