@@ -299,7 +299,8 @@ class SessionSchedulerTest {
     for (RawClient client : clients) {
       writing.add(CompletableFuture.runAsync(() -> sendRepeatedly(client, one, commands)));
     }
-    long read = awaitNoMoreRead(server, 800_000);
+    // Long words get seven eighths of the room, so the next one can wait from 775,000 bytes on.
+    long read = awaitNoMoreRead(server, 700_000);
     // What is parsed, and what a turn reads from each before that is known.
     assertTrue(read < 6_000_000, read + " bytes were read");
     for (int i = 0; i < 2 * commands; i++) {
