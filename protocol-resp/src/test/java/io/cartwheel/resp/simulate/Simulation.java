@@ -394,10 +394,13 @@ final class Simulation {
 
   /** The same on this connection, which it closes. */
   Call query(Connection connection, List<Call> calls) {
-    Call call = Call.last(calls);
     connection.send(calls, connection::reset);
-    await("reply to " + call, () -> !connection.isOpen());
-    return call;
+    // The limit is for each reply: across a distance, hundreds of transactions take over a minute.
+    for (Call call : calls) {
+      await(() -> "reply to " + call, () -> call.outcome != Call.Outcome.PENDING);
+    }
+    await("end of the connection", () -> !connection.isOpen());
+    return Call.last(calls);
   }
 
   /** Runs a command that gateways leave to the members. */
