@@ -250,6 +250,25 @@ class LinearizableRulesTest extends LinearizableScenario {
   }
 
   @Test
+  void lockThatNeedsAnEmptiedOwner_givesWayToItsRefill() {
+    // Without comparisons the change stays at its joint quorums, which need both a and b.
+    losses.clear();
+    losses.add(new Loss("CompareRoots|AskVote", simulation.nodes, simulation.nodes));
+    String lower = "RING KEYSPACE SET default CONSISTENCY eventual N 2 R 2 W 2";
+    assertEquals("OK", ask(a, (Object[]) lower.split(" ", -1)));
+    simulation.time.advanceMillis(2_000);
+    loseDisk(b);
+    simulation.time.advanceMillis(2_000);
+    Call push = begin(executor, "RPUSH", key, "x");
+    awaitSent("Lock");
+    losses.clear();
+
+    simulation.time.advanceMillis(2_000);
+    assertTrue(push.isAcknowledged(), push.toString());
+    assertEquals("0 x", ask(c, "LRANGE", key, 0, -1));
+  }
+
+  @Test
   void taker_inheritsTheVote() {
     losses.add(new Loss("CompareRoots", simulation.nodes, simulation.nodes));
     assertEquals("OK", ask(b, "RING", "LEAVE", a));

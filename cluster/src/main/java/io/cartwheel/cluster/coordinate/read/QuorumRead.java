@@ -59,6 +59,9 @@ public abstract class QuorumRead extends Operation implements Calls.TimedAnswer 
   /** A bit for each owner that has refused, by its place. */
   private int refusals;
 
+  /** The same for owners that will not grant the lock, as one without a vote. */
+  private int abstentions;
+
   private boolean hasMetBlockedLock;
   private boolean isBlocked;
 
@@ -179,6 +182,9 @@ public abstract class QuorumRead extends Operation implements Calls.TimedAnswer 
     } else if (reply instanceof Message.NotServing && isLearning(from)) {
       shard.loop().schedule(RequestShard.LEARNING_MILLIS, () -> askAgain(from));
     } else {
+      if (AttemptResult.of(reply).equals(AttemptResult.NOT_SERVING)) {
+        abstentions |= bitOf(from);
+      }
       onOverloaded(from);
       step();
     }
@@ -208,9 +214,13 @@ public abstract class QuorumRead extends Operation implements Calls.TimedAnswer 
   }
 
   private void onRefused(NodeName node) {
-    int place = owners.committed().indexOf(node);
-    refusals |= place < 0 ? 0 : 1 << place;
+    refusals |= bitOf(node);
     onFailed(node);
+  }
+
+  private int bitOf(NodeName node) {
+    int place = owners.committed().indexOf(node);
+    return place < 0 ? 0 : 1 << place;
   }
 
   /** An owner whose lock is blocked counts as down: the other two are a majority without it. */
@@ -292,7 +302,10 @@ public abstract class QuorumRead extends Operation implements Calls.TimedAnswer 
     step();
   }
 
-  /** Whether to go on past the deadline, if the cluster is healthy. */
+  /**
+   * Whether to go on past the deadline, if the cluster is healthy. Not for an owner that abstains:
+   * it gets its vote only when the locks at the other owners have ended.
+   */
   protected boolean isWorthWaiting() {
     Quorum essential = plan.essential;
     if (plan.awaitsReturns || essential == null) {
@@ -300,7 +313,8 @@ public abstract class QuorumRead extends Operation implements Calls.TimedAnswer 
     }
     List<NodeName> all = owners.committed();
     return !(tracker.hasMet(essential) && isComplete())
-        && essential.isMetBy(all, i -> shard.time().isBusy(all.get(i)));
+        && essential.isMetBy(
+            all, i -> (abstentions & 1 << i) == 0 && shard.time().isBusy(all.get(i)));
   }
 
   protected final void finish(End end) {
