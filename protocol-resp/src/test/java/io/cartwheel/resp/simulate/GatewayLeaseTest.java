@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The cluster waits for a gateway no longer than its lease, and takes nothing from it afterwards.
@@ -101,6 +102,28 @@ class GatewayLeaseTest extends GatewayFixture {
     resume.run();
     assertTrue(simulation.time.runUntil(() -> !ringOf(gateway).lacksLease(), 5_000));
     assertEquals(changeAt(member(0)), changeAt(gateway));
+  }
+
+  /** The owners grant a lease only once the requests from before the change have ended. */
+  @ParameterizedTest
+  @ValueSource(strings = {"SET k v", "GET k", "INCR k", "MGET k l", "MSET k 1 l 2"})
+  void requestThatAwaitsReturningOwners_doesNotHoldUpTheirLeases(String command) {
+    start(5, Consistency.TRANSACTIONAL);
+    SimulatedNode gateway = startGateway();
+    List<SimulatedNode> owners = ownersOf("k");
+    InlineClient client = at(gateway);
+    owners.subList(0, 2).forEach(owner -> simulation.network.cut(gateway.address, owner.address));
+    pass(100);
+    client.send(command);
+    at(owners.get(2)).expect("RING KEYSPACE SET other: N 5 R 3 W 3", "+OK");
+    pass(100);
+
+    assertFalse(client.hasReply());
+    simulation.network.heal();
+
+    assertTrue(simulation.time.runUntil(client::hasReply, 1_000));
+    String reply = client.reply();
+    assertFalse(reply.startsWith("-"), reply);
   }
 
   private static KeyspaceChange changeAt(SimulatedNode node) {

@@ -7,6 +7,7 @@ import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.environment.Backoff;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.ring.KeyspaceChange;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.Quorum;
@@ -29,7 +30,7 @@ public abstract class QuorumRead extends Operation implements Calls.TimedAnswer 
     ENOUGH,
     /** Too few answered in time. */
     TOO_FEW,
-    /** The partition's entry has changed since the replicas were asked. */
+    /** The partition's entry or the keyspaces have changed since the replicas were asked. */
     MOVED,
     /** A transaction has locked the key at one of them. */
     LOCKED
@@ -54,6 +55,7 @@ public abstract class QuorumRead extends Operation implements Calls.TimedAnswer 
   protected final Plan plan;
   protected final ReadTracker tracker;
   private final @Nullable FallbackRule rule;
+  private final KeyspaceChange keyspaces;
   private int timesAskedAgain;
 
   /** A bit for each owner that has refused, by its place. */
@@ -82,6 +84,7 @@ public abstract class QuorumRead extends Operation implements Calls.TimedAnswer 
       @Nullable FallbackRule rule) {
     super(shard);
     this.rule = plan.essential == null ? null : rule;
+    this.keyspaces = shard.ring().keyspaceChange();
     this.owners = owners;
     this.plan = plan;
     this.tracker =
@@ -280,6 +283,11 @@ public abstract class QuorumRead extends Operation implements Calls.TimedAnswer 
 
   @Override
   protected void onTimer() {
+    if (plan.awaitsReturns && !keyspaces.equals(shard.ring().keyspaceChange())) {
+      // An owner that returns grants a gateway no lease until its older requests have ended.
+      finish(End.MOVED);
+      return;
+    }
     long now = shard.time().nanos();
     tracker.onTimeout(now - silenceNanos());
     if (plan.awaitsReturns && rule != null) {
