@@ -375,14 +375,18 @@ class TransactionRecoveryTest extends TransactionCluster {
     start(1);
     Machine alone = cluster.machine(0);
     String[] items = TransactionExecutionTest.numbers(5_000);
-    begin(0, multi(push("a", "t"), push("b", items)));
+    // A read of the long list waits for its merges anyway. This key's row comes after those.
+    String last = keyWhere(key -> partitionOf(key) == partitionOf("b"));
+    begin(0, multi(push("a", "t"), push("b", items), push(last, "t")));
     cluster.await(() -> !alone.row("a").isEmpty(), "first rows");
+    assertTrue(alone.row(last).isEmpty());
     assertTrue(alone.storedKeys().size() < items.length);
 
     alone.kill();
     alone.start();
     cluster.await(() -> alone.node.ring().ownership() != null, "table");
 
+    assertEquals("t", list(0, last));
     assertEquals(items.length, list(0, "b").split(" ").length);
     awaitQuiet();
   }
