@@ -65,7 +65,7 @@ public abstract class UpdateCall<R> extends CoordinatorCall {
         if (!how.isDone()) {
           onRefusal(id, how);
         } else if (!isEnded()) {
-          finish(how.toResult(result()));
+          onResult(id, how.toResult(result()));
         }
       }
     };
@@ -81,7 +81,7 @@ public abstract class UpdateCall<R> extends CoordinatorCall {
     return how.isDone();
   }
 
-  /** Another node has executed an attempt, which need not be the last one. */
+  /** An attempt has been executed, which need not be the last one. */
   protected void onResult(long call, Result<R> result) {
     finish(result);
   }

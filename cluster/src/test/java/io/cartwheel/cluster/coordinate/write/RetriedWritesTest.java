@@ -165,6 +165,22 @@ class RetriedWritesTest {
     assertEquals(List.of("second"), cluster.read(1, "k"));
   }
 
+  /** The retry runs at n2: for a client of n3 it is forwarded, and for one of n2 it is not. */
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void retryOnElements_thatTheFirstAttemptsAnswerOvertakes_answersTheFirstCount(int entry) {
+    Predicate<Sent> isAnswer = s -> !s.replies().isEmpty();
+    cluster.lost = isAnswer;
+    Later<Result<byte[]>> add = cluster.write(entry, "k", Kind.ELEMENT_OVERWRITE, "SETNX member");
+    assertTrue(
+        cluster.time.runUntil(() -> cluster.node(entry).counter("coordinator.retries") > 0, 1_000));
+    cluster.lost = s -> false;
+
+    cluster.deliverNow(cluster.sent.stream().filter(isAnswer).findFirst().orElseThrow());
+
+    assertEquals("1", cluster.awaitReply(add));
+  }
+
   @Test
   void retry_ofAWriteThatWasExecutedIsFoundInTheRow() {
     cluster.lost = s -> s.is(Forwarded.class);

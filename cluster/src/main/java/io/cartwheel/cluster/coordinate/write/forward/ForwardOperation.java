@@ -202,12 +202,19 @@ public final class ForwardOperation<R> extends UpdateCall<R> {
   @Override
   protected void onResult(long call, Result<R> result) {
     if (request.kind() != Write.Kind.ELEMENT_OVERWRITE || isAwaited(call)) {
-      finish(result);
+      finish(countingResult(result));
     } else if (attempts.isUnderWay()) {
       heldResult = result;
     } else {
       finishAfterAllAttempts(result);
     }
+  }
+
+  /** Only the first attempt that has written has counted the new elements. */
+  private Result<R> countingResult(Result<R> ofLastAttempt) {
+    return heldResult != null && heldResult.owners() != Result.NOT_WRITTEN
+        ? heldResult
+        : ofLastAttempt;
   }
 
   /** As in {@link #nextAttempt}, whoever hears of a later write knows the attempts as too late. */
