@@ -182,6 +182,19 @@ class RetriedWritesTest {
   }
 
   @Test
+  void retriesOnElements_whoseAnswersAllComeLate_answerTheFirstCountAtTheDeadline() {
+    CoordinatorCluster five = new CoordinatorCluster(1, 5, 3, 2, 2);
+    Predicate<Sent> isAnswer = s -> !s.replies().isEmpty();
+    five.lost = isAnswer;
+    Later<Result<byte[]>> add = five.write(5, "k", Kind.ELEMENT_OVERWRITE, "SETNX member");
+    assertTrue(five.time.runUntil(() -> five.node(5).counter("coordinator.retries") == 3, 1_000));
+
+    five.sent.stream().filter(isAnswer).toList().forEach(five::deliverNow);
+
+    assertEquals("1", five.awaitReply(add));
+  }
+
+  @Test
   void retry_ofAWriteThatWasExecutedIsFoundInTheRow() {
     cluster.lost = s -> s.is(Forwarded.class);
     Later<Result<byte[]>> write = cluster.set(3, "k", "v");

@@ -204,17 +204,15 @@ public final class ForwardOperation<R> extends UpdateCall<R> {
     if (request.kind() != Write.Kind.ELEMENT_OVERWRITE || isAwaited(call)) {
       finish(countingResult(result));
     } else if (attempts.isUnderWay()) {
-      heldResult = result;
+      heldResult = countingResult(result);
     } else {
       finishAfterAllAttempts(result);
     }
   }
 
   /** Only the first attempt that has written has counted the new elements. */
-  private Result<R> countingResult(Result<R> ofLastAttempt) {
-    return heldResult != null && heldResult.owners() != Result.NOT_WRITTEN
-        ? heldResult
-        : ofLastAttempt;
+  private Result<R> countingResult(Result<R> later) {
+    return heldResult != null && heldResult.owners() != Result.NOT_WRITTEN ? heldResult : later;
   }
 
   /** As in {@link #nextAttempt}, whoever hears of a later write knows the attempts as too late. */
@@ -339,6 +337,11 @@ public final class ForwardOperation<R> extends UpdateCall<R> {
 
   @Override
   protected void giveUp(AttemptResult lastRefusal) {
+    if (heldResult != null) {
+      // The last attempt's time ends with the request's.
+      onSilence();
+      return;
+    }
     boolean isInDoubt = attempts.mayTakeEffect();
     fail(
         isInDoubt ? AttemptResult.of(Outcome.NO_QUORUM, 0, quorum().size()) : lastRefusal,
