@@ -299,6 +299,11 @@ public final class CoordinatorShard implements ShardService {
     loop().execute(() -> await(watchBoundedRequests(), task));
   }
 
+  /** The same for the requests that may still follow the keyspaces from before a step. */
+  public void afterRequestsOfOldKeyspaces(Runnable task) {
+    loop().execute(() -> await(shard.underWay().watchForKeyspaceStep(), task));
+  }
+
   /**
    * The same once no request is under way at all, so also none of the steps that follow the present
    * ones, such as the delivery of a commit record. A busy shard never gets there.

@@ -15,9 +15,14 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 record GatewayDuties(EventLoop control, RequestServices requests, SystemDatabase system)
     implements OwnLease.Duties {
-  @Override
-  public void afterRequests(Runnable task) {
+  /** Runs the task once all requests that are under way have ended. */
+  void afterRequests(Runnable task) {
     awaitShards(CoordinatorShard::afterRequests, task);
+  }
+
+  @Override
+  public void afterRequestsOfOldKeyspaces(Runnable task) {
+    awaitShards(CoordinatorShard::afterRequestsOfOldKeyspaces, task);
   }
 
   @Override

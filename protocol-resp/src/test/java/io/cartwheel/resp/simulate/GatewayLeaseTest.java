@@ -106,12 +106,13 @@ class GatewayLeaseTest extends GatewayFixture {
 
   /** The owners grant a lease only once the requests from before the change have ended. */
   @ParameterizedTest
-  @ValueSource(strings = {"SET k v", "GET k", "INCR k", "MGET k l", "MSET k 1 l 2"})
+  @ValueSource(strings = {"SET k v", "GET k", "INCR k", "MGET k l", "MSET k 1 l 2", "RANDOMKEY"})
   void requestThatAwaitsReturningOwners_doesNotHoldUpTheirLeases(String command) {
     start(5, Consistency.TRANSACTIONAL);
     SimulatedNode gateway = startGateway();
     List<SimulatedNode> owners = ownersOf("k");
     InlineClient client = at(gateway);
+    at(owners.get(2)).expect("SET k 1", "+OK");
     owners.subList(0, 2).forEach(owner -> simulation.network.cut(gateway.address, owner.address));
     pass(100);
     client.send(command);

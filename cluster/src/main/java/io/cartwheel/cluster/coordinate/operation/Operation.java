@@ -22,6 +22,7 @@ public abstract class Operation extends InFlightRequests.Running implements Merg
 
   private List<Long> moreCalls = List.of();
   private boolean ended;
+  private boolean delaysLeases;
 
   /** It is under way from now on, until {@link #end}. */
   @SuppressWarnings("this-escape") // The list only links the operation, on the same loop.
@@ -38,6 +39,25 @@ public abstract class Operation extends InFlightRequests.Running implements Merg
   /** Whether it ends even while a fault lasts. */
   public boolean isBounded() {
     return true;
+  }
+
+  /** Whether a step of a keyspace change has to wait for this operation. */
+  protected boolean dependsOnKeyspaces() {
+    return true;
+  }
+
+  /** This gateway has learned of a step; returns whether its acknowledgement waits for this. */
+  final boolean onKeyspaceStep() {
+    delaysLeases = isBounded() && dependsOnKeyspaces();
+    return delaysLeases;
+  }
+
+  /**
+   * Whether a member that reconnects grants this gateway no lease until this operation has ended.
+   * An operation that waits for such a member then has to start afresh.
+   */
+  protected final boolean delaysLeases() {
+    return delaysLeases;
   }
 
   protected final Predicate<NodeName> reachable() {

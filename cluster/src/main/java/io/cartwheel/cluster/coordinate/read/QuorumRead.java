@@ -7,7 +7,6 @@ import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.environment.Backoff;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.ring.KeyspaceChange;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.Quorum;
@@ -55,7 +54,6 @@ public abstract class QuorumRead extends Operation implements Calls.TimedAnswer 
   protected final Plan plan;
   protected final ReadTracker tracker;
   private final @Nullable FallbackRule rule;
-  private final KeyspaceChange keyspaces;
   private int timesAskedAgain;
 
   /** A bit for each owner that has refused, by its place. */
@@ -84,7 +82,6 @@ public abstract class QuorumRead extends Operation implements Calls.TimedAnswer 
       @Nullable FallbackRule rule) {
     super(shard);
     this.rule = plan.essential == null ? null : rule;
-    this.keyspaces = shard.ring().keyspaceChange();
     this.owners = owners;
     this.plan = plan;
     this.tracker =
@@ -283,8 +280,7 @@ public abstract class QuorumRead extends Operation implements Calls.TimedAnswer 
 
   @Override
   protected void onTimer() {
-    if (plan.awaitsReturns && !keyspaces.equals(shard.ring().keyspaceChange())) {
-      // An owner that returns grants a gateway no lease until its older requests have ended.
+    if (plan.awaitsReturns && delaysLeases()) {
       finish(End.MOVED);
       return;
     }
@@ -312,7 +308,7 @@ public abstract class QuorumRead extends Operation implements Calls.TimedAnswer 
 
   /**
    * Whether to go on past the deadline, if the cluster is healthy. Not for an owner that abstains:
-   * it gets its vote only when the locks at the other owners have ended.
+   * it may get its vote only when the locks at the other owners have ended.
    */
   protected boolean isWorthWaiting() {
     Quorum essential = plan.essential;

@@ -90,6 +90,12 @@ public final class RandomKeyOperation extends Operation implements Calls.Answer 
     next();
   }
 
+  /** Only its reads do, and each is an operation of its own. */
+  @Override
+  protected boolean dependsOnKeyspaces() {
+    return false;
+  }
+
   private void next() {
     NodeName node = toAsk.poll();
     if (node == null) {

@@ -39,8 +39,8 @@ public final class OwnLease implements LeaseStatus {
 
   /** What the lease needs of the rest of the node. Callbacks run on the control loop. */
   public interface Duties {
-    /** Runs the task once all requests that are under way have ended. */
-    void afterRequests(Runnable task);
+    /** Runs the task once no request can still follow the keyspaces from before this call. */
+    void afterRequestsOfOldKeyspaces(Runnable task);
 
     /** Runs the task once nothing is under way, or the wait is cancelled, which any thread asks. */
     void whenIdle(BooleanSupplier isCancelled, Runnable task);
@@ -335,7 +335,7 @@ public final class OwnLease implements LeaseStatus {
   private void acknowledge(Duties node, KeyspaceChange step) {
     if (!step.equals(awaitedStep)) {
       awaitedStep = step;
-      node.afterRequests(
+      node.afterRequestsOfOldKeyspaces(
           () -> {
             if (step.equals(awaitedStep)) {
               acknowledgedStep = step;

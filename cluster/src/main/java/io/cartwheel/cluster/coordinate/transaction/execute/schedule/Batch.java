@@ -13,7 +13,6 @@ import io.cartwheel.cluster.coordinate.transaction.execute.context.ExecutorShard
 import io.cartwheel.cluster.coordinate.transaction.execute.context.Member;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.ring.Key;
-import io.cartwheel.cluster.ring.KeyspaceChange;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Quorum;
 import java.util.ArrayList;
@@ -73,7 +72,6 @@ final class Batch extends Operation implements BatchAttempt.Listener {
   private final Set<NodeName> suspects = new TreeSet<>();
   private final Listener listener;
   private final long age;
-  private final KeyspaceChange keyspaces;
   private long faultNanos;
   private final Set<Key> contended = new LinkedHashSet<>();
   private int optimisticAttempts;
@@ -107,7 +105,6 @@ final class Batch extends Operation implements BatchAttempt.Listener {
     this.listener = listener;
     this.optimisticAttempts = faultNanos == NO_FAULT ? OPTIMISTIC_ATTEMPTS : 0;
     this.age = age;
-    this.keyspaces = shard.ring().keyspaceChange();
   }
 
   /** Makes the next attempt, without the members whose clients have given up. */
@@ -361,11 +358,10 @@ final class Batch extends Operation implements BatchAttempt.Listener {
 
   @Override
   protected void onTimer() {
-    if (keyspaces.equals(shard.ring().keyspaceChange())) {
+    if (!delaysLeases()) {
       start();
       return;
     }
-    // An owner that returns grants a gateway no lease until its older requests have ended.
     Batch successor = new Batch(executor, members, faultNanos, listener, age);
     successor.deferred.addAll(deferred);
     successor.suspects.addAll(suspects);
