@@ -174,9 +174,10 @@ class DistantHotKeyTest extends GatewayFixture {
     assertAllWaitAFewTurns();
   }
 
-  @Test
-  void writesOfEventualKeys_waitAFewTurns() {
-    startMachines(30, Consistency.EVENTUAL);
+  @ParameterizedTest
+  @ValueSource(ints = {20, 30, 50})
+  void writesOfEventualKeys_waitAFewTurns(int millisApart) {
+    startMachines(millisApart, Consistency.EVENTUAL);
     addScriptsOnTwoSlots();
     addAtEach(simulation.gateways.all, 50, () -> "INCR b");
     addAtEach(simulation.gateways.all, 50, () -> "HINCRBY big f1 1");

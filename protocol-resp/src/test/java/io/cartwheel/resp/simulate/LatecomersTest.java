@@ -11,11 +11,13 @@ import io.cartwheel.cluster.node.NodeSettings;
 import io.cartwheel.cluster.ring.Consistency;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Transactions that arrive while their batch waits for its locks. */
 @NullMarked
@@ -27,7 +29,7 @@ class LatecomersTest extends GatewayFixture {
   private static final NodeSettings.Timeouts PATIENT =
       TestSettings.timeouts(30_000, 12_000, 14_000, 200, 1_000);
 
-  /** A reply that is nested too deeply undoes its script; across slots, by a rollback. */
+  /** A reply that is nested too deeply undoes its script; within MULTI, by a rollback. */
   private static final String ROLL_BACK = "local t = {} t[1] = t return t";
 
   /** The deliveries of the locks that the network holds back. */
@@ -82,39 +84,51 @@ class LatecomersTest extends GatewayFixture {
 
   @Test
   void latecomer_getsNoValueFromUnderABrokenLock() {
-    assertEquals("$3 new", replyAfterABrokenLock("SET k other NX GET"));
+    assertEquals("$3 new", replyAfterABrokenLock(late -> late.send("SET k other NX GET")));
   }
 
-  @Test
-  void latecomer_getsNoErrorFromUnderABrokenLock() {
+  @ParameterizedTest
+  @CsvSource({"false, :1", "true, *1 :1"})
+  void latecomer_getsNoErrorFromUnderABrokenLock(boolean isInMulti, String reply) {
     String script = "if redis.call('GET', KEYS[1]) == 'old' then " + ROLL_BACK + " end return 1";
 
-    assertEquals(":1", replyAfterABrokenLock("EVAL \"" + script + "\" 2 k other"));
+    assertEquals(
+        reply,
+        replyAfterABrokenLock(late -> send(late, "EVAL \"" + script + "\" 2 k other", isInMulti)));
   }
 
-  @Test
-  void latecomersThatRollBack_doNotStarveTheFirstMember() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void latecomersThatRollBack_doNotStarveTheFirstMember(boolean isInMulti) {
     SimulatedNode gateway = startSteadyWithGateway(3);
     String failing = "EVAL \"redis.call('INCR', KEYS[1]) " + ROLL_BACK + "\" 2 n other";
     holdLocks(gateway);
     InlineClient first = at(gateway).send("MSET n 7 other 7");
     pass(3);
-    InlineClient looping = at(gateway).send(failing);
+    InlineClient looping = at(gateway);
+    send(looping, failing, isInMulti);
     pass(50);
     release();
 
     for (int errors = 0; !first.hasReply(); errors++) {
       assertTrue(errors < 10, "the first member is still waiting");
       assertTrue(looping.reply().contains("nothing was written"));
-      looping.send(failing);
+      send(looping, failing, isInMulti);
     }
 
     assertEquals("+OK", first.reply());
     at(gateway).expect("GET n", "$1 7");
   }
 
+  private static void send(InlineClient client, String command, boolean isInMulti) {
+    if (isInMulti) {
+      client.expect("MULTI", "+OK").expect(command, "+QUEUED");
+    }
+    client.send(isInMulti ? "EXEC" : command);
+  }
+
   /** The command joins a batch whose copy of k is "old", although k has since been set to "new". */
-  private String replyAfterABrokenLock(String command) {
+  private String replyAfterABrokenLock(Consumer<InlineClient> command) {
     SimulatedNode gateway = startWithPatientGateway();
     InlineClient first = at(gateway).expect("SET k old", "+OK");
     pass(100);
@@ -124,7 +138,8 @@ class LatecomersTest extends GatewayFixture {
     dropsInquiries = true;
     at(member(0)).expect("SET k new", "+OK");
     dropsInquiries = false;
-    InlineClient late = at(gateway).send(command);
+    InlineClient late = at(gateway);
+    command.accept(late);
     pass(50);
     assertFalse(first.hasReply());
 
