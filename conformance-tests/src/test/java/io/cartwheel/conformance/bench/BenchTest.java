@@ -35,8 +35,13 @@ class BenchTest {
 
   private Ended run(String words) throws Exception {
     Process process = start(words);
-    assertTrue(process.waitFor(9, TimeUnit.MINUTES));
-    return new Ended(process.exitValue(), printed());
+    try {
+      assertTrue(process.waitFor(9, TimeUnit.MINUTES), printed());
+      return new Ended(process.exitValue(), printed());
+    } finally {
+      // The servers of a run that has timed out would slow down the next tests.
+      process.destroy();
+    }
   }
 
   private Process start(String words) throws IOException {
