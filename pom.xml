@@ -26,27 +26,27 @@
   </modules>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
     <netty.version>4.2.22.Final</netty.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
-    <config.version>1.4.9</config.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
+    <config.version>1.4.10</config.version>
     <metrics.version>4.2.40</metrics.version>
     <commons-rng.version>1.7</commons-rng.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <je.version>18.3.12</je.version>
-    <h2.version>2.4.240</h2.version>
+    <h2.version>2.6.260</h2.version>
     <hikari.version>7.1.0</hikari.version>
     <mariadb-client.version>4.0.0</mariadb-client.version>
     <postgresql-client.version>42.7.15</postgresql-client.version>
     <sqlite.version>3.55.0.0</sqlite.version>
-    <hash4j.version>0.31.0</hash4j.version>
+    <hash4j.version>0.32.0</hash4j.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <aws-sdk.version>2.59.7</aws-sdk.version>
+    <aws-sdk.version>2.61.10</aws-sdk.version>
     <jna.version>5.19.1</jna.version>
     <picocli.version>4.7.7</picocli.version>
     <prometheus.version>1.10.0</prometheus.version>
@@ -54,32 +54,31 @@
     <uplot.version>1.6.30</uplot.version>
     <jspecify.version>1.0.1</jspecify.version>
 
-    <junit.version>5.14.4</junit.version>
-    <archunit.version>1.4.1</archunit.version>
+    <junit.version>6.1.3</junit.version>
+    <archunit.version>1.5.1</archunit.version>
     <jazzer.version>0.30.0</jazzer.version>
     <jmh.version>1.37</jmh.version>
-    <lettuce.version>7.7.0.RELEASE</lettuce.version>
-    <xchart.version>3.8.8</xchart.version>
+    <lettuce.version>7.9.0.RELEASE</lettuce.version>
+    <xchart.version>4.0.4</xchart.version>
     <jedis.version>8.0.2</jedis.version>
-    <gson.version>2.14.0</gson.version>
+    <gson.version>2.15.0</gson.version>
     <jackson.version>2.23.1</jackson.version>
-    <re2j.version>1.8</re2j.version>
+    <re2j.version>1.9</re2j.version>
     <selenium.version>4.55.0</selenium.version>
-    <snakeyaml.version>2.6</snakeyaml.version>
-    <kubernetes-client.version>25.0.0</kubernetes-client.version>
-    <redisson.version>4.8.0</redisson.version>
-    <spring-data-redis.version>4.2.0</spring-data-redis.version>
+    <snakeyaml.version>2.7</snakeyaml.version>
+    <kubernetes-client.version>27.0.1</kubernetes-client.version>
+    <redisson.version>4.9.0</redisson.version>
+    <spring-data-redis.version>4.2.1</spring-data-redis.version>
     <spring-session.version>4.2.0</spring-session.version>
 
     <!-- For the benchmark alone; see the profile peers. -->
     <infinispan.version>16.0.7</infinispan.version>
 
-    <!-- The newest Error Prone that runs on JDK 17. -->
-    <errorprone.version>2.42.0</errorprone.version>
+    <errorprone.version>2.54.0</errorprone.version>
     <nullaway.version>0.14.4</nullaway.version>
-    <spotless.version>2.44.3</spotless.version>
-    <google-java-format.version>1.28.0</google-java-format.version>
-    <surefire.version>3.6.1</surefire.version>
+    <spotless.version>3.12.0</spotless.version>
+    <google-java-format.version>2.0.0</google-java-format.version>
+    <surefire.version>3.7.0</surefire.version>
     <!-- Most tests are over before the optimizing compiler has paid for the core that it takes. -->
     <test.compiler.tier>1</test.compiler.tier>
     <!-- Further options that depend on the machine; deploy/bin/test chooses them. -->
@@ -175,7 +174,7 @@
           <version>${surefire.version}</version>
           <configuration>
             <!-- What MVStore asserts is not what it throws where a user runs it. -->
-            <argLine>-Xmx768m -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.compiler.tier} ${test.jvm.options} -Dtest.fork=${surefire.forkNumber} -da:org.h2...</argLine>
+            <argLine>-Xmx768m -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.compiler.tier} ${test.jvm.options} -Dtest.fork=${surefire.forkNumber} -da:org.h2... --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dio.netty.noUnsafe=false</argLine>
             <trimStackTrace>false</trimStackTrace>
             <tempDir>${test.lane}</tempDir>
             <reportsDirectory>${project.build.directory}/${test.lane}-reports</reportsDirectory>
@@ -184,9 +183,9 @@
         <plugin><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version></plugin>
         <plugin><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
         <plugin><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
-        <plugin><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
-        <plugin><artifactId>maven-deploy-plugin</artifactId><version>3.1.4</version></plugin>
-        <plugin><artifactId>maven-site-plugin</artifactId><version>3.21.0</version></plugin>
+        <plugin><artifactId>maven-install-plugin</artifactId><version>3.2.0</version></plugin>
+        <plugin><artifactId>maven-deploy-plugin</artifactId><version>3.2.0</version></plugin>
+        <plugin><artifactId>maven-site-plugin</artifactId><version>3.22.0</version></plugin>
         <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version></plugin>
         <plugin><artifactId>maven-antrun-plugin</artifactId><version>3.2.0</version></plugin>
         <plugin><groupId>org.cyclonedx</groupId><artifactId>cyclonedx-maven-plugin</artifactId><version>2.9.3</version></plugin>
@@ -202,6 +201,24 @@
         </plugin>
       </plugins>
     </pluginManagement>
+    <plugins>
+      <plugin>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.8.0</version>
+        <inherited>false</inherited>
+        <executions>
+          <execution>
+            <goals><goal>enforce</goal></goals>
+            <configuration>
+              <rules>
+                <requireJavaVersion><version>[${maven.compiler.release},)</version></requireJavaVersion>
+                <requireMavenVersion><version>[3.10,)</version></requireMavenVersion>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
   </build>
 
   <profiles>
@@ -258,8 +275,9 @@
                 <arg>--should-stop=ifError=FLOW</arg>
                 <!-- Arrays in records: messages and values hold bytes that nobody compares. Futures:
                      a write to a channel that fails closes it, and the close is what is handled. Identity: a merge
-                     that brings nothing returns the same object. The rest: matters of taste. -->
-                <arg>-Xplugin:ErrorProne -Xep:ArrayRecordComponent:OFF -Xep:MissingSummary:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:ReferenceEquality:OFF -Xep:NonApiType:OFF -Xep:UnnecessaryLambda:OFF -Xep:BadImport:OFF -Xep:JavaLangClash:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -XepOpt:NullAway:AnnotatedPackages=io.cartwheel</arg>
+                     that brings nothing returns the same object. Mutability: an empty result is List.of(), which
+                     allocates nothing. The rest: matters of taste. -->
+                <arg>-Xplugin:ErrorProne -Xep:ArrayRecordComponent:OFF -Xep:MissingSummary:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:ReferenceEquality:OFF -Xep:MixedMutabilityReturnType:OFF -Xep:NonApiType:OFF -Xep:UnnecessaryLambda:OFF -Xep:BadImport:OFF -Xep:JavaLangClash:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:IfChainToSwitch:OFF -Xep:InlineFormatString:OFF -XepOpt:NullAway:AnnotatedPackages=io.cartwheel</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>

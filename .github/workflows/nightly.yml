@@ -6,12 +6,8 @@ on:
 permissions:
   contents: read
 jobs:
-  # CI runs as root on JDK 17, with all tools. This job is an ordinary user who has only a later JDK.
-  later-jdks:
-    strategy:
-      fail-fast: false
-      matrix:
-        java: [21, 25]
+  # CI runs as root, with all tools. This job is an ordinary user who has only a JDK.
+  ordinary-user:
     runs-on: ubuntu-latest
     timeout-minutes: 30
     steps:
@@ -21,9 +17,8 @@ jobs:
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: ${{ matrix.java }}
+          java-version: 25
       - run: deploy/bin/test
-      - run: mvn -B -ntp -Pchecks clean test-compile
 
   # Asks the script, so that a new group cannot be forgotten here.
   list-groups:
@@ -64,11 +59,6 @@ jobs:
           fetch-depth: 0
           persist-credentials: false
       - uses: ./.github/actions/set-up
-      - if: matrix.group == 'jdk25'
-        uses: actions/setup-java@v6
-        with:
-          distribution: temurin
-          java-version: 25
       - run: deploy/bin/test --only "$GROUP"
         env:
           GROUP: ${{ matrix.group }}

@@ -26,7 +26,7 @@ major_in() { # what a java says of its version
   if [[ $1 =~ version\ \"([0-9]+) ]]; then echo "${BASH_REMATCH[1]}"; fi
 }
 
-# Sets java: that of JAVA_HOME, else of the PATH; 17 or later. And java_version, which takes a JVM's start to find out.
+# Sets java: that of JAVA_HOME, else of the PATH; 25 or later. And java_version, which takes a JVM's start to find out.
 find_java() {
   java=""
   if [ -n "${JAVA_HOME:-}" ] && [ -x "$JAVA_HOME/bin/java" ]; then
@@ -38,7 +38,7 @@ find_java() {
   local major
   java_version="$("$java" -version 2>&1)"
   major="$(major_in "$java_version")"
-  [ "${major:-0}" -ge 17 ] || return 1
+  [ "${major:-0}" -ge 25 ] || return 1
 }
 
 # Sets matches to the options that fit a pattern, of those that the user gives to the JVM in a variable or in a file named
@@ -139,9 +139,8 @@ set_java_flags() {
   for cipher_class in AESCrypt CounterMode GCTR GHASH; do
     java_flags+=("-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.$cipher_class::*,0.01")
   done
-  if [ "$(major_in "$java_version")" -ge 24 ]; then
-    java_flags+=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dio.netty.noUnsafe=false)
-  fi
+  # Without these, the JVM warns of native libraries, and Netty gives up its fastest access to buffers.
+  java_flags+=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dio.netty.noUnsafe=false)
 }
 
 # With an archive of the server's classes, a node starts in half the time. The archive is good for one build of the JVM

@@ -11,17 +11,6 @@ etcd_version=3.4.16
 # The release whose Debian package SystemdClusterTest upgrades: 1.6.0.
 previous_release=404f66e5c3c379ad8196eba9c948077b3111e704
 
-find_jdk() { # major
-  local candidate
-  for candidate in "${JAVA_HOME:-}" "$(java_home_of java)" /usr/lib/jvm/* /Library/Java/JavaVirtualMachines/*/Contents/Home; do
-    if [ -n "$candidate" ] && [ -x "$candidate/bin/javac" ] &&
-      [ "$(major_in "$("$candidate/bin/java" -version 2>&1)")" = "$1" ]; then
-      echo "$candidate"
-      return
-    fi
-  done
-}
-
 exists() { compgen -G "$1" >/dev/null; }
 
 # Notes the missing tools for install_missing. A tool is optional if its tests are skipped without it.
@@ -108,13 +97,13 @@ check_fonts() {
 download_tools_for() { # stage
   local version
   if [ "$1" = checks ]; then
-    need_node20
+    need_node
     npm_install deploy/src/test/browser "the linter and type checker of the console"
     return
   fi
   install_server redis-server "$redis_version"
   [ "$1" != quick ] || return 0
-  need_node20
+  need_node
   npm_install conformance-tests/src/test/node "ioredis and node-redis"
   case "$1" in
     slow) install_helm ;;
@@ -161,12 +150,12 @@ install_server() { # name, version
   conda_install "servers/${1%-server}-$2" "$1" "$1=$2"
 }
 
-# ioredis and node-redis need Node 20. Where the system's is older, npm has one.
-need_node20() {
-  if [ "$(node -p 'parseInt(process.versions.node)')" -lt 20 ]; then
-    [ -x "$tools/node/node_modules/.bin/node" ] ||
-      npm install --loglevel=error --no-audit --no-fund --prefix "$tools/node" node@20.20.2 ||
-      die 3 "npm could not install Node 20; install it, or a later one"
+# Where the system's Node.js is older than 26, npm has one.
+need_node() {
+  if [ "$(node -p 'parseInt(process.versions.node)')" -lt 26 ]; then
+    [[ $("$tools/node/node_modules/.bin/node" --version 2>/dev/null) = v26.* ]] ||
+      npm install --loglevel=error --no-audit --no-fund --prefix "$tools/node" node@26.15.1 ||
+      die 3 "npm could not install Node.js 26; install it, or a later one"
     use_downloaded_node
   fi
 }
@@ -192,30 +181,31 @@ install_python_applications() {
     django-redis=6.0.0 flask flask-limiter=3.13
 }
 
+# Debian 13, the first with Java 25.
+debian_suite=trixie
 host_packages="systemd-sysv dbus sudo openssh-server openssh-client iproute2 procps default-jre-headless"
 
-# Makes a Debian system from apt's configured sources. It keeps none of them.
+# Makes a Debian system from the mirror that apt uses for Debian, if any. It keeps no source.
 bootstrap_debian() { # directory, options of mmdebstrap...
-  local root="$1" sources="" parts="" file suite options=("${@:2}" --aptopt="$1.conf")
-  eval "$(apt-config shell sources Dir::Etc::SourceList/f parts Dir::Etc::SourceParts/d)"
-  for file in "$sources" "$parts"*.list "$parts"*.sources; do
-    [ ! -s "$file" ] || options+=("$file")
-  done
-  suite="$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)"
+  local root="$1" mirror options=("${@:2}" --aptopt="$1.conf")
+  # shellcheck disable=SC2016 # apt expands it.
+  mirror="$(apt-get indextargets --format '$(REPO_URI)' 'Origin: Debian' 'Label: Debian' | head -n 1)"
+  [ -z "$mirror" ] || options+=("$mirror")
   rm -rf --one-file-system "$root"
   mkdir -p "${root%/*}"
   # Proxies and the like.
   apt-config dump Acquire >"$root.conf"
   # In a mount namespace of its own, nothing stays mounted if it is interrupted.
-  unshare --mount mmdebstrap --quiet "$suite" "$root" "${options[@]}" || die 3 "mmdebstrap could not make $root"
+  unshare --mount mmdebstrap --quiet "$debian_suite" "$root" "${options[@]}" || die 3 "mmdebstrap could not make $root"
   rm -rf "$root.conf" "$root"/etc/apt/sources.list.d/* "$root"/var/lib/apt/lists/* "$root/etc/apt/apt.conf.d/99mmdebstrap"
 }
 
-# A minimal system from apt's configured sources, which the tests copy. Its only source is a directory with the packages
+# A minimal system, which the tests copy. Its only source is a directory with the packages
 # that the .deb, the Dockerfile and the test hosts ask for, so the tests install them as users do, but offline.
 make_debian_root() {
   local root="$home/.cartwheel/debian-root"
-  local packages="adduser redis-tools redis-server curl zip $host_packages" repository=/var/local/packages
+  local packages="adduser redis-tools redis-server curl zip openjdk-25-jre-headless $host_packages"
+  local repository=/var/local/packages
   [ "$(cat "$root$repository/requested" 2>/dev/null)" != "$packages" ] || return 0
   echo "cartwheel: making a minimal Debian system in $root" >&2
   bootstrap_debian "$root" --variant=minbase --skip=cleanup/apt/lists --customize-hook="
@@ -227,7 +217,8 @@ make_debian_root() {
     die 3 "dpkg-scanpackages failed in $root$repository"
 }
 
-# The minimal system with systemd, sshd, Java and the sudo user op, from which systemd-nspawn boots the test hosts.
+# The minimal system with systemd, sshd and the sudo user op, from which systemd-nspawn boots the test hosts. Its Java
+# is the default one, which suffices only for earlier releases.
 make_host_root() {
   local minimal="$home/.cartwheel/debian-root" root="$home/.cartwheel/host-root"
   [ ! "$root/.complete" -nt "$minimal/var/local/packages/requested" ] || return 0

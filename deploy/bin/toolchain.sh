@@ -10,8 +10,9 @@ tools="$home/.cartwheel/tools"
 # shellcheck source=deploy/bin/jvm.sh
 . "$home/deploy/bin/jvm.sh"
 
-maven_version=3.9.16
-maven_sha512=ed41650d42485cfc243fad22158caf9cbb5dc408ce7a09ddb94dd42a019de929ca43065bfa450612cf12bf78b5cafa3884b96c090de326ff590448c933454af3
+jdk_package=openjdk-25-jdk-headless
+maven_version=3.10.3
+maven_sha512=008350813d96c3c8acfb9aab794f4ee6604d6834a48b313201a4dbd37836b65b1a116dd1f70a6352155fd9cde0296574beb00ee74e9d3484ecd233932d298fe9
 
 has() { command -v "$1" >/dev/null 2>&1; }
 can_apt() { [ "$(id -u)" = 0 ] && has apt-get; }
@@ -42,7 +43,7 @@ install_missing() {
   if ! { [ -n "$missing_packages" ] && can_apt && run_apt; }; then
     printf 'cartwheel: these tools are missing:\n%s' "$missing_tools" >&2
     if [ -n "$missing_packages" ] && has apt-get; then
-      echo "To install their packages: sudo apt-get update && sudo apt-get install -y$(packages_to_install)" >&2
+      echo "To install their packages: sudo apt-get update && sudo apt-get install -y$missing_packages" >&2
     fi
     [ "$lacks_required" = false ] || exit 3
     echo "Continuing without them; whatever needs one is skipped." >&2
@@ -53,7 +54,7 @@ install_missing() {
 run_apt() {
   local log packages
   log="$(apt-get update -q 2>&1)" || tail -n 5 <<<"$log" >&2
-  read -r -a packages <<<"$(packages_to_install)"
+  read -r -a packages <<<"$missing_packages"
   echo "cartwheel: installing ${packages[*]}" >&2
   # RUNLEVEL=1 keeps the packages' services from being started.
   if ! log="$(DEBIAN_FRONTEND=noninteractive RUNLEVEL=1 apt-get install -y -q --no-install-recommends "${packages[@]}" 2>&1)"; then
@@ -61,17 +62,6 @@ run_apt() {
     return 1
   fi
   hash -r
-}
-
-# No JDK package suits every system: Debian 12 has only 17, Debian 13 lacks 17, and Ubuntu 22.04's default is 11.
-packages_to_install() {
-  local jdk=default-jdk-headless
-  if [[ $missing_packages = *$jdk* ]]; then
-    for jdk in openjdk-{21,17,25}-jdk-headless default-jdk-headless; do
-      ! apt-get --simulate install "$jdk" >/dev/null 2>&1 || break
-    done
-  fi
-  echo "${missing_packages/default-jdk-headless/$jdk}"
 }
 
 install_now() { # name of the tool, Debian packages...
@@ -92,31 +82,38 @@ use_jdk() {
 
 require_jdk() {
   [ -z "${JAVA_HOME:-}" ] ||
-    die 3 "JAVA_HOME is '$JAVA_HOME', which holds no JDK 17 or later; set it to one that does, or unset it"
-  require "a JDK, version 17 or later" default-jdk-headless maven
+    die 3 "JAVA_HOME is '$JAVA_HOME', which holds no JDK 25 or later; set it to one that does, or unset it"
+  # Debian 12 has no such package, and asking for one would keep apt from installing the others.
+  if has apt-cache && [ -n "$(apt-cache pkgnames)" ] && ! apt-cache show "$jdk_package" >/dev/null 2>&1; then
+    require "a JDK, version 25 or later, such as Temurin; apt has no $jdk_package"
+  else
+    require "a JDK, version 25 or later" "$jdk_package"
+  fi
 }
 
 need_jdk() {
   use_jdk && return
   require_jdk
   install_missing
-  use_jdk || die 3 "the java on the PATH is not that of a JDK 17 or later; put one first, or set JAVA_HOME"
+  use_jdk || die 3 "the java on the PATH is not that of a JDK 25 or later; put one first, or set JAVA_HOME"
 }
 
 need_java() { find_java || need_jdk; }
 
-# Sets mvn: the system's, else a pinned one fetched from Maven Central with its checksum verified.
+# Reads the version from the name of Maven's jar, because asking Maven takes a JVM's start.
+is_old_maven() { # path of a mvn
+  compgen -G "$(dirname "$(readlink -f "$1" 2>/dev/null)")/../lib/maven-core-3.[0-9x].*" >/dev/null
+}
+
+# Sets mvn: the system's if it is 3.10 or later, else a pinned one from Maven Central, with its checksum verified.
 need_maven() {
   need_jdk
-  if command -v mvn >/dev/null 2>&1; then
-    mvn="$(command -v mvn)"
-    return
-  fi
+  mvn="$(command -v mvn)" && ! is_old_maven "$mvn" && return
   mvn="$tools/apache-maven-$maven_version/bin/mvn"
   [ -x "$mvn" ] && return
   echo "cartwheel: fetching Maven $maven_version" >&2
   "$JAVA_HOME/bin/java" "$home/deploy/bin/FetchMaven.java" "$maven_version" "$maven_sha512" "$tools" ||
-    die 3 "Maven is missing and could not be fetched; install it, and put mvn on the PATH"
+    die 3 "Maven 3.10 or later is missing and could not be fetched; install it, and put mvn on the PATH"
 }
 
 # Runs Maven in the checkout, with its output in a log; exits if it fails.

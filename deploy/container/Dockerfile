@@ -2,18 +2,18 @@
 #   deploy/bin/package && docker build -t cartwheel deploy/target/dist/cartwheel
 
 # A stage of its own, or the untrimmed jars would stay in a layer of the image.
-FROM debian:12-slim AS libraries
+FROM debian:13-slim AS libraries
 RUN apt-get update && apt-get install -y --no-install-recommends zip
 COPY deploy/container/trim-libraries /usr/local/bin/
 COPY lib /opt/cartwheel/lib
 RUN /usr/local/bin/trim-libraries /opt/cartwheel/lib
 
-FROM debian:12-slim
+FROM debian:13-slim
 
 # The JRE's package links man pages into a directory that slim images lack.
 RUN mkdir -p /usr/share/man/man1 \
  && apt-get update \
- && apt-get install -y --no-install-recommends default-jre-headless redis-tools curl \
+ && apt-get install -y --no-install-recommends openjdk-25-jre-headless redis-tools curl \
  && rm -rf /var/lib/apt/lists/*
 
 RUN groupadd --gid 10001 cartwheel \

@@ -6,6 +6,10 @@ runs:
     - name: Trust the checkout, which belongs to another user
       run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       shell: bash
+    - uses: actions/setup-java@v6
+      with:
+        distribution: temurin
+        java-version: 25
     - uses: mamba-org/setup-micromamba@v3
       with:
         micromamba-binary-path: /usr/local/bin/micromamba

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Builds the images of the test cluster without a network, as archives in DIRECTORY/images:
 #   localhost/application:test  Python with redis-py; by default it only waits, so it is the pods' pause image too
-#   localhost/cartwheel:TAG     from the Dockerfile of an unpacked archive, on a stand-in for debian:12-slim
+#   localhost/cartwheel:TAG     from the Dockerfile of an unpacked archive, on a stand-in for debian:13-slim
 # usage: images.sh DIRECTORY TAG=ARCHIVE...
 set -eu
 [ $$ = 1 ] || exec unshare --net --mount --pid --fork --mount-proc --kill-child "$0" "$@"
@@ -26,7 +26,9 @@ import_systems() {
   [[ ! $store/complete -nt $installed/debian-root$repository/requested ||
     ! $store/complete -nt $installed/kubernetes/application/.complete ]] || return 0
   rm -rf --one-file-system "$store"
-  import debian:12-slim "$installed/debian-root"
+  import debian:13-slim "$installed/debian-root"
+  # The Dockerfiles of earlier releases ask for this one.
+  buildah tag localhost/debian:13-slim localhost/debian:12-slim
   import application:test "$installed/kubernetes/application" --entrypoint '["catatonit", "-P"]'
   touch "$store/complete"
 }

@@ -47,7 +47,7 @@ final class ClientPorts {
    *     of the {@link UnixSocket} is wrong
    */
   static void check(Settings settings) {
-    var unused = UnixSocket.of(settings);
+    var _ = UnixSocket.of(settings);
     List<Integer> taken =
         new ArrayList<>(
             List.of(settings.peerPort(), settings.number("sentinel.port"), settings.httpPort()));

@@ -139,7 +139,7 @@ final class NodeSecurity implements AutoCloseable {
     peers = opened;
     lockOut = lockingOut;
     onLoaded();
-    var unused =
+    var _ =
         poller.scheduleWithFixedDelay(
             this::reloadIfChanged, POLL_SECONDS, POLL_SECONDS, TimeUnit.SECONDS);
   }

@@ -42,7 +42,7 @@ final class SettingsWatch {
 
   /** Watches for the rest of the process's life. */
   void start() {
-    var unused =
+    var _ =
         Executors.newSingleThreadScheduledExecutor(
                 new DefaultThreadFactory("cartwheel-settings", true))
             .scheduleWithFixedDelay(this::refresh, POLL_SECONDS, POLL_SECONDS, TimeUnit.SECONDS);

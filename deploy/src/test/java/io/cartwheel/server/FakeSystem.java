@@ -39,7 +39,7 @@ record FakeSystem(Path root) {
 
   /** As on macOS, the programs on the PATH are wrappers, and no links into the JDK. */
   void installJdk() throws IOException {
-    program("jdk/bin/java", "echo 'version \"21\"'; echo \"    java.home = $HOME/jdk\"");
+    program("jdk/bin/java", "echo 'version \"25\"'; echo \"    java.home = $HOME/jdk\"");
     program("jdk/bin/javac", "");
     program("bin/java", "exec \"$HOME/jdk/bin/java\"");
     program("bin/javac", "");

@@ -46,7 +46,7 @@ class LauncherScriptTest {
     program(
         "java",
         """
-        printf '%s\\n' 'version "17"' "java.home = ${0%/bin/java}" "$@" "LC_ALL=$LC_ALL"
+        printf '%s\\n' 'version "25"' "java.home = ${0%/bin/java}" "$@" "LC_ALL=$LC_ALL"
         """);
     program("javac", "");
     program("mvn", "exit 1");
@@ -167,7 +167,7 @@ class LauncherScriptTest {
     program(
         "java",
         """
-        echo 'version "17"'
+        echo 'version "25"'
         echo ${LC_ALL:-$LC_CTYPE} ${LC_ALL:-${LC_NUMERIC:-$LANG}} ${LANGUAGE:-${LC_ALL:-$LANG}}
         """);
 
@@ -200,7 +200,7 @@ class LauncherScriptTest {
         for option; do
           case $option in -XX:ArchiveClassesAtExit=*) echo classes >"${option#*=}"; echo >>trials;; esac
         done
-        printf '%s\\n' 'version "17"' "$@"
+        printf '%s\\n' 'version "25"' "$@"
         """);
     assertFalse(usesArchive(command));
     assertFalse(Files.exists(home.resolve("trials")));

@@ -97,10 +97,10 @@ class TestScriptTest {
   @Test
   void name_usesTheNodeThatAStageHasInstalled() throws Exception {
     system.program("bin/node", "echo v18");
-    system.program(".cartwheel/tools/node/node_modules/.bin/node", "echo v20");
+    system.program(".cartwheel/tools/node/node_modules/.bin/node", "echo v26");
     system.program("bin/mvn", "node --version\n" + MAVEN);
 
-    expect(0, "deploy/bin/test KillTest", "v20");
+    expect(0, "deploy/bin/test KillTest", "v26");
   }
 
   @ParameterizedTest

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** How the scripts find or install a JDK and other tools, on stand-ins for several systems. */
 class ToolchainScriptTest {
@@ -45,31 +45,45 @@ class ToolchainScriptTest {
         system.run(". deploy/bin/toolchain.sh; need_jdk; echo \"$JAVA_HOME\""));
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"openjdk-17", "openjdk-21", "openjdk-25", "default"})
-  void root_getsAJdkThatAptHas(String jdk) throws Exception {
+  @Test
+  void root_withAnOlderJdk_getsJdk25() throws Exception {
     system.installJdk();
-    system.program("bin/java", "exit 127");
+    system.program("bin/java", "echo 'version \"21\"'");
     system.program("bin/id", "echo 0");
-    system.program(
-        "bin/apt-get",
-        """
-        case "$*" in
-          install*%1$s-jdk*) cp jdk/bin/java bin ;;
-          update* | *%1$s-jdk*) ;;
-          *) exit 100 ;;
-        esac
-        """
-            .formatted(jdk));
+    system.program("bin/apt-get", "[ \"$1\" != install ] || cp jdk/bin/java bin");
 
     assertEquals(
-        new Result(0, "cartwheel: installing " + jdk + "-jdk-headless maven\n"),
+        new Result(0, "cartwheel: installing openjdk-25-jdk-headless\n"),
         system.run(". deploy/bin/toolchain.sh; need_jdk"));
   }
 
   @Test
+  void root_whoseAptLacksJdk25_isToldToInstallOne() throws Exception {
+    system.program("bin/id", "echo 0");
+    system.program("bin/apt-get", "");
+    system.program("bin/apt-cache", "[ \"$1\" = pkgnames ] && echo openjdk-17-jdk-headless");
+
+    Result result = system.run(". deploy/bin/toolchain.sh; need_jdk");
+
+    assertEquals(3, result.code(), result.output());
+    assertTrue(result.output().contains("apt has no openjdk-25-jdk-headless"), result.output());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3.9.16, .cartwheel/tools", "3.x, .cartwheel/tools", "3.10.3, bin", "4.0.0, bin"})
+  void maven_isTheSystemsOnlyIfRecent(String version, String directory) throws Exception {
+    system.installJdk();
+    system.program("bin/mvn", "");
+    system.write("lib/maven-core-" + version + ".jar", "");
+
+    Result result = system.run(". deploy/bin/toolchain.sh; need_maven; echo \"$mvn\"");
+
+    assertTrue(result.output().contains(system.root() + "/" + directory + "/"), result.output());
+  }
+
+  @Test
   void ordinaryUser_getsOneListForAllStages() throws Exception {
-    system.program("bin/apt-get", "[ \"$1\" = --simulate ]");
+    system.program("bin/apt-get", "");
 
     Result result = system.run("deploy/bin/test --ci --only console");
 
@@ -77,7 +91,7 @@ class ToolchainScriptTest {
     List<String> commands = result.output().lines().filter(line -> line.contains("sudo")).toList();
     assertEquals(1, commands.size(), result.output());
     assertTrue(
-        commands.get(0).matches(".* openjdk-21.* shellcheck npm redis-tools .* chromium .*"),
+        commands.get(0).matches(".* openjdk-25.* shellcheck npm redis-tools .* chromium .*"),
         result.output());
   }
 

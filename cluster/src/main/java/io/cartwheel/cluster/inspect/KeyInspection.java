@@ -66,7 +66,7 @@ final class KeyInspection {
   static void answer(ReplicaService replica, int shard, Key key, Consumer<byte[]> reply) {
     RowStore rows = replica.rows(shard);
     HintTable hints = replica.hints(shard).table();
-    boolean unused =
+    boolean _ =
         rows.tryRead(
             key,
             stored -> {

@@ -171,6 +171,6 @@ final class GatewayHolds {
 
   /** A lost request is repeated, and a timer stands in for a lost release. */
   private void send(NodeName peer, Control message) {
-    boolean unused = sender.send(Share.CONTROL, peer, message);
+    var _ = sender.send(Share.CONTROL, peer, message);
   }
 }

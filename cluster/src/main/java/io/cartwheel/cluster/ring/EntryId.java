@@ -84,6 +84,7 @@ public abstract class EntryId implements Comparable<EntryId> {
   }
 
   @Override
+  @SuppressWarnings("EqualsHashCode") // Each subclass defines equals.
   public final int hashCode() {
     return Long.hashCode(hash());
   }

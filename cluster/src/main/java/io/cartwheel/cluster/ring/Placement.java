@@ -168,7 +168,7 @@ public final class Placement {
         order,
         Comparator.comparing((Integer i) -> remainders[i] == 0)
             .thenComparing(i -> held[i] <= shares[i])
-            .thenComparing(i -> -remainders[i]));
+            .thenComparingLong(i -> -remainders[i]));
     for (int i = 0; i < rest; i++) {
       shares[order[i]]++;
     }

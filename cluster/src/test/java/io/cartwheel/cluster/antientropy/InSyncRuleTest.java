@@ -124,7 +124,7 @@ class InSyncRuleTest {
     for (int event = 0; event < 5 && left > 0; event++) {
       events.add(event);
       play(events, left - 1);
-      events.remove(events.size() - 1);
+      events.removeLast();
     }
   }
 

@@ -50,6 +50,7 @@ public class FakeRing implements Ring, PeerHealth, LeaseStatus {
   private final OwnerChoice choice;
   private final Keyspaces keyspaces;
 
+  @SuppressWarnings("this-escape") // OwnerChoice only keeps the reference.
   public FakeRing(NodeName self, PartitionTable table, Keyspaces keyspaces) {
     this.self = self;
     this.choice = new OwnerChoice(self, this);

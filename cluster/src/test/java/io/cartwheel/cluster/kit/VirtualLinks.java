@@ -168,7 +168,7 @@ final class VirtualLinks implements Network.Links {
       reason = target.gate.admit(self.name(), gate.identity(), hello);
     } else if (refusal == null
         && gate.teachesVersion(target.gate.identity(), target.gate.versions())) {
-      String unused = target.gate.admit(self.name(), gate.identity(), hello);
+      var _ = target.gate.admit(self.name(), gate.identity(), hello);
     }
     if (reason != null) {
       refusals.put(address, reason);

@@ -40,7 +40,7 @@ final class PolicyModel {
                 key.text.startsWith(name.text)
                     && (name.database == key.database || name.database == Database.ALL))
         .max(
-            Comparator.comparing((Name name) -> name.text.length())
+            Comparator.comparingInt((Name name) -> name.text.length())
                 .thenComparing(name -> name.database != Database.ALL))
         .orElseThrow();
   }

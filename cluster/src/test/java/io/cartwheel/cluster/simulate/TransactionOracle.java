@@ -155,7 +155,7 @@ final class TransactionOracle {
     if (!done.get(number)) {
       path.add(number);
       before[number].stream().forEach(earlier -> visit(earlier, before, done, path));
-      path.remove(path.size() - 1);
+      path.removeLast();
       done.set(number);
     }
   }

@@ -29,6 +29,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Lettuce. In a cluster, transactions and the cache use its connection to the key's node. */
+@SuppressWarnings("deprecation") // Applications still use ClientSideCaching.
 final class LettuceDriver implements Driver {
   private final AbstractRedisClient client;
   private final RedisClusterCommands<String, String> redis;

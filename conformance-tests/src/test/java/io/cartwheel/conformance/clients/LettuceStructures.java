@@ -46,6 +46,7 @@ record LettuceStructures(RedisClusterCommands<String, String> redis) implements 
   }
 
   @Override
+  @SuppressWarnings("deprecation") // Applications still send ZREVRANGE.
   public List<Standing> best(String key, int count) {
     return redis.zrevrangeWithScores(key, 0, count - 1).stream()
         .map(each -> new Standing(each.getValue(), each.getScore()))

@@ -69,7 +69,7 @@ final class Applications implements AutoCloseable {
     // The JVM starts first, because it is slow to connect while the others take the processors.
     List<Client> jvmFirst =
         clients.stream()
-            .sorted(Comparator.comparing(client -> -Client.LIBRARIES.indexOf(client.library())))
+            .sorted(Comparator.comparingInt(client -> -Client.LIBRARIES.indexOf(client.library())))
             .toList();
     for (Client client : jvmFirst) {
       String ports =

@@ -56,7 +56,7 @@ final class LettuceLibrary implements JavaApplication.Library {
     ClientResources resources = options.isTuned() ? TUNED : DEFAULT;
     if (options.mode().equals("cluster")) {
       RedisClusterClient client =
-          CLUSTERS.computeIfAbsent(options, unused -> RedisClusterClient.create(resources, nodes));
+          CLUSTERS.computeIfAbsent(options, _ -> RedisClusterClient.create(resources, nodes));
       if (options.isTuned()) {
         var refresh =
             ClusterTopologyRefreshOptions.builder().enablePeriodicRefresh(ofSeconds(5)).build();

@@ -49,7 +49,7 @@ final class RedissonCounter implements CountingClient {
       RBatch batch =
           client.createBatch(
               BatchOptions.defaults().executionMode(BatchOptions.ExecutionMode.IN_MEMORY_ATOMIC));
-      var unused = batch.getAtomicLong(key).incrementAndGetAsync();
+      var _ = batch.getAtomicLong(key).incrementAndGetAsync();
       return String.valueOf(batch.execute().getResponses().get(0));
     } catch (RedisException error) {
       return error + ", caused by " + error.getCause();

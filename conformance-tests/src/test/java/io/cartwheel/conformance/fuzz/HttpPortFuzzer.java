@@ -35,7 +35,7 @@ public final class HttpPortFuzzer {
   public static void fuzzerInitialize(String[] corpus) throws Exception {
     int resp = FreePorts.row(1).get(0);
     port = resp + 2_000;
-    Object unused = BugDetectors.allowNetworkConnections((host, to) -> to == resp || to == port);
+    Object _ = BugDetectors.allowNetworkConnections((host, to) -> to == resp || to == port);
     Path data = Files.createTempDirectory(Path.of(corpus[0]).getParent(), "node");
     Main.main(
         new String[] {

@@ -33,7 +33,7 @@ public final class SharedCluster implements ParameterResolver {
     return context
         .getRoot()
         .getStore(NAMESPACE)
-        .getOrComputeIfAbsent(TestCluster.class, type -> start(), TestCluster.class);
+        .computeIfAbsent(TestCluster.class, _ -> start(), TestCluster.class);
   }
 
   /** Another one like it, for a test that must not meet the keys of others. */

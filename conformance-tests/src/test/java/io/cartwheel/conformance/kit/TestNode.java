@@ -35,7 +35,6 @@ public final class TestNode {
   private final List<String> settings;
   private final List<String> jvmOptions = new ArrayList<>();
   private final Map<String, String> variables = new TreeMap<>();
-  private Path jdk = Path.of(System.getProperty("java.home"));
   private SocketFactory sockets = SocketFactory.getDefault();
   private int clientPort;
   private String loginPassword = "";
@@ -62,12 +61,6 @@ public final class TestNode {
   /** Drops the settings with this prefix from the next start on. */
   public TestNode without(String prefix) {
     settings.removeIf(setting -> setting.startsWith(prefix));
-    return this;
-  }
-
-  /** Another JDK than that of the tests, from the next start on. */
-  public TestNode withJdk(Path home) {
-    jdk = home;
     return this;
   }
 
@@ -183,13 +176,16 @@ public final class TestNode {
   public TestNode start() {
     endWasSeen = false;
     List<String> command = new ArrayList<>(wrapper);
-    command.add(jdk.resolve("bin/java").toString());
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(
         List.of(
             "-Xmx384m",
             "-XX:+UseSerialGC",
             "-XX:TieredStopAtLevel=1",
-            "-XX:+ExitOnOutOfMemoryError"));
+            "-XX:+ExitOnOutOfMemoryError",
+            "--enable-native-access=ALL-UNNAMED",
+            "--sun-misc-unsafe-memory-access=allow",
+            "-Dio.netty.noUnsafe=false"));
     if (ManagementFactory.getRuntimeMXBean().getInputArguments().contains(LARGE_PAGES)) {
       command.add(LARGE_PAGES);
     }

@@ -50,21 +50,19 @@ class MixedLoadTest {
     void run(TestNode node, SplittableRandom random) throws IOException;
   }
 
-  /** What the launcher must choose for a heap and a JDK, and a size of values that wastes much. */
+  /** What the launcher must choose for a heap, and a size of values that wastes much. */
   private enum Collector {
-    PARALLEL("-XX:+UseParallelGC", 512, 17, MIB),
-    G1("-XX:G1HeapRegionSize=16m", 2_048, 17, 8 * MIB),
-    G1_WITH_LARGE_REGIONS("-XX:G1HeapRegionSize=32m", 4_096, 25, 11 * MIB);
+    PARALLEL("-XX:+UseParallelGC", 512, MIB),
+    G1("-XX:G1HeapRegionSize=16m", 2_048, 8 * MIB),
+    G1_WITH_LARGE_REGIONS("-XX:G1HeapRegionSize=32m", 4_096, 11 * MIB);
 
     final String option;
     final int heapMib;
-    final int jdk;
     final int valueBytes;
 
-    Collector(String option, int heapMib, int jdk, int valueBytes) {
+    Collector(String option, int heapMib, int valueBytes) {
       this.option = option;
       this.heapMib = heapMib;
-      this.jdk = jdk;
       this.valueBytes = valueBytes;
     }
 
@@ -114,16 +112,14 @@ class MixedLoadTest {
 
   private void assertSurvives(Collector collector, List<Action> actions, int seconds)
       throws Exception {
-    String jdk = askLauncher("find_jdk " + collector.jdk);
-    assumeFalse(jdk.isEmpty(), "JDK " + collector.jdk + " is not installed");
-    List<String> options = launcherOptions(collector, jdk);
+    List<String> options = launcherOptions(collector);
     long seed = Long.getLong("cartwheel.seed", System.nanoTime());
     System.out.println("MixedLoadTest: repeat with -Dcartwheel.seed=" + seed);
     try (TestCluster cluster = TestCluster.prepare(3)) {
       for (TestNode node : cluster.nodes()) {
         node.withJvmOption("-Xmx" + collector.heapMib + "m").withJvmOption("-XX:-UseSerialGC");
         options.forEach(node::withJvmOption);
-        node.withJdk(Path.of(jdk)).start();
+        node.start();
       }
       cluster.nodes().forEach(TestNode::awaitServing);
 
@@ -139,11 +135,11 @@ class MixedLoadTest {
   }
 
   /** Asks the launcher, so that the test cannot drift from what users get. */
-  private static List<String> launcherOptions(Collector collector, String jdk) throws IOException {
+  private static List<String> launcherOptions(Collector collector) throws IOException {
     String options =
         askLauncher(
             "JAVA_HOME=$1 CARTWHEEL_JAVA_OPTS=$2; find_java; choose_collector; echo \"${collector[@]}\"",
-            jdk,
+            System.getProperty("java.home"),
             "-Xmx" + collector.heapMib + "m");
     assertTrue(options.contains(collector.option), options);
     return List.of(options.split(" "));
@@ -155,7 +151,7 @@ class MixedLoadTest {
             List.of(
                 "bash",
                 "-c",
-                ". deploy/bin/toolchain.sh; . deploy/bin/test-tools.sh; " + script,
+                ". deploy/bin/toolchain.sh; " + script,
                 "bash"));
     command.addAll(List.of(arguments));
     Process shell = new ProcessBuilder(command).directory(LocalCluster.CHECKOUT.toFile()).start();

@@ -34,7 +34,7 @@ class ManualTest {
       try (Stream<Path> files = Files.walk(LocalCluster.CHECKOUT.resolve(module + "/src"))) {
         for (Path file : files.filter(f -> f.toString().endsWith(".java")).toList()) {
           String name = file.getFileName().toString().replace(".java", "");
-          sources.computeIfAbsent(name, unused -> new ArrayList<>()).add(file);
+          sources.computeIfAbsent(name, _ -> new ArrayList<>()).add(file);
         }
       }
     }

@@ -137,7 +137,7 @@ final class NodeLink implements Closeable {
     // A socket has no timeout for writes.
     CompletableFuture<Boolean> isSent =
         new CompletableFuture<Boolean>().completeOnTimeout(false, REPLY_MILLIS, MILLISECONDS);
-    CompletableFuture<Void> unused = isSent.thenAccept(this::abortUnless);
+    CompletableFuture<Void> _ = isSent.thenAccept(this::abortUnless);
     try {
       connection.send(words);
       connection.flush();

@@ -48,7 +48,7 @@ final class ManPageCommand implements Callable<Integer> {
       The members, as HOST:PORT,..., that can stand in for the one in CARTWHEEL_CLI_URL.
       .TP
       .B JAVA_HOME
-      The Java to run, version 17 or later. Default: that on the PATH.
+      The Java to run, version 25 or later. Default: that on the PATH.
       .TP
       .B REDISCLI_AUTH
       The password, for commands that connect to a node.

@@ -193,7 +193,7 @@ final class MigrationOptions {
         : url;
   }
 
-  @SuppressWarnings("SystemConsoleNull") // It is null without a terminal on Java 17, and on 25.
+  @SuppressWarnings("SystemConsoleNull") // It is null without a terminal from Java 25 on.
   private static String prompt(ServerUrl url) {
     Console console = System.console();
     char[] typed = console == null ? null : console.readPassword("Password of %s: ", url);

@@ -19,7 +19,7 @@ final class MigrationOutput {
   /** A log file gets a line this often. */
   private static final long LOG_MILLIS = 5_000;
 
-  @SuppressWarnings("SystemConsoleNull") // It is null without a terminal on Java 17, and on 25.
+  @SuppressWarnings("SystemConsoleNull") // It is null without a terminal from Java 25 on.
   private final boolean isTerminal = System.console() != null;
 
   private long dueNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TERMINAL_MILLIS);

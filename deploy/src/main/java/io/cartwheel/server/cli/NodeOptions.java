@@ -289,7 +289,6 @@ final class NodeOptions {
     }
   }
 
-  /** An empty variable counts as unset. */
   /** For the commands that find the password of {@code default} in files. */
   static Logins logins() {
     String name = System.getenv().getOrDefault(Cli.VARIABLE_PREFIX + "USER", "");
@@ -302,6 +301,7 @@ final class NodeOptions {
     return Path.of(System.getProperty(SETTINGS_PROPERTY, "/etc/cartwheel"));
   }
 
+  /** An empty variable counts as unset. */
   private @Nullable String variable(String name) {
     String text = environment.getOrDefault(Cli.VARIABLE_PREFIX + name, "");
     return text.isEmpty() ? null : text;

@@ -72,7 +72,7 @@ public final class ConfigValues {
 
   private static @Nullable String wrongText(Setting setting, String value) {
     try {
-      Object unused =
+      var _ =
           setting.name().equals("notify-keyspace-events")
               ? new EventFilter(value)
               : OutputLimits.DEFAULT.with(value);

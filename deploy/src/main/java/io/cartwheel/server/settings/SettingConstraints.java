@@ -68,7 +68,7 @@ final class SettingConstraints {
           "client-output-buffer-limit", "class hard soft seconds, as normal 1gb 64mb 60");
     }
     try {
-      EventFilter unused = new EventFilter(settings.text("notify-keyspace-events"));
+      var _ = new EventFilter(settings.text("notify-keyspace-events"));
     } catch (IllegalArgumentException e) {
       throw settings.wrong("notify-keyspace-events", "letters of Ag$lshzxeKEtmdn, as in Redis");
     }

@@ -24,6 +24,7 @@ final class DocumentIndex {
   /** Of all indexes together. Beyond it, all are dropped, and those in use are made again. */
   private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 64;
 
+  @SuppressWarnings("UndefinedEquals") // An index belongs to one array, not to its contents.
   private static final Map<byte[], DocumentIndex> ALL = new WeakHashMap<>();
 
   /** Since the indexes were last dropped; those of collected documents still count. */

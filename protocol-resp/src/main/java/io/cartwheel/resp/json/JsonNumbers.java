@@ -49,8 +49,7 @@ public final class JsonNumbers {
   }
 
   private static String formatDouble(double value) {
-    // Before Java 19, Double.toString sometimes has a digit too many.
-    String text = NumberOutput.toString(value, true);
+    String text = Double.toString(value);
     int mark = text.indexOf('E');
     if (mark < 0) {
       return text;

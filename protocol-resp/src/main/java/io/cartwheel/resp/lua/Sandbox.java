@@ -125,7 +125,7 @@ public final class Sandbox {
 
   /** What a library remembers during this run. */
   public <T> T state(Class<T> kind, Supplier<T> first) {
-    return kind.cast(states.computeIfAbsent(kind, unused -> first.get()));
+    return kind.cast(states.computeIfAbsent(kind, _ -> first.get()));
   }
 
   /** Of a library's function, which blames its caller. */

@@ -139,7 +139,7 @@ final class CborDocument {
           throw invalid("the simple value " + info);
         }
         // Widened exactly, because an encoder narrows a double whenever that loses nothing.
-        appendNumber(finite(FloatFormat.ofWidth(1 << (info - ONE_BYTE)), argument(info)));
+        out.append(finite(FloatFormat.ofWidth(1 << (info - ONE_BYTE)), argument(info)));
       }
     }
   }
@@ -166,7 +166,7 @@ final class CborDocument {
       if (isBfloat || isFloat) {
         // Redis has rounded what the client wrote, and prints it at the array's own precision.
         FloatFormat format = isBfloat ? FloatFormat.BFLOAT16 : FloatFormat.ofWidth(width);
-        appendNumber(format.shortest(finite(format, bits)));
+        out.append(format.shortest(finite(format, bits)));
       } else if ((tag & SIGNED_BIT) != 0) {
         out.append((bits << unusedBits) >> unusedBits);
       } else {
@@ -175,11 +175,6 @@ final class CborDocument {
       requireRoom();
     }
     out.append(']');
-  }
-
-  /** The digits of {@link Double#toString} depend on the JDK's version. */
-  private void appendNumber(double value) {
-    out.append(NumberOutput.toString(value, true));
   }
 
   private double finite(FloatFormat format, long bits) throws RdbException {

@@ -52,8 +52,7 @@ enum FloatFormat {
     if (this == DOUBLE || value == 0) {
       return value;
     } else if (this == SINGLE) {
-      // Before Java 19, Float.toString sometimes prints more digits than it needs.
-      return Double.parseDouble(NumberOutput.toString((float) value, true));
+      return Double.parseDouble(Float.toString((float) value));
     }
     int magnitude = (int) Math.floor(Math.log10(Math.abs(value)));
     for (int digits = 1; digits <= MAX_SHORT_DIGITS; digits++) {

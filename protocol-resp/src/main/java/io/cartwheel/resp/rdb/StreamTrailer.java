@@ -72,7 +72,7 @@ final class StreamTrailer {
     SortedMap<byte[], List<EntryId>> owned = new TreeMap<>(Arrays::compareUnsigned);
     for (Part.Pending one : state.pending) {
       out.raw(one.id().bytes()).signed(one.deliveredMillis(), Long.BYTES).length(one.deliveries());
-      owned.computeIfAbsent(one.consumer(), unused -> new ArrayList<>()).add(one.id());
+      owned.computeIfAbsent(one.consumer(), _ -> new ArrayList<>()).add(one.id());
     }
     out.length(state.seenMillis.size());
     state.seenMillis.forEach(

@@ -78,7 +78,7 @@ final class AcceptLimit extends ChannelInboundHandlerAdapter {
     batches.maxMessagesPerRead(Math.max(1, Math.min(ACCEPTS_PER_TURN, free / listeners.get())));
     listener.config().setAutoRead(free > 0);
     if (free <= 0 && listener.isOpen()) {
-      Future<?> unused =
+      Future<?> _ =
           listener
               .eventLoop()
               .schedule(() -> adjust(listener), RETRY_MILLIS, TimeUnit.MILLISECONDS);

@@ -44,7 +44,7 @@ final class ClientHandover {
     // After the drain, no other node's slot map or Sentinel names this one.
     CountDownLatch drained = new CountDownLatch(1);
     services.ring().admin().drain().drain(drained::countDown);
-    boolean unused = drained.await(DRAIN_MILLIS, TimeUnit.MILLISECONDS);
+    var _ = drained.await(DRAIN_MILLIS, TimeUnit.MILLISECONDS);
     services.shedding().onStopping();
     closePlainPorts.run();
     awaitClosed(applications(), NOTICE_MILLIS);

@@ -250,7 +250,7 @@ public final class RespServer implements AutoCloseable {
     if (closed || !loops.group().register(channel).awaitUninterruptibly().isSuccess()) {
       throw new ConnectException("the node is stopping");
     } else if (!opened.getNow(false)) {
-      Future<?> unused = channel.close();
+      var _ = channel.close();
       throw new ConnectException(closed ? "the node is stopping" : "max number of clients reached");
     }
     return new LocalConnection(channel.requests, channel.replies, timeoutMillis);
@@ -259,7 +259,7 @@ public final class RespServer implements AutoCloseable {
   private void accept(Channel channel, NodeServices face) {
     services.frontMetrics().connectionsReceived.inc();
     if (closed) {
-      Future<?> unused = channel.close();
+      var _ = channel.close();
     } else if (channel instanceof SocketChannel tcp && isStranger(tcp.remoteAddress())) {
       refuse(channel, Refusals.PROTECTED);
     } else if (frontEnd.open(channel, loops.of(channel.eventLoop()).index(), face)) {

@@ -285,7 +285,7 @@ final class Session implements SessionTurn.Host {
   public void disconnect() {
     closing = true;
     gone = true;
-    Future<?> unused = channel.close();
+    var _ = channel.close();
   }
 
   /** No more bytes are read; what was read is answered, then the connection is closed. */

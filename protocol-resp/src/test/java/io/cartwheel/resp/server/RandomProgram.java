@@ -149,7 +149,12 @@ final class RandomProgram {
     List<Variable> fitting = variables.stream().filter(v -> v.type.equals(type)).toList();
     return fitting.isEmpty()
         ? new Variable("I(1)", type)
-        : fitting.get(Math.max(random.nextInt(fitting.size()), random.nextInt(fitting.size())));
+        : fitting.get(largerOfTwoDraws(fitting.size()));
+  }
+
+  private int largerOfTwoDraws(int bound) {
+    int first = random.nextInt(bound);
+    return Math.max(first, random.nextInt(bound));
   }
 
   private static Map<String, List<Alternative>> parse(String grammar) {

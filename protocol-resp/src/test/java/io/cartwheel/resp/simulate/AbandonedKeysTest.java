@@ -65,7 +65,7 @@ class AbandonedKeysTest {
   @Test
   void clientsThatComeAndGo_leaveLittleAtTheOwners_andDisturbNobody() {
     List<String> kept = keys("kept:");
-    Connection unused = track(0, kept);
+    var _ = track(0, kept);
     simulation.time.advanceMillis(200);
     long bytesOfOneClient = trackedBytesAt(2);
 

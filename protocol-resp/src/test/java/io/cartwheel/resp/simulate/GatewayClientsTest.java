@@ -137,7 +137,7 @@ class GatewayClientsTest extends GatewayFixture {
     switch (event) {
       case KILLED -> victim.kill();
       case PAUSED -> {
-        Runnable unused = victim.pause();
+        var _ = victim.pause();
       }
       case CUT_FROM_MEMBERS -> silence(victim);
     }

@@ -27,7 +27,7 @@ class ManyBlockedKeysTest {
   private static final int MANY = 10_000;
 
   /** A command in each layout of keys, and the write that serves it. */
-  private enum Command {
+  enum Command {
     XREAD,
     XREADGROUP,
     BRPOP,

@@ -71,7 +71,7 @@ class SimulatedSocket extends EmbeddedChannel {
     public void close(ChannelHandlerContext context, ChannelPromise promise) {
       Runnable close =
           () -> {
-            Future<?> unused = context.close(promise);
+            var _ = context.close(promise);
           };
       if (link.loop.inLoop()) {
         close.run();

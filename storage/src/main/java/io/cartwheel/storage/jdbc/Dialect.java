@@ -27,7 +27,7 @@ enum Dialect {
           "useBulkStmts", "true");
     }
 
-    /** Else a value that does not fit would be cut. */
+    /* Else a value that does not fit would be cut. */
     @Override
     String firstStatement() {
       return "SET SESSION sql_mode = 'STRICT_ALL_TABLES'";
@@ -42,7 +42,7 @@ enum Dialect {
           "innodb_flush_log_at_trx_commit");
     }
 
-    /** The server would hang up while the row is being sent, which looks like an outage. */
+    /* The server would hang up while the row is being sent, which looks like an outage. */
     @Override
     void requireTakes(Connection connection, long rowBytes) throws SQLException {
       if (rowBytes < LONG_ROW_BYTES) {
@@ -85,7 +85,7 @@ enum Dialect {
           "cartwheel");
     }
 
-    /**
+    /*
      * All statements go by the primary key, in its order. But where the planner knows little of a
      * table, as of a new one, it would rather read and sort all that is left for each page.
      */
@@ -110,13 +110,13 @@ enum Dialect {
           "transaction_mode", "IMMEDIATE");
     }
 
-    /** Else the write-ahead log would keep the size of the largest transaction. */
+    /* Else the write-ahead log would keep the size of the largest transaction. */
     @Override
     String firstStatement() {
       return "PRAGMA journal_size_limit = " + (8 << 20);
     }
 
-    /** An update would leave a shrunken row alone in its page; a delete merges sparse pages. */
+    /* An update would leave a shrunken row alone in its page; a delete merges sparse pages. */
     @Override
     String upsert(String name) {
       return "INSERT OR REPLACE INTO " + name + " (k, whole_key, v, checksum) VALUES (?, ?, ?, ?)";

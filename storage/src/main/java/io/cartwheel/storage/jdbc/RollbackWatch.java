@@ -103,7 +103,7 @@ final class RollbackWatch implements AutoCloseable {
     onCommitted(firstChange);
     seal();
     database.checkReads(this::checkOnce);
-    var unused =
+    var _ =
         probes.scheduleWithFixedDelay(
             () -> probe(database), PROBE_SECONDS, PROBE_SECONDS, TimeUnit.SECONDS);
   }

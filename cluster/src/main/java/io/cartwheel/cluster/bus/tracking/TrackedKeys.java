@@ -138,7 +138,7 @@ public final class TrackedKeys implements TrackingSweep.Table {
         key,
         millis -> {
           if (tracked.containsKey(key)) {
-            Readers unused = remember(key, millis);
+            var _ = remember(key, millis);
             makeRoom();
           }
           done.run();
@@ -165,7 +165,7 @@ public final class TrackedKeys implements TrackingSweep.Table {
       }
       long expiryMillis = Lifetimes.nextMillis(after, nowMillis);
       if (isFollowed && expiryMillis != Lifetimes.NEVER) {
-        Readers unused = remember(id, expiryMillis);
+        var _ = remember(id, expiryMillis);
         makeRoom();
       }
     } else if (isFollowed

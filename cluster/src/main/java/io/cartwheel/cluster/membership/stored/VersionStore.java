@@ -42,7 +42,7 @@ public final class VersionStore {
   /** Records the version with which the node starts, once the start can no longer be refused. */
   public void claim() {
     // A node must start on a full disk. Without the mark, the constructor's check still holds.
-    boolean unused = build.tryMark().test(initial);
+    var _ = build.tryMark().test(initial);
     if (!initial.equals(read(memory))) {
       memory.put(MEMORY_NAME, encode(initial));
     }

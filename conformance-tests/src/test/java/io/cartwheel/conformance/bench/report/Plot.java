@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.IntStream;
-import org.knowm.xchart.BitmapEncoder;
+import org.knowm.xchart.ChartEncoder;
 import org.knowm.xchart.CategoryChart;
 import org.knowm.xchart.XYChart;
 import org.knowm.xchart.internal.chartpart.Chart;
@@ -97,10 +97,10 @@ public final class Plot {
   }
 
   boolean isEmpty() {
-    return chart.getSeriesMap().isEmpty();
+    return chart.getSeriesCollection().isEmpty();
   }
 
   void writePng(Path file) throws IOException {
-    Files.write(file, BitmapEncoder.getBitmapBytes(chart, BitmapEncoder.BitmapFormat.PNG));
+    Files.write(file, ChartEncoder.getBytes(chart, "png"));
   }
 }

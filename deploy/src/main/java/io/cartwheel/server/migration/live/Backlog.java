@@ -41,7 +41,7 @@ final class Backlog {
       bytes -= key.name().length() + NAME_OVERHEAD_BYTES;
       batch
           .namesByDatabase
-          .computeIfAbsent(key.database(), unused -> new ArrayList<>())
+          .computeIfAbsent(key.database(), _ -> new ArrayList<>())
           .add(key.bytes());
     }
     return batch;

@@ -128,7 +128,7 @@ public final class Verification {
 
   private void check(Place place, Shard target, List<byte[]> names) throws IOException {
     for (Suspect suspect : compare(place, target, names, Map.of())) {
-      suspects.computeIfAbsent(place, unused -> new ArrayList<>()).add(suspect);
+      suspects.computeIfAbsent(place, _ -> new ArrayList<>()).add(suspect);
       suspectBytes += suspect.name.length + SUSPECT_OVERHEAD_BYTES;
     }
     if (suspectBytes > MAX_SUSPECT_BYTES) {

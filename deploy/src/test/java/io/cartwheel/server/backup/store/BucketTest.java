@@ -46,7 +46,7 @@ class BucketTest {
               exchange.getRequestURI()
                   + " "
                   + exchange.getRequestHeaders().getFirst("Proxy-Authorization"));
-          exchange.sendResponseHeaders(refusals.isEmpty() ? 200 : refusals.remove(0), -1);
+          exchange.sendResponseHeaders(refusals.isEmpty() ? 200 : refusals.removeFirst(), -1);
           exchange.close();
         });
     server.start();

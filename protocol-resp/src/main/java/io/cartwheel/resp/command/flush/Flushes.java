@@ -129,7 +129,7 @@ public final class Flushes {
   private void run(Request request, ReadOnlyKeys sought, Consumer<Reply> done) {
     Pass pass = new Pass(request.database(), request.ringPartitions(), sought);
     groups
-        .computeIfAbsent(pass, unused -> new FlushGroup(ports, pass, () -> groups.remove(pass)))
+        .computeIfAbsent(pass, _ -> new FlushGroup(ports, pass, () -> groups.remove(pass)))
         .add(new Flush(pass, request.scope(), request.ledger(), done));
   }
 

@@ -6,7 +6,7 @@ import io.cartwheel.resp.protocol.MurmurHash64A;
  * What a HyperLogLog learns from an element. The element's hash names one of its registers, and how
  * many zeros follow there: the more, the more elements there must have been.
  *
- * @param register 0 to {@link HyperLogLog#REGISTERS} - 1
+ * @param register 0 to 2^{@link #REGISTER_BITS} - 1
  * @param rank 1 more than the number of zeros, up to {@link #MAX_RANK}
  */
 public record Observation(int register, int rank) {

@@ -127,7 +127,7 @@ final class MoveCommands {
     if (call.databases().isClusterPort() && Databases.numberOr(word, 0) != 0) {
       throw Databases.notInClusterMode(what);
     }
-    int unused = call.databases().parse(word);
+    var _ = call.databases().parse(word);
   }
 
   private static Reply swap(Call call) throws ReplyException {

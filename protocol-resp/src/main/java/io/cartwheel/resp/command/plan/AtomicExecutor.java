@@ -26,16 +26,16 @@ public abstract class AtomicExecutor {
    * @return makes the plan's reply, once the steps have been executed
    */
   public final Supplier<Reply> add(Plan plan) {
-    return switch (plan.kind()) {
-      case READ -> addRead((Plan.Read) plan);
-      case WRITE -> addWrite((Plan.Write) plan);
-      case EACH -> addEach((Plan.Each) plan);
-      case COMBINE -> addCombine((Plan.Combine) plan);
-      case STEPS -> add(((Plan.Steps) plan).atOnce());
-      case REFINED -> addRead(((Plan.Refined) plan).cautious());
-      case WAITING -> add(((Plan.Waiting) plan).atOnce());
-      case LOCAL -> addLocal((Plan.Local) plan);
-      case PAGES, DEFERRED, TASK, SCRIPT -> this::unsupported;
+    return switch (plan) {
+      case Plan.Read read -> addRead(read);
+      case Plan.Write write -> addWrite(write);
+      case Plan.Each each -> addEach(each);
+      case Plan.Combine combine -> addCombine(combine);
+      case Plan.Steps steps -> add(steps.atOnce());
+      case Plan.Refined refined -> addRead(refined.cautious());
+      case Plan.Waiting waiting -> add(waiting.atOnce());
+      case Plan.Local local -> addLocal(local);
+      case Plan.Pages _, Plan.Deferred _, Plan.Task _, Plan.Script _ -> this::unsupported;
     };
   }
 

@@ -28,24 +28,6 @@ import org.jspecify.annotations.Nullable;
  * carries it out. So a plan can be kept, carried out again, or become part of a larger one.
  */
 public sealed interface Plan {
-  /** Names each record below, so that a switch over plans is exhaustive on Java 17. */
-  enum Kind {
-    READ,
-    WRITE,
-    EACH,
-    COMBINE,
-    STEPS,
-    REFINED,
-    PAGES,
-    DEFERRED,
-    LOCAL,
-    TASK,
-    WAITING,
-    SCRIPT
-  }
-
-  Kind kind();
-
   /** A plan that is one request to the cluster. It may be a part of {@link Each}. */
   sealed interface Single extends Plan {
     List<Key> keys();
@@ -68,10 +50,6 @@ public sealed interface Plan {
       return List.of(key);
     }
 
-    @Override
-    public Kind kind() {
-      return Kind.READ;
-    }
   }
 
   /** What a command shows of a key. Called on any thread. */
@@ -184,10 +162,6 @@ public sealed interface Plan {
       return new ArrayList<>(last.values());
     }
 
-    @Override
-    public Kind kind() {
-      return Kind.WRITE;
-    }
   }
 
   /**
@@ -250,10 +224,6 @@ public sealed interface Plan {
       };
     }
 
-    @Override
-    public Kind kind() {
-      return Kind.EACH;
-    }
   }
 
   /** How several replies become one. */
@@ -272,10 +242,6 @@ public sealed interface Plan {
    * @param begin makes what takes it, anew for each time that the plan is carried out
    */
   record Combine(List<Key> keys, Supplier<Combination> begin) implements Plan {
-    @Override
-    public Kind kind() {
-      return Kind.COMBINE;
-    }
   }
 
   /** Makes one reply of what several keys hold. Need not keep it, so that it does not pile up. */
@@ -307,10 +273,6 @@ public sealed interface Plan {
       return first == atOnce;
     }
 
-    @Override
-    public Kind kind() {
-      return Kind.STEPS;
-    }
   }
 
   /**
@@ -321,10 +283,6 @@ public sealed interface Plan {
    *     plan could not foresee
    */
   record Refined(Read read, Function<Reply, Task> refine, Read cautious) implements Plan {
-    @Override
-    public Kind kind() {
-      return Kind.REFINED;
-    }
   }
 
   /** What follows a step. Called on any thread. */
@@ -348,10 +306,6 @@ public sealed interface Plan {
     /** About the size of a full page; a single item can be longer. */
     public static final int PAGE_BYTES = ClusterThreshold.PAGE_BYTES.standard();
 
-    @Override
-    public Kind kind() {
-      return Kind.PAGES;
-    }
   }
 
   /**
@@ -360,10 +314,6 @@ public sealed interface Plan {
    * @param begin is given what takes that plan: once, on any thread
    */
   record Deferred(Consumer<Consumer<Plan>> begin) implements Plan {
-    @Override
-    public Kind kind() {
-      return Kind.DEFERRED;
-    }
   }
 
   /** Answers this, and does nothing. */
@@ -382,10 +332,6 @@ public sealed interface Plan {
       }
     }
 
-    @Override
-    public Kind kind() {
-      return Kind.LOCAL;
-    }
   }
 
   /** Does what there is to do, and answers. */
@@ -424,10 +370,6 @@ public sealed interface Plan {
    * @param begin begins it, and is given what takes the reply: once, on any thread
    */
   record Task(Consumer<Consumer<Reply>> begin) implements Plan {
-    @Override
-    public Kind kind() {
-      return Kind.TASK;
-    }
   }
 
   /**
@@ -442,10 +384,6 @@ public sealed interface Plan {
       this(task, atOnce, null);
     }
 
-    @Override
-    public Kind kind() {
-      return Kind.WAITING;
-    }
   }
 
   /**
@@ -466,10 +404,6 @@ public sealed interface Plan {
       Function<UpdateResult, Task> ending,
       ScriptRunner runner)
       implements Plan {
-    @Override
-    public Kind kind() {
-      return Kind.SCRIPT;
-    }
   }
 
   /** Runs the steps of a transaction on a script thread, where its scripts can wait. */

@@ -89,18 +89,18 @@ public final class PlanExecutor {
 
   /** Begins a plan and returns; the reply may come before that or later. */
   public void run(Plan plan, Recipient to) {
-    switch (plan.kind()) {
-      case READ, WRITE -> runSingle((Plan.Single) plan, to);
-      case EACH -> runEach((Plan.Each) plan, to);
-      case COMBINE -> runCombined((Plan.Combine) plan, to);
-      case STEPS -> runFirst((Plan.Steps) plan, to);
-      case REFINED -> runRefined((Plan.Refined) plan, to);
-      case PAGES -> to.acceptPages((Plan.Pages) plan);
-      case DEFERRED -> ((Plan.Deferred) plan).begin().accept(next -> run(next, to));
-      case LOCAL -> to.accept(((Plan.Local) plan).reply());
-      case TASK -> ((Plan.Task) plan).begin().accept(to);
-      case WAITING -> run(((Plan.Waiting) plan).task(), to);
-      case SCRIPT -> run(((Plan.Script) plan).alone(), to);
+    switch (plan) {
+      case Plan.Single single -> runSingle(single, to);
+      case Plan.Each each -> runEach(each, to);
+      case Plan.Combine combine -> runCombined(combine, to);
+      case Plan.Steps steps -> runFirst(steps, to);
+      case Plan.Refined refined -> runRefined(refined, to);
+      case Plan.Pages pages -> to.acceptPages(pages);
+      case Plan.Deferred later -> later.begin().accept(next -> run(next, to));
+      case Plan.Local local -> to.accept(local.reply());
+      case Plan.Task task -> task.begin().accept(to);
+      case Plan.Waiting waiting -> run(waiting.task(), to);
+      case Plan.Script script -> run(script.alone(), to);
     }
   }
 
@@ -109,7 +109,7 @@ public final class PlanExecutor {
     if (pages.release() instanceof Plan.Single single) {
       runSingle(single, reply -> {});
     } else {
-      Reply unused = ((Plan.Local) pages.release()).reply();
+      var _ = ((Plan.Local) pages.release()).reply();
     }
   }
 

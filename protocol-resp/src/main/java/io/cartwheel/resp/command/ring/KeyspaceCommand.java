@@ -115,7 +115,7 @@ public final class KeyspaceCommand {
   /** RING POLICY: the settings that apply to a key at this node. */
   static Reply policy(Call call) throws ReplyException {
     // Without a ring, a node knows only its own file.
-    var unused = call.services().ownership();
+    var _ = call.services().ownership();
     KeyPolicy policy =
         call.services().ring().admin().keyspaces().policyOf(call.keyNamed(call.arg(2)));
     StringBuilder text = new StringBuilder();

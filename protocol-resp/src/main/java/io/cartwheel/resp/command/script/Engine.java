@@ -52,7 +52,7 @@ record Engine(
     }
     Chunk chunk = scripts.get(source.sha());
     if (chunk == null) {
-      List<String> unused = source.flags();
+      var _ = source.flags();
       chunk = compile(source.body(), Chunk.SCRIPT, "Error compiling script (new function): ");
       scripts.put(source.sha(), chunk);
     }

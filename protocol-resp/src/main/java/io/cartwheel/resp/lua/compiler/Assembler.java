@@ -73,7 +73,7 @@ final class Assembler {
   int constant(Object value) {
     return ~constantIndexes.computeIfAbsent(
         value,
-        unused -> {
+        _ -> {
           constants.add(value);
           return constants.size() - 1;
         });
@@ -103,7 +103,7 @@ final class Assembler {
     for (Name name : names) {
       key.append(name.kind()).append(name.text().length()).append(' ').append(name.text());
     }
-    return sharedNames.computeIfAbsent(key.toString(), unused -> List.of(names));
+    return sharedNames.computeIfAbsent(key.toString(), _ -> List.of(names));
   }
 
   void move(int target, int operand) {

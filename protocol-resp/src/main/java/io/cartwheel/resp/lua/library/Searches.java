@@ -60,7 +60,7 @@ final class Searches {
     PatternMatch match = matchOf(in);
     int[] from = {0};
     return new Builtin(
-        unused -> {
+        _ -> {
           if (!match.find(from[0], false)) {
             return Varargs.none();
           }

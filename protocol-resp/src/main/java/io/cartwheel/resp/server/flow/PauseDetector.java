@@ -115,7 +115,7 @@ public final class PauseDetector {
 
   private void noteRunning() {
     // A timer can be the first to run after a pause, and must not hide it.
-    boolean unused = isWaking();
+    var _ = isWaking();
     runningNanos = time.nanos();
   }
 }

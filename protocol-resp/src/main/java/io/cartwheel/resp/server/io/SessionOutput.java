@@ -364,7 +364,7 @@ public final class SessionOutput {
       sharedBytes = 0;
       firstFrom = 0;
       pieceBytes = 0;
-      Future<?> unused = channel.close();
+      var _ = channel.close();
     } else if (!pieces.isEmpty()) {
       sendPieces();
       channel.flush();
@@ -386,9 +386,9 @@ public final class SessionOutput {
       channel.config().setAutoRead(true);
       scheduler.loop.schedule(LINGER_MILLIS, channel::close);
       SslHandler tls = channel.pipeline().get(SslHandler.class);
-      Future<?> unused = tls == null ? socket.shutdownOutput() : tls.closeOutbound();
+      var _ = tls == null ? socket.shutdownOutput() : tls.closeOutbound();
     } else {
-      Future<?> unused = channel.close();
+      var _ = channel.close();
     }
   }
 }

@@ -120,13 +120,13 @@ class ClientBudgetTest {
           kept.add(bytes);
         }
       } else if (!kept.isEmpty()) {
-        budget.count(-kept.remove(random.nextInt(kept.size())));
+        budget.count(-kept.remove(/* index */ random.nextInt(kept.size())));
       }
       assertTrue(budget.takenBytes() <= MAX / 2 + 1_000_000, "seed " + seed);
     }
     int ended = 0;
     while (!kept.isEmpty()) {
-      budget.count(-kept.remove(0));
+      budget.count(-kept.removeFirst());
       ended++;
     }
     assertEquals(0, budget.takenBytes(), "seed " + seed);

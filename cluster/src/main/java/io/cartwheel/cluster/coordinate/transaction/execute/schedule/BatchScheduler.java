@@ -212,12 +212,12 @@ public final class BatchScheduler {
     return null;
   }
 
-  /** The caller's, if it runs on one. */
   /** Whether no transaction runs or waits for its turn, and no client has a reservation. */
   public synchronized boolean isIdle() {
     return lanes.isEmpty() && waiting == 0 && reservations.isEmpty();
   }
 
+  /** The caller's shard, if it runs on one. */
   private synchronized ExecutorShard nearestShard() {
     for (ExecutorShard executor : shards) {
       if (executor.shard().loop().inLoop()) {
